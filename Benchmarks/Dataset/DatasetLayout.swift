@@ -40,6 +40,8 @@ struct DatasetEntry: Sendable, Hashable {
     var objects: [String] = []
     var scene: String?
     var line: Int
+    /// On the first row of a table: which of its columns became what.
+    var noteOnColumns: String?
 
     var isImage: Bool { FileKind(path: file) == .image }
 }

@@ -11,6 +11,8 @@ package struct DatasetSuite: Suite {
     /// What the frozen list says of each sample, by id; empty when drawn just now.
     let frozen: [String: FrozenSamples.Entry]
     package var decoder = MediaDecoder()
+    /// Which columns of its tables became what.
+    package private(set) var notes: [String] = []
     private let release: DatasetRelease
     /// A warning if the samples are not those of the full suite.
     private let scopeWarning: String?
@@ -52,6 +54,7 @@ package struct DatasetSuite: Suite {
             frozen = [:]
             scopeWarning = survey.scopeWarning
             missing = survey.missingFiles
+            notes = survey.entries.compactMap(\.noteOnColumns).uniqued()
         }
         guard missing.isEmpty else { throw unusable(missing) }
     }

@@ -108,9 +108,29 @@ struct I2VBenchLayout: DatasetLayout {
         let rows = try ManifestRoles.rows(written, columns: data.columns)
         guard !rows.isEmpty else { throw SuiteError.empty(file: file, expected: "at least one video") }
         let media = try data.mediaFolder()
-        let entries = try rows.map { try entry($0, of: category, media: media, data) }
+        var entries = try rows.map { try entry($0, of: category, media: media, data) }
         try entries.requireUnique(file: file)
+        entries[0].noteOnColumns = Self.note(onColumnsOf: rows, stated: data.columns)
         return entries
+    }
+
+    /// nil if every column is used.
+    private static func note(onColumnsOf rows: [ManifestRecord], stated: [ColumnRole: String]) -> String? {
+        let headers: KeyValuePairs<ColumnRole, [String]> = [
+            .video: Columns.file, .prompt: Columns.caption, .category: Columns.category, .objects: Columns.objects,
+            .scene: Columns.scene,
+        ]
+        var unused = rows.flatMap { $0.fields.map(\.name) }.uniqued().filter { !$0.isEmpty && !stated.values.contains($0) }
+        var parts: [String] = []
+        for (role, names) in headers {
+            guard let found = rows.lazy.compactMap({ $0.field(names) }).first?.name else { continue }
+            unused.removeAll { $0 == found }
+            let header = stated[role] ?? found
+            parts.append(header == role.rawValue ? header : "\(role.rawValue) ← \(header)")
+        }
+        guard !unused.isEmpty else { return nil }
+        return "columns of the annotations: \(parts.joined(separator: ", ")); unused: \(unused.joined(separator: ", ")) "
+            + "(to use one, add --column ROLE=HEADER)"
     }
 
     private func entry(_ row: ManifestRecord, of usual: String?, media: String, _ data: DatasetFiles) throws

@@ -48,6 +48,7 @@ extension PlanResolver {
             matching: ClipMatching(own.isEmpty ? references.videos : [], with: suite.samples, configuration),
             files: suite.files, notes: finished.summary, groups: RunSources.groups(of: samples))
         sources.files?.select(samples.count)
+        sources.notes += (suite as? DatasetSuite)?.notes ?? []
         sources.notes += patterns.unusedPatterns(among: finished.listed)
         let hasVideos = samples.contains { $0.image == nil && $0.video != nil }
         if hasVideos,
