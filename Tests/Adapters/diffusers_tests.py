@@ -203,14 +203,13 @@ class ProgramTests(VideoTestCase):
 
     def test_the_example_of_the_readme(self) -> None:
         readme = (HERE.parents[1] / "README.md").read_text(encoding="utf-8")
-        (draw_test_set,) = re.findall(r"^i2vbench demo render .*", readme, flags=re.MULTILINE)
         (plan,) = re.findall(r"```yaml file=plan.yaml\n(.*?)```", readme, flags=re.DOTALL)
         (commands,) = re.findall(r"```sh tested-with-diffusers\n(.*?)```", readme, flags=re.DOTALL)
         project = FOLDER / "readme"
         shutil.copytree(FOLDER / "tiny-ltx", project / "my-pipeline")
         (project / "plan.yaml").write_text(plan)
 
-        script = f'i2vbench() {{ {shlex.quote(PROGRAM)} "$@"; }}\n{draw_test_set}\n{commands}'
+        script = f'i2vbench() {{ {shlex.quote(PROGRAM)} "$@"; }}\n{commands}'
         forked_workers.output_of(["bash", "-euc", script], project, ["my-pipeline"])
         videos = {path.read_bytes() for path in project.glob("runs/plan/videos/[!.]*/[!.]*.mp4")}
         self.assertEqual(len(videos), 4, "two samples at two guidance scales")
