@@ -384,11 +384,11 @@ extension [System] {
     /// The names that tables show. Variants of an ablation are called by what they lack, `w/o FrameInit` beside `ConsistI2V`,
     /// and a control is labelled.
     package var withShortTitles: [System] {
-        let full = filter { $0.paperRow == Ablation() }
+        let full = filter { $0.ablation == Ablation() }
         return map { system in
             var short = system
             if system.isControl == true, !system.title.hasSuffix(" (control)") { short.title += " (control)" }
-            if full.count == 1, let row = system.paperRow, let label = row.label,
+            if full.count == 1, let row = system.ablation, let label = row.label,
                 system.title == row.title(of: full[0].title)
             {
                 short.title = label

@@ -75,10 +75,20 @@ struct CaveatText {
             return
                 "\(metrics) cannot exceed \(value) here, because it is computed on groups of at most \(value) samples."
         case .notInSubset: return "No values of \(metrics): computed only for the whole test set."
-        case .inferenceOnly:
+        case .inferenceOnly: return inferenceOnly(alike.flatMap(\.variants))
+        }
+    }
+
+    private func inferenceOnly(_ variants: [String]) -> String {
+        let systems = context.content.systems
+        guard systems.contains(where: { !$0.trainedWithout.isEmpty }) else {
             return
                 "Variants without T.Cond or S.Cond were not retrained: the component is only switched off at inference."
         }
+        let places = systems.filter { variants.contains($0.id) }.map {
+            "\(Phrase.list($0.removedAtInference)) in “\($0.title)”"
+        }
+        return "Not retrained, but only switched off at inference: \(places.joined(separator: "; "))."
     }
 
     private func defects(_ alike: [Caveat], like first: ModelDefect) -> String {

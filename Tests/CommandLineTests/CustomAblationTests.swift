@@ -10,7 +10,7 @@ struct CustomAblationTests {
 
     @Test func aModelWithTheThreeFlagsGetsThePapersRows() throws {
         let refused = try script.run("ablate A --generator model.py --metrics flicker --out out", status: 64)
-        #expect(refused.messages.contains("no-temporal-conditioning"))
+        #expect(refused.messages.contains("components="))
 
         try script.writeModel(
             "print(*sorted(k for k, v in request['options'].items() if v is True), file=open('flags.txt', 'a'), end=';')",

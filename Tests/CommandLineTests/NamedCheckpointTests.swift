@@ -143,14 +143,10 @@ struct NamedCheckpointTests {
         }
     }
 
-    @Test func aComponentThatIsNotThereCannotBeSwitchedOff() throws {
+    @Test func aRowThatRemovesWhatIsNotThereIsLeftOut() throws {
         try change("base/unet/config.json", ["augment_temporal_attention": false])
-        for option in [" --ablate", " --no-temporal-conditioning"] {
-            #expect(
-                try project.run(line: dryRun + "base" + option, status: 64).errors.contains(
-                    "switching off T.Cond"))
-        }
-        try project.run(line: dryRun + "base --no-spatial-conditioning")
+        let plan = try project.run(line: dryRun + "base --ablate").output
+        #expect(plan.contains("the row “w/o FrameInit & T.Cond.” of “ConsistI2V w/o T.Cond.” is left out"))
     }
 
     @Test(arguments: [

@@ -42,7 +42,7 @@ package struct Design: Sendable {
     package private(set) var steps: [Step] = []
     /// The same, divided into the groups that are corrected together in each metric.
     package private(set) var families: [[Step]] = []
-    /// Every set of eight variants that has all combinations of three components.
+    /// Every set of variants that has all combinations of two to five components.
     private(set) var factorials: [Factorial] = []
     /// The names that a selection gives to factors.
     private(set) var titles: [String: String] = [:]
@@ -144,20 +144,22 @@ extension [Factor] {
     var components: [String] { filter { $0.kind == .component }.map(\.name) }
 }
 
-/// The variants of a 2×2×2 design.
+/// The variants of a full factorial design.
 struct Factorial: Sendable {
     /// Name of the variant that has all components.
     var title: String
     var model: String
-    /// The seven ways to choose at least one component: single ones, pairs, then all three.
+    /// The ways to choose at least one component: single ones, then pairs, and so on.
     var combinations: [[String]]
     /// Ids of the variants, by the components that they lack.
     var variants: [[String]: String]
 
+    var components: [String] { combinations.last ?? [] }
+
     fileprivate static func all(of variants: [Design.Variant], systems: [System], components: [String])
         -> [Factorial]
     {
-        guard components.count >= 3 else { return [] }
+        guard components.count >= 2 else { return [] }
         let groups = variants.indices.grouped { index in
             let others = variants[index].levels.filter { !components.contains($0.key) }
             return others.merging([Factor.modelName: variants[index].model]) { $1 }
@@ -167,10 +169,12 @@ struct Factorial: Sendable {
             let varied = components.filter { first.levels[$0] != nil }
             let rows = Dictionary(members.map { (varied.filter(variants[$0].lacks), $0) }) { first, _ in first
             }
-            guard varied.count == 3, rows.count == 8, let full = rows[[]] else { return nil }
+            guard (2...ModelComponent.mostInFactorial).contains(varied.count),
+                rows.count == 1 << varied.count, let full = rows[[]]
+            else { return nil }
             return Factorial(
                 title: systems[full].title, model: first.model,
-                combinations: varied.map { [$0] } + varied.allPairs + [varied],
+                combinations: varied.combinations,
                 variants: rows.mapValues { variants[$0].id })
         }
     }

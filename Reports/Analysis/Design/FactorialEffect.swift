@@ -1,13 +1,13 @@
 import Statistics
 
-/// A main effect or an interaction of the 2×2×2 design, in one metric.
+/// A main effect or an interaction of a factorial design, in one metric.
 ///
 /// A component counts +1 where it is on and −1 where it is off. The sign of a variant is the product over the effect's
 /// components, and
 ///
-///     effect = mean of the four variants with sign +1 − mean of the four with sign −1
+///     effect = mean of the variants with sign +1 − mean of those with sign −1
 ///
-/// So a main effect is the gain from a component, averaged over the settings of the other two. The interaction of two
+/// So a main effect is the gain from a component, averaged over the settings of the others. The interaction of two
 /// components is half of what the gain from one grows by when the other is on. The effect is computed for every sample and
 /// seed, and then tested like any paired difference.
 ///
@@ -16,12 +16,12 @@ package struct FactorialEffect: Sendable, Equatable {
     package var metric: String
     /// Name of the full model.
     package var model: String
-    /// One for a main effect, two or three for an interaction.
+    /// One for a main effect, several for an interaction.
     package var components: [String]
     package var assessment: Assessment
 
-    /// The seven effects of a metric; none unless all eight variants are ranked in it. The three main effects are corrected
-    /// as one family, and the four interactions as another.
+    /// The effects of a metric; none unless all variants are ranked in it. The main effects are corrected as one family, and
+    /// the interactions as another.
     static func all(
         of design: Factorial, in metric: MetricInfo, _ content: ReportContent, _ aggregates: Aggregates,
         _ bootstrap: ClusterBootstrap

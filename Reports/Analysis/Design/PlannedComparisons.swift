@@ -21,8 +21,8 @@ extension Design {
 /// - Any other: all pairs of levels, or each against the first if there are many.
 /// - The model: the same, at equal levels of the factors that both models have, and at the first level of the others.
 struct PlannedComparisons {
-    /// The steps of each factor of a model are one family. Its components together are one, unless the design is factorial:
-    /// then the main effects are the planned tests, and the contrasts of each component are its simple effects.
+    /// The steps of each factor of a model are one family. Its components together are one, unless three or more form a
+    /// factorial design: then the main effects are the planned tests, and the contrasts of each component are its simple effects.
     private(set) var families: [[Design.Step]] = []
 
     private static let mostLevelsForAllPairs = 8
@@ -37,7 +37,7 @@ struct PlannedComparisons {
         for model in models {
             let steps = factors.filter { $0.kind != .model }.map { Self.steps(along: $0, among: model) }
             let removals = steps.filter { $0.first?.component != nil }
-            let isFactorial = factorials.contains { $0.model == model[0].model }
+            let isFactorial = factorials.contains { $0.model == model[0].model && $0.components.count > 2 }
             families += steps.filter { $0.first?.component == nil }
             families += isFactorial ? removals : [Array(removals.joined())]
         }

@@ -37,9 +37,23 @@ extension System {
 
     var isFullModel: Bool { hasComponents && removedComponents.isEmpty }
 
-    /// Whether ConsistI2V ran without conditioning that its weights were trained with.
-    var lacksConditioning: Bool {
-        paperRow?.temporalConditioning == false || paperRow?.spatialConditioning == false
+    /// The components that its checkpoint was trained without.
+    package var trainedWithout: [String] { (settings ?? []).filter { $0.origin == .checkpoint }.map(\.name) }
+
+    /// The kinds of conditioning that ConsistI2V ran without, in weights that were trained with them.
+    var removedAtInference: [String] {
+        // Nothing says how a script's weights were trained. Earlier versions recorded no settings.
+        let hasKnownWeights = settings?.contains { $0.name == VariantSetting.weights } ?? true
+        guard let paperRow, hasKnownWeights else { return [] }
+        let conditioning = [Ablation.Component.temporalConditioning, .spatialConditioning]
+        return conditioning.filter { !paperRow[$0] }.map(\.rawValue).filter { !trainedWithout.contains($0) }
+    }
+
+    /// What it lacks, if its model has declared its components; nil for finished videos.
+    package var ablation: Ablation? {
+        if let toggles { return toggles }
+        let isDeclared = hasComponents && components.allSatisfy { $0.origin?.isDescriptive == false }
+        return isDeclared ? Ablation(without: removedComponents) : nil
     }
 }
 

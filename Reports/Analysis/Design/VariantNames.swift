@@ -142,6 +142,7 @@ extension [String] {
     /// ConsistI2V's components have the order of its paper. Others keep theirs.
     var inOrderOfComponents: [String] {
         let known = Ablation.Component.allCases.map(\.rawValue).filter(contains)
-        return known.count == count ? known : self
+        let isOfPaper = known.count == count || known.count == Ablation.Component.allCases.count
+        return isOfPaper ? (known + self).uniqued() : self
     }
 }

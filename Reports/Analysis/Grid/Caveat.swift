@@ -175,7 +175,7 @@ struct CaveatSearch {
         var found = (content.crops ?? []).grouped(by: \.video.system).map { crops in
             Caveat(kind: .cropped(videos: crops.count), variants: [crops[0].video.system])
         }
-        let ablated = content.systems.filter(\.lacksConditioning).map(\.id)
+        let ablated = content.systems.filter { !$0.removedAtInference.isEmpty }.map(\.id)
         if !ablated.isEmpty { found.append(Caveat(kind: .inferenceOnly, variants: ablated)) }
 
         let blocks = ranking?.systems.blocks ?? []

@@ -55,7 +55,7 @@ package struct ExcerptRegistry {
     package enum Need: String {
         case variants = "at least two variants"
         case components = "variants that differ in a component, as the folders `full` and `wo_frameinit` do"
-        case factorial = "all eight combinations of three components"
+        case factorial = "all combinations of two to five components"
         case changes = "variants that differ in a setting, or several models with components"
         case settings = "variants that differ in a setting, other than checkpoints or a FrameInit grid"
         case onlySettings =

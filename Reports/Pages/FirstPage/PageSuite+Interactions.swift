@@ -17,9 +17,12 @@ extension PageSuite {
         var isGain: Bool { exclusive?.contrast == interaction.effects[strong] }
     }
 
-    /// A line for each pair of factors that interact, then for the three components of a factorial design.
+    /// A line for each pair of factors that interact, then for three or more components of a factorial design.
     var interactionFindings: [Finding] {
-        twoWayInteractions + design.factorials.compactMap(threeWayInteraction)
+        let higher = design.factorials.flatMap { factorial in
+            factorial.combinations.filter { $0.count > 2 }.compactMap { interaction(of: $0, in: factorial) }
+        }
+        return twoWayInteractions + higher
     }
 
     /// Ends the interactions of a factorial design; empty if none was tested, or if all were found.
@@ -36,16 +39,16 @@ extension PageSuite {
         ]
     }
 
-    private func threeWayInteraction(in factorial: Factorial) -> Finding? {
-        guard let components = factorial.combinations.last else { return nil }
+    private func interaction(of components: [String], in factorial: Factorial) -> Finding? {
         let contrast = factorial.contrast(of: components)
         let differences = metrics.compactMap { Lead(contrast, in: $0, test: test(contrast, $0)) }
         guard !differences.isEmpty else { return nil }
         let owner = design.factorials.count > 1 ? " of \(factorial.title)" : ""
+        let subject = factorial.components.count == 3 ? "All three components" : Phrase.list(components)
+        let meaning = components.count == 3 ? ": the interaction of two depends on the third" : ""
         return Finding(
-            kind: .interaction, title: "All three components\(owner) interact",
-            text:
-                "significantly in \(names(differences.map(\.metric))): the interaction of two depends on the third.",
+            kind: .interaction, title: "\(subject)\(owner) interact",
+            text: "significantly in \(names(differences.map(\.metric)))\(meaning).",
             claims: differences.map(claim(ofInteraction:)))
     }
 

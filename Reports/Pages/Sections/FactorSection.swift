@@ -312,9 +312,11 @@ extension FactorSection {
             }
         }
         let legend = VerdictLegend(tests, of: content, metrics: metrics)
+        let sizes = designs.map { $0.components.map { _ in "2" }.joined(separator: "×") }.uniqued()
+        let size = sizes.count == 1 ? sizes[0] : "factorial"
         return Table(
-            Table.Names("effects"), "Main effects and interactions of the 2×2×2 design.",
-            "A main effect is the mean of the four variants with the component, minus the mean of the four without it. "
+            Table.Names("effects"), "Main effects and interactions of the \(size) design.",
+            "A main effect is the mean of the variants with the component, minus the mean of those without it. "
                 + "An interaction is half the change in one component's effect when the other is switched on.",
             Table.texts("Effect") + metrics.map(\.tableColumn), rows,
             note: [.text(legend.sentences.joined(separator: " "))]

@@ -84,8 +84,8 @@ extension RunnerError: UserFacingError {
             return "\(name): expected \(expected), found “\(found)”. \(advice)"
         case .notAblatable(let generator):
             return
-                "the model “\(generator)” does not support ablations. A custom model needs the flags no-frameinit, "
-                + "no-temporal-conditioning and no-spatial-conditioning among its options."
+                "the model “\(generator)” does not support ablations. A custom model declares its components with their "
+                + "flags, as in serve(…, components={\"Memory\": \"use_memory\"})."
         case .noFrameInit(let generator):
             return
                 "the model “\(generator)” does not use FrameInit. Use consisti2v."

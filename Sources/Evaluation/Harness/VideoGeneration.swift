@@ -92,7 +92,8 @@ public struct VideoGeneration {
             let ofInputs =
                 subjects.compactMap { $0.map(GeneratorAbilities.warning(ofCut:)) }
                 + [framing].compactMap(\.self)
-            return generator.settings.warnings + sourceWarnings + abilities.warnings + ofInputs
+            let ofSettings = abilities.hasOwnCheckpoint ? [] : generator.settings.warnings
+            return ofSettings + sourceWarnings + abilities.warnings + ofInputs
         }
     }
 

@@ -37,6 +37,7 @@ package final class ExternalGenerator: VideoGenerator {
     package let floats: ModelFloats
     /// The bundled generator whose weights and settings it runs; nil for a model that has its own.
     package let original: ConsistI2VGenerator?
+    package let components: [ModelComponent]
 
     /// - Parameters:
     ///   - program: the program and its options.
@@ -56,6 +57,7 @@ package final class ExternalGenerator: VideoGenerator {
         original = reference?.original
         first.environment.merge(reference?.environment ?? [:]) { $1 }
         description = first.description
+        components = try description.modelComponents(of: first.program.path)
         try Self.checkCut(of: first)
         let range = try ModelFloats.declaredRange(of: first)
         code = try history.code(of: first) { Self.settings(of: first, options: $0, range: range) }
@@ -148,29 +150,15 @@ package final class ExternalGenerator: VideoGenerator {
     /// The option that a name such as `steps` stands for; nil if it is no alias.
     package func option(withAlias alias: String) -> String? { description.option(withAlias: alias) }
 
-    /// The options that switch off the paper's three components; empty unless it has all of them.
-    package var componentFlags: [Ablation.Component: String] {
-        var flags: [Ablation.Component: String] = [:]
-        for component in Ablation.Component.allCases {
-            guard let name = optionNames.spelt(like: component.flag) ?? option(withAlias: component.flag),
-                description.options?[name]?.type == .flag
-            else { return [:] }
-            flags[component] = name
-        }
-        return flags
-    }
-
-    /// nil for a model without these components.
-    package var components: Ablation? {
-        guard !componentFlags.isEmpty else { return nil }
-        var components = Ablation()
-        for (component, flag) in componentFlags { components[component] = options[flag] != .flag(true) }
-        return components
+    /// Which components are on; nil for a model without any.
+    package var ablation: Ablation? {
+        guard !components.isEmpty else { return nil }
+        return original?.ablation ?? components.ablation { options[$0.option] == .flag($0.offValue) }
     }
 
     package var ignoresNegativePrompt: Bool { description.ignores?.contains("negative_prompt") == true }
 
-    var title: String { description.name }
+    package var title: String { description.name }
 
     /// What the user and the readers of a report should know of its videos.
     package var warnings: [String] {
@@ -186,7 +174,8 @@ package final class ExternalGenerator: VideoGenerator {
 
     package var abilities: GeneratorAbilities {
         var abilities = GeneratorAbilities()
-        abilities.title = components?.title(of: title) ?? title
+        abilities.title = ablation?.title(of: title) ?? title
+        abilities.components = components
         if let original {
             let same = original.abilities
             abilities.format = original.settings.format
@@ -194,6 +183,7 @@ package final class ExternalGenerator: VideoGenerator {
             abilities.cutsPrompts = same.cutsPrompts
             abilities.inactiveSettings = same.inactiveSettings
             abilities.warnings = same.warnings
+            abilities.trainedWithout = same.trainedWithout
         }
         abilities.frameStride = frameStride
         if let frames = description.frames, let width = description.width, let height = description.height,

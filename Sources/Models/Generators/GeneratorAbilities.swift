@@ -1,5 +1,6 @@
 import Media
 import Networks
+import Records
 import Tensor
 
 /// What a generator can do, and what is known of its videos before they are made.
@@ -12,8 +13,13 @@ public struct GeneratorAbilities: Sendable {
     package var format: VideoFormat?
     /// Hands on frames as soon as they are final; nil for a generator that cannot.
     package var stream: (any StreamingGenerator)?
-    /// The parts of the paper's ablation; nil for a generator without them.
+    /// The parts that an ablation can switch off, and those of them that the checkpoint does not have.
+    package var components: [ModelComponent] = []
+    package var trainedWithout: [ModelComponent] = []
+    /// Which components are on; nil for a custom model, and for a generator without any.
     package var ablation: Variants<Ablation>?
+    /// Whether the user named the weights, so that facts about the published model's training do not apply.
+    package var hasOwnCheckpoint = false
     /// The same networks with the options of another setup, whose weights are not looked at; nil if there are none to share.
     package var withOptions: (@Sendable (GeneratorSetup) throws -> any VideoGenerator)?
     /// A video that guides the layout; nil if there is none.

@@ -100,8 +100,8 @@ public struct GeneratorDescriptor: Sendable, Hashable {
     public let networks: [String]
     /// Whether a text prompt is required.
     public private(set) var needsPrompt = true
-    /// Whether parts of it can be switched off.
-    package private(set) var isAblatable = false
+    /// The parts that an ablation can switch off.
+    package private(set) var components: [ModelComponent] = []
     /// Whether it is no model, but shows what a metric gives for doing nothing.
     package private(set) var isControl = false
 }
@@ -181,6 +181,8 @@ public struct GeneratorSetup: Sendable {
     public var options: GeneratorOptionValues
     /// How many guidance copies share a forward pass. Pixels do not depend on it.
     public var batch: BatchSize
+    /// Whether the generator only resolves settings for the authors' code, which can run U-Nets that ours cannot.
+    package var runsAuthorsCode = false
 
     public init(
         weights: WeightChoice, locator: WeightLocator, size: GeneratorSize? = nil,

@@ -1,10 +1,14 @@
-/// The three switches of the paper's ablation (F.I., T.Cond., S.Cond.).
+/// Which components of a model are on. The three of the paper's ablation (F.I., T.Cond., S.Cond.) have fields of their own.
 public struct Ablation: Sendable, Hashable, Codable {
     public var frameInit: Bool
     public var temporalConditioning: Bool
     public var spatialConditioning: Bool
+    /// The names of further components that are off; nil for none.
+    private var others: [String]?
 
-    private enum CodingKeys: String, CodingKey { case frameInit, temporalConditioning, spatialConditioning }
+    private enum CodingKeys: String, CodingKey {
+        case frameInit, temporalConditioning, spatialConditioning, others
+    }
 
     public init(
         frameInit: Bool = true, temporalConditioning: Bool = true, spatialConditioning: Bool = true
@@ -16,10 +20,10 @@ public struct Ablation: Sendable, Hashable, Codable {
     /// What follows the method's name in tables, such as `w/o FrameInit & T.Cond.`; nil for the whole method. Stored ids of
     /// systems contain it, so its words must stay.
     package var label: String? {
-        let off = [
-            frameInit ? nil : "FrameInit", temporalConditioning ? nil : "T.Cond.",
-            spatialConditioning ? nil : "S.Cond.",
-        ].compactMap(\.self)
+        let off = removed.map { name in
+            [Component.temporalConditioning, .spatialConditioning].contains { $0.rawValue == name }
+                ? name + "." : name
+        }
         guard let last = off.last else { return nil }
         return "w/o " + (off.count > 1 ? off.dropLast().joined(separator: ", ") + " & " : "") + last
     }
@@ -35,7 +39,23 @@ public struct Ablation: Sendable, Hashable, Codable {
 }
 
 extension Ablation {
-    /// One of the three switches.
+    package init(without names: [String]) {
+        self.init()
+        for name in names {
+            if let component = Component(rawValue: name) {
+                self[component] = false
+            } else {
+                others = (others ?? []) + [name]
+            }
+        }
+    }
+
+    /// The names of the components that are off.
+    package var removed: [String] { Component.allCases.filter { !self[$0] }.map(\.rawValue) + (others ?? []) }
+
+    package func has(_ component: ModelComponent) -> Bool { !removed.contains(component.name) }
+
+    /// The paper's three components, which published tables, stored variants and SQL columns know by name.
     package enum Component: String, Sendable, Codable, CaseIterable {
         case frameInit = "FrameInit"
         case temporalConditioning = "T.Cond"
@@ -62,16 +82,18 @@ extension Ablation {
         }
     }
 
-    /// The seven ways to choose at least one component: single ones, pairs, then all three.
-    private static let combinations: [[Component]] = [
-        [.frameInit], [.temporalConditioning], [.spatialConditioning],
-        [.frameInit, .temporalConditioning], [.frameInit, .spatialConditioning],
-        [.temporalConditioning, .spatialConditioning], Component.allCases,
-    ]
+    /// The eight variants of their full design, the full model first.
+    package static let factorialRows = Component.allCases.map(\.declaration).factorialRows
+}
 
-    /// The eight variants of the full 2×2×2 design, the full model first.
-    package static let factorialRows = ([[]] + combinations).map { removed in
-        removed.reduce(into: Ablation()) { $0[$1] = false }
+extension Ablation.Component {
+    /// A custom model that has all three of these flags needs to declare no components.
+    package var declaration: ModelComponent {
+        switch self {
+        case .frameInit: ModelComponent(rawValue, option: "no-frameinit")
+        case .temporalConditioning: ModelComponent(rawValue, option: "no-temporal-conditioning")
+        case .spatialConditioning: ModelComponent(rawValue, option: "no-spatial-conditioning")
+        }
     }
 }
 

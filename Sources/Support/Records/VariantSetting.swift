@@ -15,6 +15,8 @@ package struct VariantSetting: Sendable, Hashable, Codable {
         case name
         /// The overrides that Hydra wrote beside the videos.
         case hydra
+        /// A component that the checkpoint was trained without.
+        case checkpoint
 
         /// Whether the value describes finished videos, instead of having been given to a generator.
         package var isDescriptive: Bool { [.path, .name, .hydra].contains(self) }

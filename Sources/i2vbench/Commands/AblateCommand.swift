@@ -7,8 +7,8 @@ struct AblateCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "ablate", abstract: "Run the FrameInit / T.Cond / S.Cond ablation.",
         discussion: """
-            Removes FrameInit, T.Cond and S.Cond one after another, with the same prompts, first frames and seeds. For each \
-            component and metric, the report says whether removing it is better, worse, equivalent or undecided.
+            Removes FrameInit, T.Cond and S.Cond one after another, with the same prompts, first frames and seeds. A custom \
+            model declares its own components. For each component and metric, the report says whether removing it is better, worse, equivalent or undecided.
 
             It takes the test sets and plans of `i2vbench sweep`, and has its exit codes. Repeating it resumes it.
             """)
@@ -39,7 +39,7 @@ struct AblateCommand: ShortHelpCommand {
     static func sweep(ofPlanIn arguments: [String]) throws -> SweepCommand? {
         guard var sweep = try? SweepCommand.parse(arguments), isPlan(sweep.options.plan) else { return nil }
         if sweep.options.ablation.chosen == nil, try !sweep.options.source.hasAblations {
-            sweep.options.ablation.rows = AblationOptions.standard
+            sweep.options.ablation.rows = AblationRows.standard
         }
         return sweep
     }
@@ -53,10 +53,9 @@ struct AblateCommand: ShortHelpCommand {
         if Self.isPlan(generation.suite) {
             _ = try SweepCommand.parse(Array(CommandLine.arguments.dropFirst(2)))
         }
-        try ablation.check(messages)
-        let study = try Study.ablation(ablation.chosen ?? AblationOptions.standard)
+        ablation.warnOfSingleRow(messages)
         var configuration = try generation.configuration(options, sampling.values, computing)
-        configuration.study = study
+        configuration.requestedStudy = .ablation(AblationRows(ablation.chosen ?? AblationRows.standard))
         configuration.apply(checked: comparison.given)
         try options.evaluate(
             configuration, on: computing.device, folder: generation.folder(of: configuration, "-ablation"),

@@ -42,7 +42,7 @@ struct RunCommand: ShortHelpCommand {
 
     func run() throws {
         var configuration = try generation.configuration(options, sampling.values, computing)
-        configuration.study = ablate ? .ablation(Ablation.paperRows) : .single
+        configuration.requestedStudy = ablate ? .ablation(AblationRows(AblationRows.standard)) : .single
         configuration.apply(checked: comparison.given)
         try options.evaluate(
             configuration, on: computing.device, folder: generation.folder(of: configuration), messages)

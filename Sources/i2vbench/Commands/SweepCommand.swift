@@ -90,7 +90,7 @@ struct SweepCommand: ShortHelpCommand {
     }
 
     func run() throws {
-        try options.ablation.check(messages)
+        options.ablation.warnOfSingleRow(messages)
         if printPlan { return try printPlanText() }
         let part = try shard.map { RunPart.shard(try Shard($0)) } ?? .whole
         var sweep = try options.evaluation(allowsMissingDatasets: work.dryRun)

@@ -23,7 +23,7 @@ public struct SweepPlan: Sendable {
         package var table: Int?
         /// Its own metrics and ablations; nil for the plan's.
         var metrics: [String]?
-        var study: Study?
+        var study: RequestedStudy?
         /// Over the plan's.
         var settings: [GivenSetting] = []
         /// Whether it has no test set, so that its samples are those of the plan's folders.
@@ -86,7 +86,7 @@ extension SweepPlan {
             run.annotations = suite.annotations
             run.metrics = part.metrics ?? suite.metrics ?? run.metrics
             run.onlySystems = part.systems
-            run.study = suite.study ?? run.study
+            run.requestedStudy = suite.study ?? run.requestedStudy
             if suite.study != nil { run.studyOrigin = .suite }
             run.settings += suite.settings
             run.reportFolder = suite.name

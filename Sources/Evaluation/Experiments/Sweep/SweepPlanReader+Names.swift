@@ -52,6 +52,12 @@ extension SweepPlanReader {
         let folders = (0...depth).first { folders in
             all.allSatisfy { $0 == text || label($0, folders: folders) != label(text, folders: folders) }
         }
-        return folders.map { label(text, folders: $0) } ?? text
+        guard let folders else { return text }
+
+        // Every run of the authors' training ends in `final_checkpoint`.
+        let ending = label(text, folders: 0)
+        let isCommon = folders > 0 && all.allSatisfy { label($0, folders: 0) == ending }
+        let own = label(text, folders: folders)
+        return isCommon && !ending.contains(",") ? String(own.dropLast(ending.count + 1)) : own
     }
 }

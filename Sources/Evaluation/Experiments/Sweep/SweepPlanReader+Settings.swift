@@ -20,7 +20,7 @@ extension SweepPlanReader {
         check(run, generators, line: fields.node("options")?.line ?? PlanProblem.commandLine)
 
         run.studyOrigin = .plan
-        run.study = study(fields, generators)
+        run.requestedStudy = study(fields, generators)
         run.metrics = metrics(fields)
         run.untilDecided = run.untilDecided.map { program($0) ?? $0 }
         run.reportSettings.omitsPublished = fields.flag("with_published") == false
@@ -44,11 +44,11 @@ extension SweepPlanReader {
     }
 
     /// What every generator is compared with.
-    private func study(_ fields: PlanFields, _ generators: [NamedGenerator]) -> Study {
+    private func study(_ fields: PlanFields, _ generators: [NamedGenerator]) -> RequestedStudy {
         guard let names = fields.texts("ablations") else { return .single }
         for generator in generators {
             // A custom model is asked when its variants are planned.
-            guard let descriptor = generator.choice.bundled?.descriptor, !descriptor.isAblatable,
+            guard let descriptor = generator.choice.bundled?.descriptor, descriptor.components.isEmpty,
                 !descriptor.isControl
             else { continue }
             problems.add(
@@ -59,27 +59,36 @@ extension SweepPlanReader {
             problems.add(
                 "ablations: no model under “systems” supports them", at: fields.line(of: "ablations"))
         }
-        var seen: [(study: Study, line: Int)] = []
+        let bundled = generators.compactMap { $0.choice.bundled?.descriptor.components }.filter {
+            !$0.isEmpty
+        }
+        for components in bundled.uniqued() {
+            checkRows(names, of: components, at: fields.line(of: "ablations"))
+        }
+        return .ablation(AblationRows(names.map(\.value).joined(separator: ",")))
+    }
+
+    private func checkRows(_ names: [Placed<String>], of components: [ModelComponent], at line: Int) {
+        var firstLines: [[Ablation]: Int] = [:]
         for name in names {
-            guard let study = try? Study.ablation(name.value) else {
+            guard let variants = try? AblationRows(name.value).variants(of: components) else {
                 problems.add(
-                    "ablations: expected full, paper, factorial, or frameinit, tcond and scond joined by +, found “\(name.value)”",
+                    "ablations: expected \(AblationRows.expected(of: components)), found “\(name.value)”",
                     at: name.line)
                 continue
             }
-            if let other = seen.first(where: { $0.study == study }) {
-                problems.addRepeated("ablations: “\(name.value)”", at: name.line, first: other.line)
+            if let first = firstLines[variants] {
+                problems.addRepeated("ablations: “\(name.value)”", at: name.line, first: first)
             }
-            seen.append((study, name.line))
+            firstLines[variants] = firstLines[variants] ?? name.line
         }
         let rows = names.map(\.value)
-        if let study = try? Study.ablation(rows.joined(separator: ",")) { return study }
-        if problems.list.isEmpty {
+        if problems.list.isEmpty,
+            (try? AblationRows(rows.joined(separator: ",")).variants(of: components)) == nil
+        {
             problems.add(
-                "ablations: expected each variant once, found “\(rows.joined(separator: ", "))”",
-                at: fields.line(of: "ablations"))
+                "ablations: expected each variant once, found “\(rows.joined(separator: ", "))”", at: line)
         }
-        return .single
     }
 
     private func metrics(_ fields: PlanFields) -> [String]? {

@@ -8,7 +8,7 @@ extension Limits {
         try require(
             configuration.workers, atMost: workers, "processes", of: "--workers",
             advice: "Start one for each GPU.")
-        if case .grid(let grid) = configuration.study {
+        if case .grid(let grid) = configuration.requestedStudy {
             try require(
                 grid.steps.count * grid.stopFrequencies.count, atMost: variants, "grid points",
                 of: "--tau and --d0",

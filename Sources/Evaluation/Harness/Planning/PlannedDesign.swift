@@ -63,7 +63,7 @@ struct PlannedDesign {
             { index in !assignments.isEmpty && assignments.allSatisfy { has(all[index], $0) } },
             { described(all[$0]).contains { isSame($0.level ?? $0.value, name) } },
             { all[$0].id == folder || described(all[$0]).contains { $0.value == folder } },
-            { Spelling(name) == Spelling("full") && all[$0].paperRow == Ablation() },
+            { Spelling(name) == Spelling("full") && all[$0].ablation == Ablation() },
             { [all[$0].id, titles[$0]].map(Spelling.init).contains(Spelling(folder)) },
         ]
         return rules.lazy.map { all.indices.filter($0).map { all[$0] } }.first { !$0.isEmpty } ?? []

@@ -46,7 +46,8 @@ public struct PlannedSystem: Sendable {
         self.init(
             System(
                 id: abilities.title ?? generator.identity.id, generator: generator.identity,
-                toggles: generator.components), .generator { generator }, cost: abilities.cost)
+                toggles: abilities.components.includesPaperComponents ? generator.currentAblation : nil),
+            .generator { generator }, cost: abilities.cost)
         (format, firstFrameCheck) = (abilities.format, generator.firstFrameCheck)
         self.abilities = abilities
         custom = generator as? ExternalGenerator
@@ -297,8 +298,8 @@ extension ResolvedPlan {
 }
 
 extension VideoGenerator {
-    /// Which of the paper's three components it runs with; nil for a model without them.
-    var components: Ablation? { (self as? ExternalGenerator)?.components ?? abilities.ablation?.current }
+    /// Which components it runs with; nil for a model without any.
+    var currentAblation: Ablation? { (self as? ExternalGenerator)?.ablation ?? abilities.ablation?.current }
 }
 
 extension VideoEncoding {

@@ -35,7 +35,11 @@ public struct RunConfiguration: Sendable {
     /// The variant that the others are compared with, by any of its names; nil for the usual one.
     package var baseline: String?
     /// What each generator is compared with, such as itself without some of its parts.
-    public var study = Study.single
+    public var study: Study {
+        get { Study(requestedStudy) }
+        set { requestedStudy = RequestedStudy(newValue) }
+    }
+    package var requestedStudy = RequestedStudy.single
     /// Names of the systems to run; empty for all. The suite's real clips are kept if set metrics need them.
     public var onlySystems: [String] = []
     /// Real videos (files, folders, patterns) or `.npz` statistics for set metrics; empty for the suite's own real
@@ -199,43 +203,31 @@ extension Study {
     ///
     /// - Throws: `RunnerError.option` for other words and for a row that is there twice.
     public static func ablation(_ text: String) throws -> Study {
-        // The label of all three has a comma of its own.
-        let text = text.replacing(
-            #/w/o frameinit, t\.cond\.? & s\.cond/#.ignoresCase(), with: "frameinit+tcond+scond")
-        let rows = try text.split(separator: ",", omittingEmptySubsequences: false).flatMap { part in
-            try ablations(part.filter { !$0.isWhitespace }.lowercased())
-        }
-        guard Set(rows).count == rows.count else {
-            throw RunnerError.option(
-                "--rows", expected: "each variant once", found: text, advice: "Remove the duplicates.")
-        }
-        return .ablation(rows)
+        .ablation(try AblationRows(text).variants(of: ConsistI2VGenerator.descriptor.components))
     }
 
-    private static func ablations(_ row: String) throws -> [Ablation] {
-        switch row {
-        case "paper": return Ablation.paperRows
-        case "factorial": return Ablation.factorialRows
-        case "full": return [Ablation()]
-        default:
-            var ablation = Ablation()
-            let parts = row.trimmingPrefix("w/o").split(omittingEmptySubsequences: false) {
-                "+&".contains($0)
-            }
-            for part in parts {
-                switch Spelling(String(part)) {
-                case Spelling("FrameInit"), Spelling("F.I."): ablation.frameInit = false
-                case Spelling("T.Cond."): ablation.temporalConditioning = false
-                case Spelling("S.Cond."): ablation.spatialConditioning = false
-                default:
-                    throw RunnerError.option(
-                        "--rows",
-                        expected: "full, paper, factorial, or frameinit, tcond and scond joined by +",
-                        found: row,
-                        advice: "For example --rows full,frameinit,frameinit+tcond,frameinit+tcond+scond.")
-                }
-            }
-            return [ablation]
+    /// An ablation as ConsistI2V runs it. One that names the components of another model has no such rows.
+    fileprivate init(_ requested: RequestedStudy) {
+        switch requested {
+        case .single: self = .single
+        case .ablation(let rows):
+            self = .ablation((try? rows.variants(of: ConsistI2VGenerator.descriptor.components)) ?? [])
+        case .grid(let grid): self = .grid(grid)
+        }
+    }
+}
+
+/// A ``Study`` before the components of its models are known.
+package enum RequestedStudy: Sendable, Hashable {
+    case single
+    case ablation(AblationRows)
+    case grid(FrameInitGrid)
+
+    fileprivate init(_ study: Study) {
+        switch study {
+        case .single: self = .single
+        case .ablation(let rows): self = .ablation(AblationRows(rows))
+        case .grid(let grid): self = .grid(grid)
         }
     }
 }

@@ -395,6 +395,8 @@ extension RunPlan {
         var frames: PlannedFrames?
         var stopping: [String]?
         var networkArithmetic: String?
+        /// Ids of the variants whose checkpoints lack a component. Earlier versions recorded it as switched on.
+        var retrained: [String]?
         var cuts: String?
         var imageWindows: [ImageWindow?]?
         var sortsSets: Bool?
@@ -440,7 +442,9 @@ extension RunPlan {
                 stopping: stopping.map {
                     $0.metrics + [(reportSettings?.margins ?? Margins()).text] + plannedFactors
                         + ($0.clearsMargin == true ? ["clears the margin"] : []) + statedBaseline
-                }, networkArithmetic: networkArithmetic, cuts: usedCuts?.id, imageWindows: imageWindows,
+                }, networkArithmetic: networkArithmetic,
+                retrained: systems.filter { !$0.trainedWithout.isEmpty }.map(\.id).unlessEmpty,
+                cuts: usedCuts?.id, imageWindows: imageWindows,
                 sortsSets: isDatasetLikeFolder && metrics.contains { $0.describesSets == true } ? true : nil)
             return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
         }

@@ -18,7 +18,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
         summary: "latent diffusion with first-frame conditioning and FrameInit",
         source: "Ren et al. 2024, arXiv 2402.04324",
         networks: ["consisti2v_unet", "sd_vae_encoder", "sd_vae_decoder", "sd_text_encoder"],
-        isAblatable: true)
+        components: ConsistI2VComponent.all.map(\.declaration))
     /// Increased when outputs change.
     public static let version = 1
 
@@ -33,11 +33,12 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
     }
 
     private init(_ model: ConsistI2VModel, _ setup: GeneratorSetup) throws {
+        if !setup.runsAuthorsCode { try model.configuration.unet.validate() }
+        let isDemoSize = model.isDemoSizeWithAnyConditioning
         try self.init(
             model: model,
             settings: setup.settings(
-                over: ConsistI2VSettings(preset: model.isDemoSize ? .demo : .released),
-                isDemoSize: model.isDemoSize),
+                over: ConsistI2VSettings(preset: isDemoSize ? .demo : .released), isDemoSize: isDemoSize),
             batch: setup.batch)
     }
 
@@ -46,15 +47,9 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
     public init(model: ConsistI2VModel, settings: ConsistI2VSettings, batch: BatchSize = .automatic) throws {
         var settings = settings
         try settings.validate(reduction: model.configuration.autoencoder.reduction, schedule: model.schedule)
-        let present = model.configuration.unet.conditioning
-        for (name, isOn, exists) in [
-            ("T.Cond", settings.conditioning.temporal, present.temporal),
-            ("S.Cond", settings.conditioning.spatial, present.spatial),
-        ] {
-            try require(
-                isOn || exists, "switching off \(name)", "a model that has it",
-                "one without (unet/config.json)",
-                "Its videos would not change. Remove this option or variant.")
+        // Switching off what the checkpoint lacks changes no video, so it must not change their identity.
+        for component in ConsistI2VComponent.all where component.isMissing(from: model.configuration.unet) {
+            settings[keyPath: component.setting] = true
         }
         try settings.layout.prepare(for: settings.format)
         (self.model, self.settings, self.batch) = (model, settings, batch)
@@ -72,17 +67,19 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
 
     public var progressSteps: Int { settings.chunks * settings.steps }
 
+    /// A component is on if both the settings and the checkpoint have it.
     public var ablation: Ablation {
-        Ablation(
-            frameInit: settings.frameInit != nil, temporalConditioning: settings.conditioning.temporal,
-            spatialConditioning: settings.conditioning.spatial)
+        let removed = ConsistI2VComponent.all.filter {
+            !settings[keyPath: $0.setting] || $0.isMissing(from: model.configuration.unet)
+        }
+        return Ablation(without: removed.map(\.declaration.name))
     }
 
     public func ablated(_ ablation: Ablation) throws -> any VideoGenerator {
         var changed = settings
-        changed.frameInit = ablation.frameInit ? settings.frameInit ?? FrameInit() : nil
-        changed.conditioning = FirstFrameConditioning(
-            spatial: ablation.spatialConditioning, temporal: ablation.temporalConditioning)
+        for component in ConsistI2VComponent.all {
+            changed[keyPath: component.setting] = ablation.has(component.declaration)
+        }
         return try ConsistI2VGenerator(model: model, settings: changed, batch: batch)
     }
 
@@ -90,12 +87,13 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
         var abilities = ownAbilities
         abilities.describe(model)
         abilities.describe(settings.guidance)
-        let present = model.configuration.unet.conditioning
-        abilities.warnings += [present.temporal ? nil : "T.Cond", present.spatial ? nil : "S.Cond"].compactMap
-        {
-            $0.map { "the U-Net's configuration has no \($0), although tables list it as not switched off" }
+        abilities.warnings += [configurationWarning, trainingWarning].compactMap(\.self)
+        abilities.hasOwnCheckpoint = model.training != nil
+        abilities.components = Self.descriptor.components
+        abilities.trainedWithout = ConsistI2VComponent.all.filter {
+            $0.isMissing(from: model.configuration.unet)
         }
-        if let configurationWarning { abilities.warnings.append(configurationWarning) }
+        .map(\.declaration)
         // A layout uses more of the image, or none of it.
         if settings.layout != .still { abilities.firstFrame = nil }
         abilities.frameStride = Double(settings.frameStride)
@@ -117,6 +115,22 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
             + "\(differences.joined(separator: ", ")). The file's values are used; edit it to follow the script"
     }
 
+    /// The authors' script also takes these values from its user, and not from the checkpoint.
+    private var trainingWarning: String? {
+        guard let training = model.training else { return nil }
+        var options: [String] = []
+        let noise = training.noise ?? settings.noise
+        if noise != settings.noise { options.append("--noise \(noise.rawValue)") }
+        if let alpha = training.alpha, noise != .vanilla, alpha != settings.noiseAlpha {
+            options.append("--alpha \(VariantSetting.text(ofNumber: "\(alpha)"))")
+        }
+        let frames = model.configuration.unet.frames
+        if frames != settings.frames { options.append("--frames \(frames)") }
+        guard !options.isEmpty else { return nil }
+        return
+            "\(training.checkpoint) was trained with other settings; to use those, add \(options.joined(separator: " "))"
+    }
+
     public var firstFrameCheck: FirstFrameCheck? { settings.firstFrameCheck }
 
     public var cost: GenerationCost {
@@ -125,7 +139,8 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
             model.configuration.unet, height: settings.height / reduction,
             width: settings.width / reduction, frames: settings.frames,
             tokens: model.configuration.textEncoder.maxPositionEmbeddings,
-            conditioning: settings.conditioning)
+            conditioning: FirstFrameConditioning(
+                spatial: ablation.spatialConditioning, temporal: ablation.temporalConditioning))
         var video = settings.format
         video.frames = settings.totalFrames
         var cost = GenerationCost(
@@ -293,6 +308,16 @@ extension ConsistI2VGenerator {
 
 /// The networks of one ConsistI2V model.
 public typealias ConsistI2VModel = DiffusionModel<ConsistI2VUNet>
+
+extension ConsistI2VModel {
+    /// A demo model that was trained without a component keeps the demo's settings, so that the two can be compared.
+    fileprivate var isDemoSizeWithAnyConditioning: Bool {
+        guard var demo = try? Self.demoConfiguration() else { return false }
+        demo.unet.augmentTemporalAttention = configuration.unet.augmentTemporalAttention
+        demo.unet.firstFrameConditionMode = configuration.unet.firstFrameConditionMode
+        return configuration == demo
+    }
+}
 
 extension ConsistI2VUNet: DiffusionUNet {
     public static let modelTitle = "ConsistI2V"

@@ -1,16 +1,19 @@
 import Networks
-import Records
 
 extension ConsistI2VSettings {
     public static var options: [SettingOption<Self>] {
-        [presetOption] + samplerOptions + firstFrameOptions + layoutOptions + frameInitOptions
-            + formatOptions + [imageFitOption] + chunkOptions
+        let groups: [[SettingOption<Self>]] = [
+            [presetOption], samplerOptions, ConsistI2VComponent.all.map(\.option), layoutOptions,
+            frameInitOptions,
+            formatOptions, [imageFitOption], chunkOptions,
+        ]
+        return Array(groups.joined())
     }
 
     public static func validate(_ values: GeneratorOptionValues) throws {
         try validateLayout(values)
         guard values["no-frameinit"] != nil else { return }
-        for option in layoutOptions + frameInitOptions where option.declaration.name != "no-frameinit" {
+        for option in layoutOptions + frameInitOptions {
             if let value = values[option.declaration.name] {
                 let text = value == .flag(true) ? "" : " \(value.text)"
                 throw GeneratorError.contradiction("--\(option.declaration.name)\(text)", "--no-frameinit")
@@ -53,17 +56,7 @@ extension ConsistI2VSettings {
         ),
     ]
 
-    private static let firstFrameOptions: [SettingOption<Self>] = [
-        .flag("no-temporal-conditioning", "Disable temporal first-frame conditioning (T.Cond).") {
-            $0.conditioning.temporal = false
-        },
-        .flag("no-spatial-conditioning", "Disable spatial first-frame conditioning (S.Cond).") {
-            $0.conditioning.spatial = false
-        },
-    ]
-
     private static let frameInitOptions: [SettingOption<Self>] = [
-        .flag("no-frameinit", "Disable FrameInit.") { $0.frameInit = nil },
         frameInit(
             "frameinit-filter", .choice(FrequencyFilter.Kind.allCases.map(\.rawValue)),
             "FrameInit: low-pass filter, one of gaussian, butterworth, ideal or box.",
@@ -175,21 +168,5 @@ extension ConsistI2VSettings {
             values["no-chunk-frameinit"] == nil || values["chunks"]?.integer ?? 1 != 1,
             "--no-chunk-frameinit",
             "--chunks 2 or more as well", "a single chunk", "Use --no-frameinit for a video of one chunk.")
-    }
-}
-
-extension Ablation.Component {
-    /// The option that switches it off.
-    package var flag: String {
-        switch self {
-        case .frameInit: "no-frameinit"
-        case .temporalConditioning: "no-temporal-conditioning"
-        case .spatialConditioning: "no-spatial-conditioning"
-        }
-    }
-
-    package init?(flag: String) {
-        guard let component = Self.allCases.first(where: { $0.flag == flag }) else { return nil }
-        self = component
     }
 }

@@ -1,4 +1,5 @@
 import Networks
+import Records
 
 /// All settings that decide a ConsistI2V video, apart from weights and request. Defaults are those of the released
 /// inference configuration.
@@ -81,6 +82,9 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
         try write(to: &values)
         try values.encode(frameInit, forKey: "frameinit")
         try values.encode(conditioning, forKey: "conditioning")
+        for component in furtherRemovals {
+            try values.encode(true, forKey: ConfigName(stringValue: component.option))
+        }
         if layout != .still { try values.encode(layout, forKey: "layout") }
         guard chunks > 1 else { return }
         try values.encode(chunks, forKey: "chunks")
@@ -149,6 +153,7 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
         summary["frameinit"] = frameInit == nil ? "off" : "on"
         summary["temporal_conditioning"] = conditioning.temporal ? "on" : "off"
         summary["spatial_conditioning"] = conditioning.spatial ? "on" : "off"
+        for component in furtherRemovals { summary[component.option] = "true" }
         if noise == .vanilla { summary["noise_alpha"] = nil }
         if let frameInit {
             summary["frameinit_tau"] = "\(frameInit.timestep)"

@@ -44,7 +44,7 @@ package struct ReferenceSetup: Sendable {
         ]
         for setting in original.identity.optionValues {
             if let component = Ablation.Component(rawValue: setting.name) {
-                options[component.flag] = .flag(!original.ablation[component])
+                options[component.declaration.option] = .flag(setting.value == Ablation.level(isOn: false))
             } else {
                 options[setting.name] = OptionValue(parsing: setting.value)
             }

@@ -34,12 +34,17 @@ extension DiffusionModel {
         }
         let origins = zip(Component.allCases, sources).map { "\($0.rawValue) from \($1)" }
         try checkFit(of: configuration, place: "weights \(list)", origins: origins.joined(separator: ", "))
+        let unetPath =
+            if case .path = sources[0] { try locator.file(of: UNet.name, in: sources[0]) } else {
+                String?.none
+            }
         return try DiffusionModel(
             configuration,
             source: { component in
                 guard let part = parts[component] else { preconditionFailure("\(component) was not opened") }
                 return part
-            }, tokenizer: tokenizer, warnings: warnings)
+            }, tokenizer: tokenizer, warnings: warnings,
+            training: unetPath.map { UNetFile($0, givenAs: sources[0].description).training })
     }
 
     /// Sets the U-Net's configuration and the noise schedule.

@@ -68,6 +68,8 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     package let schedule: DDIMSchedule
     /// What was assumed about the user's checkpoint.
     package let warnings: [String]
+    /// nil unless the U-Net is a checkpoint of the user's.
+    let training: TrainingSettings?
     /// The checkpoints that are not official ones.
     private let customFiles: [Component: Checkpoint]
     /// Where each component comes from, for another program that runs the model.
@@ -86,9 +88,9 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     /// - Throws: `GeneratorError.schedulerConfig` and `NetworkError.configuration` for what is not supported.
     package init(
         _ configuration: Configuration, source: (Component) throws -> any WeightSource,
-        tokenizer: Tokenizer? = nil, warnings: [String] = []
+        tokenizer: Tokenizer? = nil, warnings: [String] = [], training: TrainingSettings? = nil
     ) throws {
-        try (configuration.unet as? any CheckedConfig)?.validate()
+        try (configuration.unet as? any CheckedConfig)?.validateSizes()
         try configuration.autoencoder.validate()
         self.configuration = configuration
         self.warnings = warnings
@@ -98,6 +100,7 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
             try source(.unet), try source(.autoencoder), try source(.textEncoder)
         )
         weights = [unet.identity, autoencoder.identity, textEncoder.identity]
+        self.training = [.official, .unverified].contains(unet.identity.provenance) ? nil : training
         let sources: [Component: any WeightSource] = [
             .unet: unet, .autoencoder: autoencoder, .textEncoder: textEncoder,
         ]
@@ -304,7 +307,8 @@ extension DiffusionModel {
                 ?? folder.decode("scheduler/scheduler_config.json"))
         try checkFit(of: configuration, place: folder.path)
         return try DiffusionModel(
-            configuration, source: weights, tokenizer: folder.tokenizer(), warnings: unet?.warnings ?? [])
+            configuration, source: weights, tokenizer: folder.tokenizer(), warnings: unet?.warnings ?? [],
+            training: unet?.training)
     }
 
     /// - Parameter origins: where the components come from, if not all from `place`.

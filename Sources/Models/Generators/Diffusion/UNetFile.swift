@@ -40,14 +40,24 @@ struct UNetFile {
         let file = modelFolder + "/scheduler/scheduler_config.json"
         FileDigests.current.see(file)
         if PathKind(at: file) == .file { return try ModelFolder.decode(file) }
-        let above = modelFolder.parentFolder
-        let run = (above as NSString).lastPathComponent == "checkpoints" ? above.parentFolder : above
-        for folder in [modelFolder, run] {
-            if let schedule = try Self.trainingSchedule(in: folder + "/config.yaml", over: base) {
-                return schedule
-            }
+        for file in trainingFiles {
+            if let schedule = try Self.trainingSchedule(in: file, over: base) { return schedule }
         }
         return nil
+    }
+
+    /// Where the configuration of its training run may be, the nearest first.
+    private var trainingFiles: [String] {
+        let above = modelFolder.parentFolder
+        let run = (above as NSString).lastPathComponent == "checkpoints" ? above.parentFolder : above
+        return [modelFolder, run].map { $0 + "/config.yaml" }
+    }
+
+    var training: TrainingSettings {
+        let blocks = trainingFiles.lazy.compactMap(FileManager.default.contents).compactMap {
+            Self.block("unet_additional_kwargs:", in: $0)
+        }
+        return TrainingSettings(of: given, block: blocks.first ?? "")
     }
 
     var warnings: [String] {
@@ -73,12 +83,7 @@ struct UNetFile {
         guard let bytes = FileManager.default.contents(atPath: file) else {
             throw failure("a file that cannot be read")
         }
-        // Only this block is parsed: the rest may hold Python tags and aliases of any kind.
-        let lines = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
-            .drop { !$0.hasPrefix(scheduleKey) }
-        guard let first = lines.first else { return nil }
-        let block = ([first] + lines.dropFirst().prefix { $0.first?.isWhitespace == true || $0.first == "#" })
-            .map { $0.prefix { $0 != "#" } }.joined(separator: "\n")
+        guard let block = Self.block(scheduleKey, in: bytes) else { return nil }
         guard block.utf8.count <= longestSchedule, block.count(where: { "*[{".contains($0) }) < 2 else {
             throw failure("lists, aliases or a long text")
         }
@@ -88,6 +93,15 @@ struct UNetFile {
         } catch {
             throw failure(ModelFolder.reason(error, format: "YAML"))
         }
+    }
+
+    /// One top-level key with its value. The rest of the file is not parsed, because it may hold Python tags and aliases of any kind.
+    private static func block(_ key: String, in bytes: Data) -> String? {
+        let lines = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
+            .drop { !$0.hasPrefix(key) }
+        guard let first = lines.first else { return nil }
+        return ([first] + lines.dropFirst().prefix { $0.first?.isWhitespace == true || $0.first == "#" })
+            .map { $0.prefix { $0 != "#" } }.joined(separator: "\n")
     }
 
     /// Some keys of a schedule.
@@ -103,5 +117,22 @@ struct UNetFile {
             try schedule.read(keys)
             return schedule
         }
+    }
+}
+
+/// What the configuration of a training run says about its initial noise.
+package struct TrainingSettings: Sendable {
+    /// The path that the user wrote.
+    let checkpoint: String
+    let noise: InitialNoise?
+    let alpha: Double?
+
+    /// - Parameter block: the run's `unet_additional_kwargs`.
+    fileprivate init(of checkpoint: String, block: String) {
+        let method = block.firstMatch(of: #/\bnoise_sampling_method:[ "']*(?:pyoco_)?([a-z]+)/#)
+        let strength = block.firstMatch(of: #/\bnoise_alpha: *([0-9.eE+-]+)/#)
+        self.checkpoint = checkpoint
+        noise = method.flatMap { InitialNoise(rawValue: String($0.1)) }
+        alpha = strength.flatMap { Double($0.1) }
     }
 }

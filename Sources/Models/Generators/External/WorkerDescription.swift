@@ -39,6 +39,12 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
         }
     }
 
+    package struct Component: Sendable, Hashable, Codable {
+        var name: String
+        /// A flag. Its default is the full model's value.
+        var option: String
+    }
+
     package var `protocol`: Int
     package var name: String
     package var version: OptionValue?
@@ -85,6 +91,8 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     package var valueRange: [Double]?
     /// The fields of a request that it cannot use: `prompt`, `negative_prompt`.
     package var ignores: [String]?
+    /// The parts that an ablation can switch off, in the order in which it removes them.
+    var components: [Component]?
 
     /// What a judge's numbers can be.
     package var range: [Double]?

@@ -19,7 +19,8 @@ public struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig,
     /// The kinds of first-frame conditioning that the model has.
     package var conditioning: FirstFrameConditioning {
         FirstFrameConditioning(
-            spatial: firstFrameConditionMode == "concat", temporal: augmentTemporalAttention)
+            spatial: !["input_only", "none"].contains(firstFrameConditionMode),
+            temporal: augmentTemporalAttention)
     }
 
     /// The keys whose values differ from those that the authors' script sets, whatever the file says. It sets three more,
@@ -37,7 +38,7 @@ public struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig,
     }
 
     package func validate() throws {
-        try unet.validate()
+        try validateSizes()
         try require(unet.$useLinearProjection, "true") { $0 }
         try require($useTemporal, "true") { $0 }
         try require($temporalPositionEmbedding, "rotary") { $0 == "rotary" }
@@ -45,6 +46,10 @@ public struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig,
         try require($firstFrameConditionMode, "concat or input_only") {
             ["concat", "input_only"].contains($0)
         }
+    }
+
+    package func validateSizes() throws {
+        try unet.validate()
         try requirePositive($temporalHeads)
         try unet.requireWidths("multiples of 32, of the groups and of the head counts") {
             $0 % temporalHeads == 0 && $0 % 32 == 0

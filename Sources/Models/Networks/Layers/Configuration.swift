@@ -140,4 +140,10 @@ extension NetworkConfig {
 package protocol CheckedConfig: NetworkConfig {
     /// - Throws: `NetworkError.configuration` naming the key of a value that is not supported.
     func validate() throws
+    /// The same without the features that only our implementation lacks.
+    func validateSizes() throws
+}
+
+extension CheckedConfig {
+    package func validateSizes() throws { try validate() }
 }

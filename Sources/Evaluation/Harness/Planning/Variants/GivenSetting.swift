@@ -100,7 +100,7 @@ extension GivenSetting {
         let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         let name = parts[0].drop { $0 == "-" }
         let levels = try Self.levels(in: parts.count == 2 ? parts[1] : "", of: text)
-        let component = ["frameinit", "tcond", "scond"].spelt(like: String(name))
+        let component = ConsistI2VGenerator.descriptor.components.map(\.name).spelt(like: String(name))
         let mayBeEmpty = Spelling(String(name)) == Spelling(VariantSetting.negativePrompt)
         guard !name.isEmpty, parts.count == 2, mayBeEmpty || !levels.contains("") else {
             throw RunnerError.option(

@@ -12,12 +12,12 @@ protocol ModelFactory {
     var settingNames: [String] { get }
     /// The setting that one of i2vbench's options stands for, such as `num_inference_steps` for `steps`.
     func setting(withAlias alias: String) -> String?
-    /// The settings that switch off the paper's three components; empty for a model without them.
-    var componentFlags: [Ablation.Component: String] { get }
+    /// The parts that an ablation can switch off.
+    var components: [ModelComponent] { get }
     /// - Parameter values: by `settingNames`.
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator
     /// What `build` has made of these values, with other components.
-    mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to components: Ablation) throws
+    mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to row: Ablation) throws
         -> BuiltGenerator
 }
 
@@ -65,17 +65,14 @@ struct BundledFactory: ModelFactory {
 
     func setting(withAlias alias: String) -> String? { nil }
 
-    var componentFlags: [Ablation.Component: String] {
-        guard type.descriptor.isAblatable else { return [:] }
-        return Dictionary(uniqueKeysWithValues: Ablation.Component.allCases.map { ($0, $0.flag) })
-    }
+    var components: [ModelComponent] { type.descriptor.components }
 
-    func ablate(_ built: BuiltGenerator, _ values: SettingValues, to components: Ablation) throws
+    func ablate(_ built: BuiltGenerator, _ values: SettingValues, to row: Ablation) throws
         -> BuiltGenerator
     {
         var ablated = built
         if let ablation = built.generator.abilities.ablation {
-            ablated.generator = try ablation.make(components)
+            ablated.generator = try ablation.make(row)
         }
         return ablated
     }
@@ -143,7 +140,8 @@ extension BundledGenerator {
     ///
     /// - Throws: `GeneratorError` for settings that contradict each other.
     package static func check(_ given: [GivenSetting]) throws {
-        let fixed = given.filter { !$0.isFactor || Ablation.Component(flag: $0.name) == nil }
+        let flags = descriptor.components.map(\.option)
+        let fixed = given.filter { !$0.isFactor || !flags.contains($0.name) }
         let declared = Dictionary(uniqueKeysWithValues: settings.map { ($0.name, $0) })
         let values = SettingValues(fixed.map { ($0.name, $0.values[0]) }) { $1 }.filter {
             !$0.value.isDefault
@@ -200,14 +198,14 @@ struct CustomFactory: ModelFactory {
 
     func setting(withAlias alias: String) -> String? { first.option(withAlias: alias) }
 
-    var componentFlags: [Ablation.Component: String] { first.componentFlags }
+    var components: [ModelComponent] { first.components }
 
-    mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to components: Ablation) throws
+    mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to row: Ablation) throws
         -> BuiltGenerator
     {
         var values = values
-        for (component, flag) in componentFlags where !components[component] {
-            values[flag] = .init(.flag(true))
+        for component in components where !row.has(component) {
+            values[component.option] = .init(.flag(component.offValue))
         }
         return try build(values)
     }
@@ -219,8 +217,8 @@ struct CustomFactory: ModelFactory {
     mutating func build(_ values: SettingValues, reference: ReferenceSetup?) throws -> BuiltGenerator {
         let options = values.filter { first.optionNames.contains($0.key) }
         // A switch with several values is an ablation, whose full model has none of them.
-        let dropsSwitch = componentFlags.values.contains {
-            options[$0] == nil && first.options[$0] == .flag(true)
+        let dropsSwitch = components.contains {
+            options[$0.option] == nil && first.options[$0.option] == .flag($0.offValue)
         }
         let isFirst =
             count == 0 && !dropsSwitch && options.allSatisfy { firstValues[$0.key] == $0.value.parsed }
@@ -232,13 +230,9 @@ struct CustomFactory: ModelFactory {
                 Self.program(path, options, required: Array(options.keys)), processes, sources,
                 reference: reference)
         count += 1
-        var shown = generator.options.filter { !componentFlags.values.contains($0.key) }.map { name, value in
+        let flags = components.map(\.option)
+        let shown = generator.options.filter { !flags.contains($0.key) }.map { name, value in
             VariantSetting(name, VariantSetting.text(ofNumber: value.text))
-        }
-        if let components = generator.components {
-            shown += Ablation.Component.allCases.map {
-                VariantSetting($0.rawValue, Ablation.level(isOn: components[$0]))
-            }
         }
         let ignored = generator.ignoresNegativePrompt ? [VariantSetting.negativePrompt] : []
         return BuiltGenerator(generator: generator, networks: count, values: shown, ignored: ignored)
@@ -268,7 +262,7 @@ struct ReferenceFactory: ModelFactory {
         adapter.settingNames.filter { $0 != ReferenceSetup.modelOption } + Self.resolvedSettings
     }
 
-    var componentFlags: [Ablation.Component: String] { bundled.componentFlags }
+    var components: [ModelComponent] { bundled.components.filter(adapter.components.contains) }
 
     func setting(withAlias alias: String) -> String? { nil }
 
@@ -276,11 +270,11 @@ struct ReferenceFactory: ModelFactory {
         try adapted(bundled.build(values), values)
     }
 
-    mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to components: Ablation) throws
+    mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to row: Ablation) throws
         -> BuiltGenerator
     {
         let original = try bundled.build(values)
-        return try adapted(bundled.ablate(original, values, to: components), values)
+        return try adapted(bundled.ablate(original, values, to: row), values)
     }
 
     private mutating func adapted(_ original: BuiltGenerator, _ values: SettingValues) throws

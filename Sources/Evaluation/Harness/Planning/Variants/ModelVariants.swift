@@ -27,33 +27,33 @@ struct ModelVariants {
     private let choice: ChosenGenerator
     /// The settings that the model has, under its own names for them.
     private let given: [GivenSetting]
-    /// The settings that switch off components.
-    private let flags: [Ablation.Component: String]
+    private let components: [ModelComponent]
     private let factors: [SettingLevels]
     private let rows: [Ablation]
-    private let study: Study
+    private let study: RequestedStudy
     private let studyOrigin: VariantSetting.Origin
 
-    /// Options that take effect only together with others. A generator's identity has them only then.
-    private static let conditional: Set = [
-        "alpha", VariantSetting.noiseStep, "ds", "dt", VariantSetting.stopFrequency, "frameinit-filter",
+    static let frameInitSettings: Set = [
+        VariantSetting.noiseStep, "ds", "dt", VariantSetting.stopFrequency, "frameinit-filter",
         "filter-order",
     ]
+    /// Options that take effect only together with others. A generator's identity has them only then.
+    private static let conditional = frameInitSettings.union(["alpha"])
 
     /// - Throws: `RunnerError` for a level that is given twice, and for a study that the model cannot take part in.
     init(
-        _ choice: ChosenGenerator, settings: [GivenSetting], flags: [Ablation.Component: String],
-        study: Study, studyOrigin: VariantSetting.Origin
+        _ choice: ChosenGenerator, settings: [GivenSetting], components: [ModelComponent],
+        study: RequestedStudy, studyOrigin: VariantSetting.Origin
     )
         throws
     {
-        let canAblate = !flags.isEmpty
+        let canAblate = !components.isEmpty
         var rows = [Ablation()]
         switch study {
         case .single: break
-        case .ablation(let ablations):
+        case .ablation(let named):
             guard canAblate else { throw RunnerError.notAblatable(generator: choice.id) }
-            rows = ablations
+            rows = try named.variants(of: components)
         case .grid(let grid):
             guard canAblate, choice.original != nil else {
                 throw RunnerError.noFrameInit(generator: choice.id)
@@ -63,8 +63,8 @@ struct ModelVariants {
         var factors: [SettingLevels] = []
         for setting in settings where setting.isFactor {
             let levels = try SettingLevels(setting, keepsDescendingOrder: study.isGrid)
-            if let component = flags.first(where: { $0.value == setting.name })?.key {
-                rows = try Self.rows(rows, varying: component, setting)
+            if let component = components.first(where: { $0.option == setting.name }) {
+                rows = try Self.rows(rows, varying: component, among: components, setting)
             } else {
                 factors.append(levels)
             }
@@ -72,7 +72,7 @@ struct ModelVariants {
         self.choice = choice
         self.factors = factors
         self.rows = rows
-        self.flags = flags
+        self.components = components
         self.study = study
         self.studyOrigin = studyOrigin
         given = settings
@@ -80,25 +80,22 @@ struct ModelVariants {
 
     /// A list of values for a switch such as `no-frameinit` is an ablation.
     private static func rows(
-        _ rows: [Ablation], varying component: Ablation.Component, _ setting: GivenSetting
+        _ rows: [Ablation], varying component: ModelComponent, among components: [ModelComponent],
+        _ setting: GivenSetting
     )
         throws -> [Ablation]
     {
         let states = try setting.values.map { value in
             if value.isDefault { return true }
             guard
-                case .flag(let isOff)? = GeneratorOption(setting.name, .flag, help: "").value(of: value.text)
+                case .flag(let flag)? = GeneratorOption(setting.name, .flag, help: "").value(of: value.text)
             else {
                 throw setting.error(expected: "true or false", found: value.text, advice: "It is a switch.")
             }
-            return !isOff
+            return flag != component.offValue
         }
         return [true, false].filter(states.contains).flatMap { isOn in
-            rows.map { row in
-                var row = row
-                row[component] = row[component] && isOn
-                return row
-            }
+            rows.map { row in components.ablation { !row.has($0) || $0 == component && !isOn } }
         }.uniqued()
     }
 
@@ -143,11 +140,11 @@ struct ModelVariants {
         let model = choice.name ?? ownTitle ?? titles.compactMap(\.self).min() ?? choice.id
         var planned = Planned(warnings: warnings.uniqued() + levelsWithoutEffect(in: variants, of: model))
         // An option may have switched off what a row of the ablation switches off.
-        for alike in variants.grouped(by: { Place(choices: $0.choices, row: components(of: $0)) }) {
+        for alike in variants.grouped(by: { Place(choices: $0.choices, row: ablation(of: $0)) }) {
             planned.systems.append(system(alike[0], of: model, defaults))
             planned.warnings += alike.dropFirst().map {
-                "“\($0.row.title(of: model))” is left out: with its options, it is the same as "
-                    + "“\(alike[0].row.title(of: model))”"
+                "the row “\($0.row.label ?? "full")” of “\(model)” is left out: with its options and weights, it is the same "
+                    + "as the row “\(alike[0].row.label ?? "full")”"
             }
         }
         planned.unused = given.map(\.name).filter { name in
@@ -195,8 +192,8 @@ struct ModelVariants {
         choice.original != nil && Self.conditional.contains(name)
     }
 
-    private func components(of variant: Variant) -> Ablation {
-        variant.built.generator.components ?? Ablation()
+    private func ablation(of variant: Variant) -> Ablation {
+        variant.built.generator.currentAblation ?? Ablation()
     }
 
     private func ablate(
@@ -204,10 +201,9 @@ struct ModelVariants {
     )
         throws -> BuiltGenerator
     {
-        guard row != Ablation(), var components = built.generator.components else { return built }
+        guard row != Ablation(), let current = built.generator.currentAblation else { return built }
         // What an option has switched off stays off in every row.
-        for component in Ablation.Component.allCases where !row[component] { components[component] = false }
-        return try factory.ablate(built, values, to: components)
+        return try factory.ablate(built, values, to: components.ablation { !row.has($0) || !current.has($0) })
     }
 
     private func variant(
@@ -215,7 +211,7 @@ struct ModelVariants {
     ) -> Variant {
         let identified = choice.bundled == nil ? [] : built.generator.identity.optionValues
         var settings = Dictionary((identified + built.values).map { ($0.name, $0.value) }) { $1 }
-        for (name, value) in values where !flags.values.contains(name) {
+        for (name, value) in values where !components.contains(where: { $0.option == name }) {
             let effect = name == VariantSetting.stopFrequency ? "ds" : name
             // The identity of a layout video is its hash, and that of τ = 1000 is 999.
             if !isConditional(name) || settings[effect] != nil,
@@ -229,6 +225,12 @@ struct ModelVariants {
             settings[choice.factor] = settings[choice.factor] ?? choice.level.label
         }
         for name in built.ignored { settings[name] = nil }
+        if let current = built.generator.currentAblation {
+            for component in components {
+                settings[component.option] = nil
+                settings[component.name] = Ablation.level(isOn: current.has(component))
+            }
+        }
         return Variant(
             built: built, choices: combination.filter { settings[$0.factor] != nil }, values: values,
             row: row,
@@ -284,18 +286,18 @@ extension ModelVariants {
     private func settings(of variant: Variant, _ defaults: (VariantSetting) -> VariantSetting.Origin)
         -> [VariantSetting]
     {
-        func origin(_ name: String) -> VariantSetting.Origin? { given.first { $0.name == name }?.origin }
-        let names = variant.choices.map(\.factor) + variant.settings.keys.sorted()
-        return names.uniqued().map { name in
+        // Stored toggles have the paper's three. Reports know the others by their kind, in the model's order.
+        let further = components.map(\.name).filter {
+            !components.includesPaperComponents || Ablation.Component(rawValue: $0) == nil
+        }
+        let others = variant.settings.keys.sorted().filter { !further.contains($0) }
+        return (variant.choices.map(\.factor) + others + further).uniqued().map { name in
             var setting = VariantSetting(name, variant.settings[name] ?? "", origin: origin(name))
             setting.level = variant.choices.first { $0.factor == name }?.level.label
-            if let component = Ablation.Component(rawValue: name), let flag = flags[component] {
-                let isVaried = Set(rows.map { $0[component] }).count > 1
-                let isAblated = rows.contains { !$0[component] }
-                setting.origin = origin(flag) ?? (isAblated ? studyOrigin : nil)
-                setting.level =
-                    isVaried && origin(flag) == nil || isVariedFlag(component)
-                    ? setting.value : nil
+            if let component = components.first(where: { $0.name == name }) {
+                setting.origin = origin(of: component, in: variant)
+                setting.level = isFactor(component) ? setting.value : nil
+                setting.kind = further.contains(name) ? .component : nil
             }
             if ["ds", "dt"].contains(name) {
                 setting.origin = setting.origin ?? origin(VariantSetting.stopFrequency)
@@ -305,12 +307,21 @@ extension ModelVariants {
         }
     }
 
-    private func isVariedFlag(_ component: Ablation.Component) -> Bool {
-        given.contains { $0.name == flags[component] && $0.isFactor }
+    private func origin(_ name: String) -> VariantSetting.Origin? { given.first { $0.name == name }?.origin }
+
+    private func origin(of component: ModelComponent, in variant: Variant) -> VariantSetting.Origin? {
+        if variant.built.generator.abilities.trainedWithout.contains(component) { return .checkpoint }
+        let isAblated = rows.contains { !$0.has(component) }
+        return origin(component.option) ?? (isAblated ? studyOrigin : nil)
+    }
+
+    private func isFactor(_ component: ModelComponent) -> Bool {
+        if let flag = given.first(where: { $0.name == component.option }) { return flag.isFactor }
+        return Set(rows.map { $0.has(component) }).count > 1
     }
 }
 
-extension Study {
+extension RequestedStudy {
     fileprivate var isGrid: Bool { if case .grid = self { true } else { false } }
 }
 

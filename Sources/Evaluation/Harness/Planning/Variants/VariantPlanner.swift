@@ -61,7 +61,7 @@ struct VariantPlanner {
         throws
     {
         var configuration = configuration
-        if case .grid(let grid) = configuration.study {
+        if case .grid(let grid) = configuration.requestedStudy {
             for name in ["ds", "dt"] { configuration.generatorOptions[name] = nil }
             configuration.settings = grid.factors + configuration.settings
         }
@@ -88,6 +88,9 @@ struct VariantPlanner {
         collectSystems(of: models)
         if models.contains(where: { !$0.isControl }) { warnings = suiteSettings.warnings }
         warnings += models.flatMap(\.planned.warnings).uniqued()
+        let retrained = RetrainedAblation(systems)
+        systems = retrained.systems
+        warnings += retrained.warnings
         nameUnusedSettings(of: models)
     }
 
@@ -131,9 +134,10 @@ struct VariantPlanner {
         guard let type = choice.original else {
             return try CustomFactory(choice, settings: settings, configuration, resolver)
         }
-        let bundled = BundledFactory(
+        var bundled = BundledFactory(
             type, setup, weights: weights, standsInForOfficial: resolver.hasStandInGenerators)
         guard choice.bundled == nil else { return bundled }
+        bundled.setup.runsAuthorsCode = true
         let own = settings.filter { !bundled.settingNames.contains($0.name) }
         return ReferenceFactory(
             bundled: bundled, adapter: try CustomFactory(choice, settings: own, configuration, resolver))
@@ -141,8 +145,8 @@ struct VariantPlanner {
 
     private func variants(of model: Model) throws -> ModelVariants {
         try ModelVariants(
-            model.choice, settings: model.settings, flags: model.factory.componentFlags,
-            study: model.isControl ? .single : configuration.study,
+            model.choice, settings: model.settings, components: model.factory.components,
+            study: model.isControl ? .single : configuration.requestedStudy,
             studyOrigin: configuration.studyOrigin)
     }
 

@@ -60,6 +60,7 @@ def serve(answer: "Callable[[Fields], Any]", load: "Callable[[Fields], Any] | No
     `load` is called with the options of the first request, before `answer`. Its time does not count as generating.
     With `restart` in the description, variants share a process if they agree in the options that it lists or `load` reads.
     The files that the process reads identify the model. `files` adds to them, and `ignored_files` excludes files or folders.
+    `components` maps the names of the parts that an ablation removes to their flags, such as {"Memory": "use_memory"}.
     """
     with i2vbench_reads.unwatched():
         _describe(description)
@@ -110,6 +111,9 @@ def _describe(description: Fields) -> None:
         declared = set(description.get("options") or {})
         read = declared if _ALL_OPTIONS in _usage.options else declared & _usage.options
         description["restart"] = sorted(read.union(description["restart"]))
+    if isinstance(description.get("components"), dict):
+        # As a list, because their order matters.
+        description["components"] = [{"name": name, "option": flag} for name, flag in description["components"].items()]
     description["files"] = [os.path.abspath(path) for path in description.get("files") or []]
     _usage.start_path = list(sys.path)
     # Earlier processes have imported these while they worked. By now, they may come from another checkout.

@@ -1,0 +1,97 @@
+import Records
+
+/// The variants of an ablation as the user has named them. What they are depends on the components of each model.
+package struct AblationRows: Sendable, Hashable {
+    private enum Row: Hashable {
+        case chain, factorial
+        case without([String])
+    }
+
+    private let rows: [Row]
+    private let text: String
+
+    /// The full model, then each row without one more component.
+    package static let standard = "paper"
+
+    /// Reads comma-separated rows. Each names what is switched off, joined by `+`. `full` switches nothing off, and `paper` and
+    /// `factorial` stand for several rows. The names that tables print work too, in any letter case: `w/o FrameInit & T.Cond.`.
+    package init(_ text: String) {
+        self.text = text
+        // A label of three or more components has commas of its own.
+        let joined = text.replacing(#/w/o(?:(?!w/o)[^&])*&/#.ignoresCase()) {
+            $0.0.replacing(", ", with: "+")
+        }
+        rows = joined.split(separator: ",", omittingEmptySubsequences: false).map { part in
+            let row = part.filter { !$0.isWhitespace }.lowercased()
+            switch row {
+            case Self.standard: return .chain
+            case "factorial": return .factorial
+            case "full": return .without([])
+            default:
+                let names = row.trimmingPrefix("w/o").split(omittingEmptySubsequences: false) {
+                    "+&".contains($0)
+                }
+                return .without(names.map(String.init))
+            }
+        }
+    }
+
+    init(_ ablations: [Ablation]) {
+        rows = ablations.map { .without($0.removed) }
+        text = ablations.map { $0.label ?? "full" }.joined(separator: ",")
+    }
+
+    /// What the only variant lacks; nil if there are several.
+    package var single: [String]? {
+        guard rows.count == 1, case .without(let names) = rows[0] else { return nil }
+        return names
+    }
+
+    /// - Throws: `RunnerError.option` for a component that is not among these, and for a variant that is there twice.
+    package func variants(of components: [ModelComponent]) throws -> [Ablation] {
+        let variants = try rows.flatMap { row -> [Ablation] in
+            switch row {
+            case .chain: return components.chainRows
+            case .factorial:
+                guard components.count > ModelComponent.mostInFactorial else {
+                    return components.factorialRows
+                }
+                throw RunnerError.option(
+                    "--factorial", expected: "at most \(ModelComponent.mostInFactorial) components",
+                    found: "\(components.count)", advice: "Choose the variants with --rows.")
+            case .without(let names):
+                let removed = try names.map { try Self.component(called: $0, among: components) }
+                return [components.ablation(without: removed.contains)]
+            }
+        }
+        guard Set(variants).count == variants.count else {
+            throw RunnerError.option(
+                "--rows", expected: "each variant once", found: text, advice: "Remove the duplicates.")
+        }
+        return variants
+    }
+
+    /// `full, paper, factorial, or frameinit, tcond and scond joined by +`
+    package static func expected(of components: [ModelComponent]) -> String {
+        let names = components.map(word)
+        let others = names.dropLast().joined(separator: ", ")
+        let list = others.isEmpty ? names.joined() : "\(others) and \(names[names.count - 1]) joined by +"
+        return "full, paper, factorial, or \(list)"
+    }
+
+    private static func word(for component: ModelComponent) -> String {
+        component.name.lowercased().filter { $0.isLetter || $0.isNumber }
+    }
+
+    private static func component(called name: String, among components: [ModelComponent]) throws
+        -> ModelComponent
+    {
+        // The paper's tables abbreviate FrameInit.
+        let spellings = [Spelling(name)] + (Spelling(name) == Spelling("F.I.") ? [Spelling("FrameInit")] : [])
+        if let found = components.first(where: { spellings.contains(Spelling($0.name)) }) { return found }
+        let example = components.indices.map { components[...$0].map(word).joined(separator: "+") }
+        throw RunnerError.option(
+            "--rows", expected: expected(of: components), found: name,
+            advice: "For example --rows full,\(example.joined(separator: ",")).")
+    }
+}

@@ -1,0 +1,92 @@
+import Files
+import Generators
+
+/// Joins checkpoints that were trained without some components into the ablation of one model.
+///
+/// Their weights then are no factor of their own, because they only express which components a variant has.
+struct RetrainedAblation {
+    private(set) var systems: [PlannedSystem]
+    private(set) var warnings: [String] = []
+
+    init(_ planned: [PlannedSystem]) {
+        systems = planned
+        let candidates = planned.indices.filter {
+            planned[$0].weightsSetting != nil && planned[$0].system.toggles != nil
+        }
+        for ofCode in candidates.grouped(by: { planned[$0].codeTitle }) {
+            let checkpoints = Set(ofCode.map { planned[$0].trainedWithout })
+            guard checkpoints.count > 1 else { continue }
+
+            let groups = ofCode.grouped { planned[$0].fixedSettings }
+            let ablations = groups.filter(isAblation)
+            for members in ablations {
+                let first = planned[members[0]]
+                join(
+                    members,
+                    as: groups.count == 1 ? first.codeTitle : first.system.model ?? first.system.title)
+            }
+            if ablations.isEmpty, groups.count > 1 { warnOfDifferences(among: groups.map { planned[$0[0]] }) }
+        }
+    }
+
+    /// Whether the components tell the checkpoints apart, and also the variants.
+    private func isAblation(_ members: [Int]) -> Bool {
+        let variants = members.map { systems[$0] }
+        let checkpoints = variants.uniqued(by: \.weightsSetting)
+        let places = variants.uniqued { [$0.system.toggles?.removed ?? [], $0.levels] }
+        return checkpoints.count > 1 && Set(checkpoints.map(\.trainedWithout)).count == checkpoints.count
+            && places.count == variants.count
+    }
+
+    private mutating func join(_ members: [Int], as model: String) {
+        let rows = members.compactMap { systems[$0].system.toggles }
+        let varied = (systems[members[0]].abilities?.components ?? []).filter { component in
+            Set(rows.map { $0.has(component) }).count > 1
+        }
+        for index in members {
+            systems[index].system.model = model
+            systems[index].system.settings = systems[index].system.settings?.map { setting in
+                var changed = setting
+                if setting.name == VariantSetting.weights { changed.level = nil }
+                if varied.contains(where: { $0.name == setting.name }) { changed.level = setting.value }
+                return changed
+            }
+        }
+    }
+
+    private mutating func warnOfDifferences(among variants: [PlannedSystem]) {
+        let all = variants.map(\.fixedSettings)
+        let names = Set(all.flatMap(\.keys)).filter { name in Set(all.map { $0[name] }).count > 1 }
+        warnings.append(
+            "the checkpoints have different components, but form no ablation, because their variants also differ in "
+                + names.sorted().joined(separator: ", "))
+    }
+}
+
+extension PlannedSystem {
+    fileprivate var weightsSetting: String? {
+        system.settings?.first { $0.name == VariantSetting.weights }?.value
+    }
+
+    fileprivate var trainedWithout: [ModelComponent] { abilities?.trainedWithout ?? [] }
+
+    /// The name of the bundled model, or that of the adapter for the authors' code.
+    fileprivate var codeTitle: String { custom?.title ?? ConsistI2VGenerator.descriptor.title }
+
+    /// Without the weights, the components and their flags, and the settings that exist only with a component.
+    private var otherSettings: [VariantSetting] {
+        let components = (abilities?.components ?? []).flatMap { [$0.name, $0.option] }
+        let ignored = ModelVariants.frameInitSettings.union(components + [VariantSetting.weights])
+        return (system.settings ?? []).filter {
+            $0.level != nil && ModelVariants.frameInitSettings.contains($0.name) || !ignored.contains($0.name)
+        }
+    }
+
+    fileprivate var fixedSettings: [String: String] {
+        Dictionary(otherSettings.filter { $0.level == nil }.map { ($0.name, $0.value) }) { first, _ in first }
+    }
+
+    fileprivate var levels: [String] {
+        otherSettings.compactMap { setting in setting.level.map { "\(setting.name)=\($0)" } }
+    }
+}
