@@ -36,6 +36,27 @@ public struct MetricDescriptor: Sendable, Hashable {
             family: family)
         (self.range, self.inputs) = (range, inputs)
         (self.features, self.imageFeatures) = (features, imageFeatures)
+        boxedInfo.declaredTraits = MetricTraits(family: family, inputs: inputs)
+    }
+
+    /// How reports judge the metric.
+    package var traits: MetricTraits {
+        get { info.declaredTraits ?? MetricTraits(family: info.family, inputs: inputs) }
+        set { info.declaredTraits = newValue }
+    }
+
+    /// - Parameter rewards: nil for what follows from the family and the inputs.
+    package func withTraits(
+        margin: MetricTraits.Margin, shortTitle: String? = nil, rewards: Set<MetricTraits.Defect>? = nil,
+        reads: MetricTraits.Reading = .video, quantity: MetricTraits.Quantity? = nil
+    ) -> MetricDescriptor {
+        var descriptor = self
+        descriptor.traits.margin = margin
+        descriptor.traits.shortTitle = shortTitle
+        descriptor.traits.rewards = rewards ?? traits.rewards
+        descriptor.traits.reads = reads
+        descriptor.traits.quantity = quantity
+        return descriptor
     }
 
     /// Declares which parts of the metric's scores are per-frame values. No other part is treated as such.

@@ -14,7 +14,8 @@ package struct AestheticQuality: PerVideoMetric {
         id: "aesthetic_quality", version: 1, family: .realism, title: "Aesthetic quality",
         range: -10...10, direction: .higher, features: [.aestheticScores],
         source: "VBench aesthetic_quality; LAION aesthetic-predictor"
-    ).withCurve(FrameCurve("per_frame"), over: .frames)
+    ).withTraits(margin: .points(1.5), shortTitle: "Aesth.", reads: .separateFrames).withCurve(
+        FrameCurve("per_frame"), over: .frames)
 
     package var extractors: [ExtractorRegistration] { [.aesthetic] }
 

@@ -12,7 +12,8 @@ package struct AppearanceStyle: PerVideoMetric {
         id: "appearance_style", version: 1, family: .text, title: "Appearance style", range: -1...1,
         direction: .higher, inputs: [.styleLabel], features: [.clipOpenAIPIL, .clipStyle77],
         source: "VBench appearance_style", terms: "similarity"
-    ).withCurve(FrameCurve("similarity", listedAs: "appearance"), over: .frames)
+    ).withTraits(margin: .points(0.5), reads: .separateFrames).withCurve(
+        FrameCurve("similarity", listedAs: "appearance"), over: .frames)
 
     /// Parts: `similarity`, for every frame.
     /// - Throws: `MetricError.missingInput` without a label.

@@ -15,7 +15,8 @@ public struct BackgroundConsistency: PerVideoMetric {
         direction: .higher, features: [.clipVBenchFloat],
         source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench background_consistency",
         terms: "cos_previous"
-    ).withFrameValues(FrameConsistency.axes, curve: FrameConsistency.curve)
+    ).withTraits(margin: .points(0.3), shortTitle: "Backgr.").withFrameValues(
+        FrameConsistency.axes, curve: FrameConsistency.curve)
 
     public func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 2)

@@ -12,7 +12,8 @@ public struct CLIPSIM: PerVideoMetric {
         id: "clipsim", version: 1, family: .text, title: "CLIPSIM", range: -1...1, direction: .higher,
         inputs: [.prompt],
         features: [.clipOpenAIPIL, .clipText77], source: "GODIVA (arXiv 2104.14806); CLIP ViT-B/32"
-    ).withCurve(FrameCurve("similarity", listedAs: "clipsim"), over: .frames)
+    ).withTraits(margin: .points(0.5), reads: .separateFrames).withCurve(
+        FrameCurve("similarity", listedAs: "clipsim"), over: .frames)
 
     /// Parts: `similarity`, for every frame.
     /// - Throws: `MetricError.missingInput` without a prompt.

@@ -14,7 +14,8 @@ package struct TorchMetricsCLIPScore: SetMetric {
         id: "clipsim@torchmetrics", version: 1, family: .text, title: "CLIPSIM (TorchMetrics)", range: 0...1,
         direction: .higher, inputs: [.prompt], features: [.clipOpenAIPIL, .clipText77],
         source: "TorchMetrics CLIPScore, used by ConsistI2V (arXiv 2402.04324, appendix B)", scale: 1,
-        decimals: 4)
+        decimals: 4
+    ).withTraits(margin: .points(0.5), reads: .separateFrames)
 
     package func evaluate(_ set: any FeatureSet, against reference: ReferenceSet?) throws -> SetValue {
         var sums: [(cosines: Double, frames: Int)] = []

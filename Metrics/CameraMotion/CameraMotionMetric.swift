@@ -14,7 +14,8 @@ package struct CameraMotionMetric: PerVideoMetric {
         id: "camera_motion", version: 1, family: .text, title: "Camera motion", range: 0...1,
         direction: .higher, inputs: [.cameraMovement], features: [.cameraTracks],
         source: "VBench-I2V camera_motion; CoTracker2 (arXiv 2307.07635)",
-        isRate: true)
+        isRate: true
+    ).withTraits(margin: .points(8))
 
     package var extractors: [ExtractorRegistration] { [.coTracker] }
 

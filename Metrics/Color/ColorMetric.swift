@@ -15,7 +15,8 @@ package struct ColorMetric: PerVideoMetric {
     package let descriptor = MetricDescriptor(
         id: "color", version: 1, family: .text, title: "Color", range: 0...1, direction: .higher,
         inputs: [.colorLabel], features: [.gritCaptions], source: "VBench color"
-    ).withCurve(FrameCurve("success", continuesAcrossClips: false), over: .sampled)
+    ).withTraits(margin: .points(8), reads: .separateFrames).withCurve(
+        FrameCurve("success", continuesAcrossClips: false), over: .sampled)
 
     /// Parts: `success`, 0 or 1 for each frame that counts.
     /// - Throws: `MetricError.missingInput` without the labels, `.leftOut` if no frame counts or the colour is unknown.

@@ -31,6 +31,9 @@ public struct DynamicDegree: PerVideoMetric {
             features: [isBinary ? .raftMotion8 : .raftFlow8],
             source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench dynamic_degree",
             scale: isBinary ? 100 : 1, isRate: isBinary
+        ).withTraits(
+            margin: isBinary ? .points(8) : .percent(10), shortTitle: isBinary ? "Dyn. degree" : nil,
+            quantity: .motion
         ).withFrameValues(
             ["top5": axis, "mean_magnitude": axis], curve: isBinary ? nil : Self.curve)
     }

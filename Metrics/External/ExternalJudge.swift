@@ -69,6 +69,8 @@ package final class ExternalJudge: Metric {
             unit: about.unit ?? "1", range: ends[0]...ends[1], direction: direction, inputs: inputs,
             features: [],
             source: "an external program: \(program.name)", scale: 1, decimals: 2)
+        // As when its results are read back, where there is no descriptor.
+        descriptor.info.declaredTraits = nil
         let files = worker.optionFiles
         code = try history.code(of: worker) { [worker] in Self.settings(of: worker, options: $0) }
         worker.code = code

@@ -28,7 +28,8 @@ public struct FID: FrechetMetric {
         descriptor = MetricDescriptor(
             id: "fid@\(form.rawValue)", version: 1, family: .realism, title: title, range: 0...1e12,
             direction: .lower, inputs: [.referenceSet], features: [key],
-            source: "Heusel et al. 2017 (arXiv 1706.08500); \(source)", scale: 1)
+            source: "Heusel et al. 2017 (arXiv 1706.08500); \(source)", scale: 1
+        ).withTraits(margin: .percent(5), reads: .separateFrames, quantity: .frechetDistance)
     }
 
     public func demands(framesPerSecond: Double) -> MetricDemands { MetricDemands(vectors: 2) }

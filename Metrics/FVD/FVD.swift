@@ -29,7 +29,8 @@ public struct FVD: FrechetMetric {
             range: 0...1e12, direction: .lower, inputs: [.referenceSet],
             features: [isTATS ? .i3dTATS : .i3dStyleGANV],
             source: isTATS ? "TATS (arXiv 2204.03638), used by ConsistI2V" : "StyleGAN-V (arXiv 2112.14683)",
-            scale: 1)
+            scale: 1
+        ).withTraits(margin: .percent(5), quantity: .frechetDistance)
     }
 
     /// Frames that I3D reads.

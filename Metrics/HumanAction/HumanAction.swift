@@ -15,7 +15,8 @@ package struct HumanAction: PerVideoMetric {
     package let descriptor = MetricDescriptor(
         id: "human_action", version: 1, family: .text, title: "Human action", range: 0...1,
         direction: .higher, inputs: [.actionLabel], features: [.umtLogits, .actionClass],
-        source: "VBench human_action; Unmasked Teacher (arXiv 2303.16058)", isRate: true)
+        source: "VBench human_action; Unmasked Teacher (arXiv 2303.16058)", isRate: true
+    ).withTraits(margin: .points(8))
 
     package var extractors: [ExtractorRegistration] { [.umt, .actionClasses] }
 

@@ -15,7 +15,7 @@ package struct I2VBackground: PerVideoMetric {
         id: "i2v_background", version: 1, family: .inputImage, title: "I2V background",
         range: 0...1, direction: .higher, inputs: [.firstFrame], features: [.dreamSimFrame],
         imageFeatures: [.dreamSimImage], source: "VBench-I2V i2v_background; DreamSim (arXiv 2306.09344)"
-    ).withFrameValues(I2VSubject.axes, curve: I2VSubject.curve)
+    ).withTraits(margin: .points(0.4)).withFrameValues(I2VSubject.axes, curve: I2VSubject.curve)
 
     package var extractors: [ExtractorRegistration] { [.dreamSim] }
 

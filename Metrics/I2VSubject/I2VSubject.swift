@@ -19,7 +19,7 @@ public struct I2VSubject: PerVideoMetric {
         range: 0...1,
         direction: .higher, inputs: [.firstFrame], features: [.dinoI2VFrame], imageFeatures: [.dinoI2VImage],
         source: "VBench-I2V i2v_subject"
-    ).withFrameValues(I2VSubject.axes, curve: I2VSubject.curve)
+    ).withTraits(margin: .points(0.5)).withFrameValues(I2VSubject.axes, curve: I2VSubject.curve)
 
     public func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 2)

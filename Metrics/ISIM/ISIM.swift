@@ -34,6 +34,9 @@ public struct ISIM: PerVideoMetric {
             features: [.clipOpenAIPIL], imageFeatures: [.clipOpenAIPIL],
             source: "Implicit semi-auto-regressive image-to-video diffusion, table 1; CLIP ViT-B/32",
             scale: 1, decimals: isDecay ? 4 : 3
+        ).withTraits(
+            margin: .points(1), rewards: summary == .first ? [] : [.staticVideos],
+            reads: summary == .first ? .firstFrame : .video
         ).withCurve(Self.curve, over: .frames)
     }
 

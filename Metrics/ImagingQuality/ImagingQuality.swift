@@ -14,7 +14,8 @@ package struct ImagingQuality: PerVideoMetric {
         id: "imaging_quality", version: 1, family: .realism, title: "Imaging quality", range: -10...10,
         direction: .higher, features: [.musiqScores],
         source: "VBench imaging_quality; MUSIQ (arXiv 2108.05997)"
-    ).withCurve(FrameCurve("per_frame"), over: .frames)
+    ).withTraits(margin: .points(1.5), shortTitle: "Imaging", reads: .separateFrames).withCurve(
+        FrameCurve("per_frame"), over: .frames)
 
     package var extractors: [ExtractorRegistration] { [.musiq] }
 

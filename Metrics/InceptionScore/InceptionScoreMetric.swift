@@ -29,7 +29,8 @@ package struct InceptionScoreMetric: SetMetric {
             features: [isC3D ? .c3dLogits : .inceptionLogits],
             source: isC3D
                 ? "StyleGAN-V (arXiv 2112.14683), used by ConsistI2V"
-                : "Salimans et al. 2016 (arXiv 1606.03498); torch-fidelity", scale: 1)
+                : "Salimans et al. 2016 (arXiv 1606.03498); torch-fidelity", scale: 1
+        ).withTraits(margin: .percent(2), reads: isC3D ? .video : .separateFrames, quantity: .inceptionScore)
     }
 
     private var scoreForm: InceptionScoreForm { form == .c3d ? .styleGANV : .torchFidelity }

@@ -29,7 +29,8 @@ package struct KernelDistanceMetric: SetMetric {
             MetricDescriptor(
                 id: id, version: 1, family: .realism, title: title, range: -1e12...1e12, direction: .lower,
                 inputs: [.referenceSet], features: [features], source: source, scale: scale,
-                decimals: decimals)
+                decimals: decimals
+            ).withTraits(margin: .percent(10), reads: form == .kvd ? .video : .separateFrames)
         }
         descriptor =
             switch form {

@@ -29,7 +29,10 @@ package struct UnpairedKernelMetric: SetMetric {
             title: "\(base.descriptor.title) kernel distance", range: -1e12...1e12, direction: .lower,
             inputs: [.referenceSet], features: features,
             source: "Gretton et al. 2012 (JMLR 13), without pairs from one sample",
-            scale: isOfVideos || features[0] == .clipLarge336 ? 1 : 1000, decimals: isOfVideos ? 2 : 3)
+            scale: isOfVideos || features[0] == .clipLarge336 ? 1 : 1000, decimals: isOfVideos ? 2 : 3
+        ).withTraits(
+            margin: base.descriptor.traits.margin, reads: base.descriptor.traits.reads,
+            quantity: base.descriptor.traits.quantity)
     }
 
     package func demands(framesPerSecond: Double) -> MetricDemands {

@@ -35,6 +35,9 @@ package struct LongVariant: PerVideoMetric {
             isRate: short.isRate == true,
             // The trials of a rate are those of all clips together.
             terms: short.isRate == true ? short.terms ?? Self.clipsPart : Self.clipsPart
+        ).withTraits(
+            margin: short.traits.margin, shortTitle: short.traits.shortTitle.map { $0 + titleSuffix },
+            rewards: short.traits.rewards, quantity: short.traits.quantity
         ).withFrameValues(axes, curve: curve, clipSeconds: seconds)
     }
 

@@ -16,7 +16,8 @@ public struct MotionSmoothness: PerVideoMetric {
         direction: .higher,
         features: [.amtMidpoints],
         source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench motion_smoothness"
-    ).withCurve(FrameCurve("pair_mae", isPixelError: true), over: .oddFrames)
+    ).withTraits(margin: .points(0.2), shortTitle: "Smooth.", rewards: [.staticVideos]).withCurve(
+        FrameCurve("pair_mae", isPixelError: true), over: .oddFrames)
 
     public func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 3, side: AMTConfig().smallestSide - AMTConfig.unit + 1)

@@ -13,7 +13,7 @@ package struct MultipleObjects: PerVideoMetric {
         id: "multiple_objects", version: 1, family: .text, title: "Multiple objects", range: 0...1,
         direction: .higher, inputs: [.objectPair], features: [.gritBoxes], source: "VBench multiple_objects",
         isRate: true, terms: "success"
-    ).withCurve(FrameCurve("success"), over: .sampled)
+    ).withTraits(margin: .points(8), reads: .separateFrames).withCurve(FrameCurve("success"), over: .sampled)
 
     /// Parts: `success`, 0 or 1 for each of 16 frames.
     /// - Throws: `MetricError.missingInput` without exactly two object labels.

@@ -18,7 +18,8 @@ package struct ObjectConsistency: PerVideoMetric {
         inputs: [.objectLabel], features: [.gritObjects],
         source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench object_class", isRate: true,
         terms: "success"
-    ).withCurve(FrameCurve("success"), over: .sampled)
+    ).withTraits(margin: .points(8), shortTitle: "Object", reads: .separateFrames).withCurve(
+        FrameCurve("success"), over: .sampled)
 
     /// Parts: `success`, 0 or 1 for every frame.
     /// - Throws: `MetricError.missingInput` without a label.

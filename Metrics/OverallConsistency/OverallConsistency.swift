@@ -14,7 +14,8 @@ public struct OverallConsistency: PerVideoMetric {
     public let descriptor = MetricDescriptor(
         id: "overall_consistency", version: 1, family: .text, title: "Overall consistency", range: -1...1,
         direction: .higher, inputs: [.prompt], features: [.viclipVideo8, .viclipText32],
-        source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench overall_consistency")
+        source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench overall_consistency"
+    ).withTraits(margin: .points(1), shortTitle: "Overall")
 
     /// - Throws: `MetricError.missingInput` without a prompt.
     public func score(_ clip: ClipFeatures) throws -> VideoScore {

@@ -8,7 +8,8 @@ package struct TemporalStyle: PerVideoMetric {
     package let descriptor = MetricDescriptor(
         id: "temporal_style", version: 1, family: .text, title: "Temporal style", range: -1...1,
         direction: .higher, inputs: [.prompt], features: [.viclipVideo8, .viclipText32],
-        source: "VBench temporal_style")
+        source: "VBench temporal_style"
+    ).withTraits(margin: .points(1))
 
     package func score(_ clip: ClipFeatures) throws -> VideoScore { try OverallConsistency().score(clip) }
 }

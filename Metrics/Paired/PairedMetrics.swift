@@ -26,6 +26,12 @@ package struct PairedMetric: PerVideoMetric {
                 case .lpipsAlex: ("lpips@alex", "LPIPS (AlexNet)", "1", 0...8, .lower, 4)
                 case .lpipsVGG: ("lpips@vgg", "LPIPS (VGG)", "1", 0...8, .lower, 4)
                 }
+        let quantity: MetricTraits.Quantity =
+            switch measure {
+            case .psnr: .peakSignalToNoise
+            case .ssim: .structuralSimilarity
+            case .lpipsAlex, .lpipsVGG: .perceptualDistance
+            }
         descriptor = MetricDescriptor(
             id: id + (countsFirst ? (id.contains("@") ? "-with-first" : "@with-first") : ""), version: 1,
             family: .realism, title: title + (countsFirst ? ", with first frame" : ""), unit: unit,
@@ -33,7 +39,8 @@ package struct PairedMetric: PerVideoMetric {
             direction: direction, inputs: [.realClip], features: [measure.key],
             source: measure == .psnr || measure == .ssim ? "common_metrics_on_video_quality" : "LPIPS 0.1",
             scale: 1, decimals: decimals
-        ).withCurve(FrameCurve("per_frame", skipsConditioningFrames: !countsFirst), over: .referencePairs)
+        ).withTraits(margin: measure == .psnr ? .absolute(0.5) : .points(1), quantity: quantity).withCurve(
+            FrameCurve("per_frame", skipsConditioningFrames: !countsFirst), over: .referencePairs)
     }
 
     package var extractors: [ExtractorRegistration] {

@@ -19,7 +19,8 @@ package struct PrecisionRecallMetric: SetMetric {
             id: "\(form.rawValue)@inception-2015", version: 1, family: .realism,
             title: form == .precision ? "Precision" : "Recall",
             range: 0...1, direction: .higher, inputs: [.referenceSet], features: [.inceptionPool3],
-            source: "Kynkäänniemi et al. 2019 (arXiv 1904.06991); torch-fidelity")
+            source: "Kynkäänniemi et al. 2019 (arXiv 1904.06991); torch-fidelity"
+        ).withTraits(margin: .points(2), reads: .separateFrames)
     }
 
     package func demands(framesPerSecond: Double) -> MetricDemands {

@@ -24,6 +24,9 @@ package struct SceneConsistency: PerVideoMetric {
             features: [form == .vbench ? .tag2textEarlyCaptions : .tag2textCaptions],
             source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench scene", isRate: true,
             terms: "success"
+        ).withTraits(
+            margin: .points(8), shortTitle: form == .vbench ? "Scene" : "Scene, corrected",
+            reads: .separateFrames
         ).withCurve(FrameCurve("success"), over: form == .vbench ? .sampledThrice : .sampled)
     }
 

@@ -15,7 +15,8 @@ package struct SpatialRelationship: PerVideoMetric {
         id: "spatial_relationship", version: 1, family: .text, title: "Spatial relationship", range: 0...1,
         direction: .higher, inputs: [.objectPair, .relationshipLabel], features: [.gritBoxes],
         source: "VBench spatial_relationship"
-    ).withCurve(FrameCurve("per_frame"), over: .sampled)
+    ).withTraits(margin: .points(8), reads: .separateFrames).withCurve(
+        FrameCurve("per_frame"), over: .sampled)
 
     private static let horizontal = ["on the left of", "on the right of"]
     private static let vertical = ["on the top of", "on the bottom of"]

@@ -14,7 +14,8 @@ public struct SubjectConsistency: PerVideoMetric {
         features: [.dinoFloat],
         source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench subject_consistency",
         terms: "cos_previous"
-    ).withFrameValues(FrameConsistency.axes, curve: FrameConsistency.curve)
+    ).withTraits(margin: .points(0.4), shortTitle: "Subject").withFrameValues(
+        FrameConsistency.axes, curve: FrameConsistency.curve)
 
     public func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 2)

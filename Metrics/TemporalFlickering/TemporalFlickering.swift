@@ -16,7 +16,8 @@ public struct TemporalFlickering: PerVideoMetric {
         id: "temporal_flickering", version: 1, family: .motion, title: "Temporal flickering", range: 0...1,
         direction: .higher,
         features: [.pairMAE], source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench temporal_flickering"
-    ).withCurve(TemporalFlickering.curve, over: .pairs)
+    ).withTraits(margin: .points(0.4), shortTitle: "Flicker", rewards: [.staticVideos]).withCurve(
+        TemporalFlickering.curve, over: .pairs)
 
     public var extractors: [ExtractorRegistration] { [.pixels] }
 

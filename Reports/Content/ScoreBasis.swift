@@ -148,10 +148,10 @@ package struct BasisDifference: Sendable, Hashable, Codable {
         return values.prefix(mostValues).joined(separator: ", ") + unit + " and others"
     }
 
-    /// Whether it can change the value of a metric. Warnings name only those; the gate objects to every difference.
+    /// Whether it can change the value of a metric. Verdicts and warnings name only those; the gate objects to every difference.
     func canAffect(_ metric: MetricInfo) -> Bool {
         switch kind {
-        case .rate: !metric.readsFramesSeparately
+        case .rate: metric.traits.reads == .video
         case .length: !metric.readsOnlyFirstFrame
         default: true
         }
@@ -161,23 +161,5 @@ package struct BasisDifference: Sendable, Hashable, Codable {
     package var text: String {
         let details = [valuesText, videos.map { "in \(CountText.text($0, "video"))" }].compactMap(\.self)
         return kind.title + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
-    }
-}
-
-extension MetricInfo {
-    /// Names of the metrics that score each frame by itself, or compare sets of frames.
-    private static let metricsOfSingleFrames: Set = [
-        "isim_first", "clipsim", "appearance_style", "aesthetic_quality", "imaging_quality",
-        "object_consistency",
-        "scene_consistency", "multiple_objects", "spatial_relationship", "color", "fid", "kid", "cmmd",
-        "precision", "recall",
-    ]
-
-    var readsOnlyFirstFrame: Bool { id == "isim_first" }
-
-    /// Whether the time between frames cannot matter. The long protocol cuts clips by seconds, and a custom metric may read anything.
-    fileprivate var readsFramesSeparately: Bool {
-        guard !id.contains("@long"), !id.hasSuffix("@external") else { return false }
-        return Self.metricsOfSingleFrames.contains(name) || id == "inception_score@inception-v3"
     }
 }

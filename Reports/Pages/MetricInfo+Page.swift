@@ -1,26 +1,6 @@
 import Statistics
 
 extension MetricInfo {
-    /// The nine main metrics, which come first if neither the user nor the suite has chosen some.
-    package static let usualIDs = [
-        "subject_consistency", "background_consistency", "temporal_flickering", "motion_smoothness",
-        "dynamic_degree", "clipsim", "fvd@i3d-tats", "fid@inception-2015", "inception_score@c3d-ucf101",
-    ]
-
-    private static let shortTitles: KeyValuePairs = [
-        "Subject consistency": "Subject", "Background consistency": "Backgr.",
-        "Temporal flickering": "Flicker",
-        "Motion smoothness": "Smooth.", "Dynamic degree": "Dyn. degree", "Inception Score": "IS",
-        "Aesthetic quality": "Aesth.", "Imaging quality": "Imaging", "Overall consistency": "Overall",
-        "Object consistency": "Object", "Scene consistency": "Scene",
-    ]
-
-    /// The title for a narrow column. What follows a known title, such as ` (long)`, stays.
-    package var shortTitle: String {
-        let known = Self.shortTitles.first { title.hasPrefix($0.key) }
-        return known.map { $0.value + title.dropFirst($0.key.count) } ?? title
-    }
-
     /// Inside a sentence, without the variant: `ISIM` for `ISIM, first frame`.
     package var familyName: String { Phrase.name(self).replacing(#/ \(.*/#, with: "") }
 

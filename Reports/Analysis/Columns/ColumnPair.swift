@@ -55,7 +55,8 @@ package struct ColumnPair {
         } else {
             result = Assessment(paired.clusters, method)
         }
-        result?.differences = differences.isEmpty ? nil : differences
+        let relevant = differences.filter { $0.canAffect(model.metric) }
+        result?.differences = relevant.isEmpty ? nil : relevant
         return result
     }
 

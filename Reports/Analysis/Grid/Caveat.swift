@@ -218,7 +218,9 @@ struct CaveatSearch {
             found.append(Caveat(kind: .smallSet))
         }
 
-        guard metric.name == "inception_score", content.hasFewSamples(for: metric) else { return found }
+        guard metric.traits.quantity == .inceptionScore, content.hasFewSamples(for: metric) else {
+            return found
+        }
         // The score of a split cannot exceed its size. Only a set that was too small to be split has this part.
         let splits = largest.parts?["ten_splits"] == nil ? 10 : 1
         let ceiling = (largest.vectors + splits - 1) / splits

@@ -15,14 +15,9 @@ package struct ModelDefect: Sendable, Hashable {
     /// Ids of the metrics to which it does not apply, because only a carried metric has revealed it.
     private(set) var sparedMetrics: Set<String> = []
 
-    private static let metricsWithReferences: Set = [
-        "fvd", "kvd", "fid", "kid", "cmmd", "precision", "recall", "psnr", "ssim", "lpips",
-    ]
-
     func isRewarded(by metric: MetricInfo) -> Bool {
         guard !sparedMetrics.contains(metric.id) else { return false }
-        guard kind != .copy else { return Self.metricsWithReferences.contains(metric.name) }
-        return Weakness.still.improves(metric) || metric.name == "isim_decay"
+        return metric.traits.rewards.contains(kind == .copy ? .copies : .staticVideos)
     }
 
     func affects(_ metric: MetricInfo) -> Bool {
@@ -91,7 +86,11 @@ package struct ModelDefect: Sendable, Hashable {
                 )
             }
         }
-        let paired = ["psnr", "ssim", "lpips"].compactMap { name in content.metrics.first { $0.name == name }
+        let quantities: [MetricTraits.Quantity] = [
+            .peakSignalToNoise, .structuralSimilarity, .perceptualDistance,
+        ]
+        let paired = quantities.compactMap { quantity in
+            content.metrics.first { $0.traits.quantity == quantity }
         }
         guard let metric = paired.first else { return found.uniqued(by: \.variant) }
 
@@ -110,8 +109,8 @@ package struct ModelDefect: Sendable, Hashable {
         -> Bool
     {
         guard let value = score.value else { return false }
-        if metric.name == "ssim" { return value > 0.9999 }
-        if metric.name == "lpips" { return value == 0 }
+        if metric.traits.quantity == .structuralSimilarity { return value > 0.9999 }
+        if metric.traits.quantity == .perceptualDistance { return value == 0 }
         // An encoded copy has about 40 dB. So has any model in a scene at rest, but its error is no smaller than the motion.
         let error = 255 * pow(10, -value / 20)
         let change = motion.flatMap { Summary($0.values)?.mean } ?? 0

@@ -15,19 +15,25 @@ struct TradeOff {
     /// Places of the entries that no other beats in both, by rising motion.
     private let front: [Int]
 
-    /// Metrics that say how much moves, the finest first.
-    static let motionMetrics = ["dynamic_degree@flow", "dynamic_degree"]
-    /// Metrics that say how well the picture keeps together.
-    static let consistencyMetrics = [
-        "subject_consistency", "background_consistency", "i2v_subject", "isim_average",
-        "motion_smoothness", "temporal_flickering",
-    ]
+    /// The metrics that say how much moves, the finest first.
+    static func motionMetrics(among metrics: [MetricInfo]) -> [MetricInfo] {
+        let motion = metrics.filter(\.measuresMotion).sorted { $0.id < $1.id }
+        return motion.filter { $0.direction == .neither } + motion.filter { $0.direction != .neither }
+    }
+
+    /// The metrics that say how well the picture keeps together.
+    static func consistencyMetrics(among metrics: [MetricInfo]) -> [MetricInfo] {
+        func rank(_ metric: MetricInfo) -> Int {
+            ReleasedTraits.consistencyMetrics.firstIndex(of: metric.id) ?? .max
+        }
+        return metrics.filter(\.favoursStaticVideos).sorted { (rank($0), $0.id) < (rank($1), $1.id) }
+    }
 
     var systemsOnFront: Set<String> { Set(front.map { entries[$0].system.id }) }
 
     static func isPossible(in design: Design, with metrics: [MetricInfo]) -> Bool {
-        let ids = Set(metrics.map(\.id))
-        let hasBothAxes = !ids.isDisjoint(with: motionMetrics) && !ids.isDisjoint(with: consistencyMetrics)
+        let hasBothAxes =
+            metrics.contains(where: \.measuresMotion) && metrics.contains(where: \.favoursStaticVideos)
         return hasBothAxes && design.factors.contains { $0.kind == .setting }
     }
 
@@ -38,15 +44,11 @@ struct TradeOff {
         func mean(_ metric: MetricInfo, _ system: System) -> Double? {
             report.aggregates.group(system: system.id, metric: metric.id)?.summary.mean
         }
-        func scored(_ id: String) -> MetricInfo? {
-            report.content.metrics.first { metric in
-                metric.id == id && systems.contains { mean(metric, $0) != nil }
-            }
-        }
+        let scored = report.content.metrics.filter { metric in systems.contains { mean(metric, $0) != nil } }
         guard systems.count > 1, isPossible(in: design, with: report.content.metrics),
-            let motion = motionMetrics.lazy.compactMap(scored).first
+            let motion = motionMetrics(among: scored).first
         else { return [] }
-        return consistencyMetrics.compactMap(scored).prefix(2).map { consistency in
+        return consistencyMetrics(among: scored).prefix(2).map { consistency in
             let entries = systems.map {
                 Entry(
                     system: $0, motion: mean(motion, $0) ?? .nan, consistency: mean(consistency, $0) ?? .nan)

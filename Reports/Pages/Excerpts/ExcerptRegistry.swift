@@ -211,7 +211,7 @@ package struct ExcerptRegistry {
             Entry(names: curveNames.flatMap { names($0, metrics) }, need: .orderedSetting),
             Entry(names: names("heat-map", metrics), need: .twoSettings),
             Entry(
-                names: ["grid"] + names("grid", metrics.filter(TradeOff.consistencyMetrics.contains)),
+                names: ["grid"] + names("grid", outline.metrics.filter(\.favoursStaticVideos).map(\.id)),
                 need: .tradeOff),
             Entry(names: names("checkpoints", metrics), need: .checkpoints),
             Entry(names: names("cost", metrics), need: .generatedVariants),

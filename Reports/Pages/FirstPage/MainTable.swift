@@ -19,7 +19,7 @@ package struct MainTable {
         package var suite: String?
         package var metric: MetricInfo
         /// Whether it is from an earlier command. It then decides nothing but its own cells.
-        fileprivate var isCarried: Bool
+        package var isCarried: Bool
     }
 
     enum Layout {
@@ -138,7 +138,8 @@ package struct MainTable {
         let differing = sources.map(\.context.differingMetrics)
         func inOrder(_ measures: [Measure]) -> [Measure] {
             let parts = Dictionary(grouping: measures) {
-                differing[$0.source].contains($0.metric.id) || $0.metric.id == Weakness.still.measure
+                differing[$0.source].contains($0.metric.id)
+                    || $0.metric.measuresMotion && $0.metric.direction != .neither
             }
             return parts[true, default: []] + parts[false, default: []]
         }
@@ -285,18 +286,19 @@ extension MainTable {
     package var headingsOfChain: [String]? {
         guard suites.count == 1, let suite = suites.first, suite.reference == .previous else { return nil }
         return systems.map { system in
-            guard let place = suite.variants.firstIndex(of: system.id), place > 1,
+            guard let place = suite.variants.firstIndex(of: system.id), place > 0,
                 let component = suite.design.step(from: suite.variants[place - 1], to: system.id)?.component
             else { return heading(of: system) }
-            return "also w/o \(component)"
+            return "\(place > 1 ? "also " : "")w/o \(component)"
         }
     }
 
-    /// The same table with only the nine main ones of the default metrics.
+    /// The same table with the nine main ones of the default metrics, and the others only where a difference is significant.
     package var withMainDefaults: MainTable {
         let main = measures.filter { measure in
             let content = context(of: measure).content
-            return content.addedDefaults.isEmpty || MetricInfo.usualIDs.contains(measure.metric.id)
+            let differs = systems.contains { [.better, .worse].contains(mark(measure, $0)) }
+            return content.addedDefaults.isEmpty || MetricInfo.usualIDs.contains(measure.metric.id) || differs
         }
         guard !main.isEmpty, main != measures else { return self }
         return MainTable(

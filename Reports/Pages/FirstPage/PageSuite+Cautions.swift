@@ -242,7 +242,7 @@ extension PageSuite {
 
     /// The significant loss of motion that may explain a lead, seen from the side that moves more.
     func lossOfMotion(behind lead: Lead) -> Lead? {
-        guard Weakness.still.improves(lead.metric) else { return nil }
+        guard lead.metric.favoursStaticVideos else { return nil }
         let measures = context.scoredMetrics.filter(\.measuresMotion)
         return measures.compactMap { self.lead(of: lead.contrast.reversed, in: $0) }.first
     }
@@ -261,7 +261,7 @@ extension PageSuite {
 
     /// Noise raises the change of the pixels as motion does, so this cannot say which of the two is lower.
     private func lessChange(behind lead: Lead) -> String? {
-        guard Weakness.still.improves(lead.metric) else { return nil }
+        guard lead.metric.favoursStaticVideos else { return nil }
         let movesAsMuch = context.scoredMetrics.filter(\.measuresMotion).contains { metric in
             test(lead.contrast, metric)?.excludesChange(withSign: -1) == true
         }
@@ -321,11 +321,11 @@ extension PageSuite {
 
     /// Names the leads that static videos could explain, if no metric of the run would reveal that.
     private func unchecked(_ leads: [Lead]) -> Finding? {
-        let favoured = leads.map(\.metric).uniqued().filter(Weakness.still.improves)
+        let favoured = leads.map(\.metric).uniqued().filter(\.favoursStaticVideos)
         guard dynamicDegree == nil, !favoured.isEmpty else { return nil }
         return Finding(
             kind: .uncheckedLead, title: "\(names(favoured).withCapital) can favour static videos.",
-            text: "Measure \(Weakness.still.measure), too.")
+            text: "Add dynamic_degree to --metrics.")
     }
 
     /// Says in which metrics doing nothing scores best.
@@ -341,7 +341,7 @@ extension PageSuite {
 
     private var slowerThanReal: Finding? {
         guard let metric = dynamicDegree, metrics.contains(metric),
-            metrics.contains(where: Weakness.still.improves),
+            metrics.contains(where: \.favoursStaticVideos),
             let real = systems.first(where: { $0.isReal == true }), let group = context.group(real, metric),
             let most = design.variants.map(\.id).max(by: { mean($0, metric) ?? 0 < mean($1, metric) ?? 0 }),
             variants.contains(most), let motion = mean(most, metric),

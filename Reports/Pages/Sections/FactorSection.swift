@@ -140,7 +140,7 @@ struct FactorSection: ReportSection {
         let tradeOffs = charts.tradeOffs
         let motion =
             tradeOffs.isEmpty
-            ? [] : TradeOff.motionMetrics.reversed().compactMap { id in scoredMetrics.first { $0.id == id } }
+            ? [] : Array(TradeOff.motionMetrics(among: scoredMetrics).reversed())
         let metrics = (motion + scoredMetrics).uniqued(by: \.id)
         let fronts = tradeOffs.map(\.systemsOnFront)
         let rows = systems.map { system in

@@ -343,6 +343,8 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     package var frameLayout: FrameLayout?
     /// In reports: how its curve is read. It is not stored, so that earlier runs are drawn like new ones.
     package var frameCurve: FrameCurve?
+    /// Not stored either. nil for a metric that this program has no descriptor of.
+    package var declaredTraits: MetricTraits?
 
     /// How a custom metric was identified up to the store format `10-faults`.
     package struct FormerComponent: Sendable, Hashable {

@@ -8,7 +8,8 @@ public struct FirstLastConsistency: PerVideoMetric {
         id: "first_last_consistency", version: 1, family: .inputImage, title: "First-last consistency",
         range: -1...1, direction: .higher,
         features: [.dinoFloat],
-        source: "this project")
+        source: "this project"
+    ).withTraits(margin: .points(1), shortTitle: "First-last", rewards: [.staticVideos])
 
     public func score(_ clip: ClipFeatures) throws -> VideoScore {
         try require(2, framesOf: clip)

@@ -458,6 +458,7 @@ extension RunPlan {
     public init(stored text: String) throws {
         self = try JSONDecoder().decode(RunPlan.self, from: Self.renewed(Data(text.utf8)))
         metricArithmetic = metricArithmetic ?? Self.implied[arithmetic]
+        metrics = metrics.map(\.withRegisteredTraits)
         complete()
     }
 
@@ -511,5 +512,14 @@ public struct PlannedReference: Sendable, Hashable, Codable {
     ) {
         (self.kind, self.title, self.hash) = (kind, title, hash)
         (self.files, self.paths, self.counts) = (files, paths, counts)
+    }
+}
+
+extension MetricInfo {
+    /// Traits are not stored, so that earlier runs are judged like new ones.
+    var withRegisteredTraits: MetricInfo {
+        var metric = self
+        metric.declaredTraits = (try? MetricRegistry.metric(id))?.descriptor.traits
+        return metric
     }
 }

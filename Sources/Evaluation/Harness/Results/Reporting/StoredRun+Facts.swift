@@ -138,7 +138,7 @@ extension StoredRun {
     }
 
     func column(_ metric: MetricInfo) -> MetricInfo {
-        var column = metric
+        var column = metric.withRegisteredTraits
         (column.components, column.terms, column.describesSets) = (nil, nil, nil)
         column.files = nil
         column.frameLayout = nil

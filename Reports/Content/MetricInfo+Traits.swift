@@ -1,0 +1,41 @@
+import Statistics
+
+extension MetricInfo {
+    package var traits: MetricTraits { declaredTraits ?? ReleasedTraits.traits(of: self) }
+
+    /// `fvd` of `fvd@i3d-tats`.
+    var name: String { String(id.prefix { $0 != "@" }) }
+
+    /// What `--margin auto` means for this metric, in the units of the tables.
+    package var automaticMargin: EquivalenceMargin {
+        switch traits.margin {
+        case .points(let count): .absolute(scale == 100 ? count : count * scale / 100)
+        case .absolute(let width): .absolute(width)
+        case .percent(let share): .percent(share)
+        }
+    }
+
+    /// The title for a narrow column.
+    package var shortTitle: String { traits.shortTitle ?? title }
+
+    /// Such a metric names no winner by itself.
+    var favoursStaticVideos: Bool { direction != .neither && traits.rewards.contains(.staticVideos) }
+
+    var readsOnlyFirstFrame: Bool { traits.reads == .firstFrame }
+
+    var isFrechetDistance: Bool { traits.quantity == .frechetDistance }
+
+    /// Dynamic degree and flow magnitude. Both come from optical flow, which noise and blur hardly change.
+    var measuresMotion: Bool { traits.quantity == .motion }
+
+    /// Whether a report may call one value better than another. VBench prefers more motion, but a broken model has more, too.
+    var measuresQuality: Bool { direction != .neither && !measuresMotion }
+
+    /// For the tests of the pages, whose verdicts on motion are “higher” and “lower”. Tables, files and the gate keep the direction.
+    var withNeutralMotion: MetricInfo {
+        guard measuresMotion else { return self }
+        var metric = self
+        metric.direction = .neither
+        return metric
+    }
+}

@@ -1,0 +1,57 @@
+/// How reports judge a metric. Its descriptor declares these.
+package struct MetricTraits: Sendable, Hashable {
+    /// The largest difference that does not matter.
+    ///
+    /// For scores of single videos it is about a fifth of the standard deviation between videos, so that every metric needs a
+    /// similar number of samples. The scale of a distribution metric depends on N, so its margin is relative.
+    package enum Margin: Sendable, Hashable {
+        /// Hundredths of the unscaled value.
+        case points(Double)
+        /// In the units of the tables.
+        case absolute(Double)
+        case percent(Double)
+    }
+
+    /// A fault of a model that improves the score. A model with it gets no rank in the metric.
+    package enum Defect: Sendable, Hashable {
+        /// Frozen or blank videos.
+        case staticVideos
+        /// Copies of the reference videos.
+        case copies
+    }
+
+    /// What it reads of a video, which decides whether the frame rate and the length matter.
+    package enum Reading: Sendable, Hashable { case video, separateFrames, firstFrame }
+
+    /// Kinds of quantity that reports treat in their own way.
+    package enum Quantity: Sendable, Hashable {
+        /// More of it is neither better nor worse.
+        case motion
+        case frechetDistance
+        /// It cannot exceed the size of a split.
+        case inceptionScore
+        /// Comparisons of pixels, which reveal a copy. The first is the clearest.
+        case peakSignalToNoise, structuralSimilarity, perceptualDistance
+    }
+
+    package var margin = Margin.percent(1)
+    /// For narrow columns; nil for the title.
+    package var shortTitle: String?
+    package var rewards: Set<Defect> = []
+    package var reads = Reading.video
+    package var quantity: Quantity?
+
+    /// What follows from a metric's family and inputs. A frozen video keeps its input image perfectly, and a copy its reference.
+    package init(family: MetricFamily?, inputs: [MetricInput]) {
+        if family == .inputImage { rewards.insert(.staticVideos) }
+        if inputs.contains(.referenceSet) || inputs.contains(.realClip) { rewards.insert(.copies) }
+    }
+}
+
+extension MetricInfo {
+    /// The nine main metrics, which come first if neither the user nor the test set has chosen some.
+    package static let usualIDs = [
+        "subject_consistency", "background_consistency", "temporal_flickering", "motion_smoothness",
+        "dynamic_degree", "clipsim", "fvd@i3d-tats", "fid@inception-2015", "inception_score@c3d-ucf101",
+    ]
+}
