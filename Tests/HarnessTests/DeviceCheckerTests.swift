@@ -27,7 +27,7 @@ final class DeviceCheckerTests {
 
     @discardableResult
     private func run(
-        _ runner: CorruptingRunner, out: String = "out", rows: String? = nil, precision: Precision = .float32,
+        _ runner: any GraphRunner, out: String = "out", rows: String? = nil, precision: Precision = .float32,
         metrics: [String] = ["subject_consistency"]
     ) throws -> [DeviceComparison] {
         var configuration = RunConfiguration(.generate(suite: "demo", files: nil))
@@ -64,6 +64,26 @@ final class DeviceCheckerTests {
         }
         #expect("\(try #require(error))".contains("\(network) wrongly in fp16"))
         #expect(try count("video WHERE status <> 'planned'") == ["\(soundVideos)"])
+    }
+
+    @Test(arguments: FaultyUNetRunner.Fault.allCases) func aFaultInsideTheUNetStopsTheRun(
+        _ fault: FaultyUNetRunner.Fault
+    ) throws {
+        let error = #expect(throws: (any Error).self) {
+            try self.run(
+                FaultyUNetRunner(device: self.provider, fault: fault), rows: "full", precision: .float16,
+                metrics: ["flicker"])
+        }
+        #expect("\(try #require(error))".contains(#/U-Net wrongly in fp16.*--precision fp32/#))
+        #expect(try count("video WHERE status <> 'planned'") == ["0"])
+    }
+
+    @Test func roundingInTheUNetIsFarBelowItsLimit() throws {
+        let checks = try run(
+            FaultyUNetRunner(device: provider, fault: nil), rows: "full", precision: .float16,
+            metrics: ["flicker"])
+        let unet = try #require(checks.first { $0.network.contains("U-Net") }?.difference)
+        #expect(unet < 0.004)
     }
 
     @Test(arguments: ["subject_consistency", "dynamic_degree", "fid"], [Float(2), .nan])

@@ -84,7 +84,7 @@ private final class MidpointAccumulator: FeatureAccumulator {
         let batch = waiting + Array(repeating: waiting[0], count: fillers)
         let inputs = [batch.map(\.first), batch.map(\.second), batch.map(\.middle)].map(\.graphInput)
         // A static video has hardly any errors, so differences count relative to at least 1 of 255 in every value of a row.
-        let comparison = CPUComparison(inputs: CPUComparison.firstEntries) { outputs in
+        let comparison = CPUComparison(lastOf: waiting.count) { outputs in
             [.init(device: outputs[0].device, cpu: outputs[0].cpu, leastScale: Double(3 * width))]
         }
         let rowErrors = try graph(inputs, comparison: comparison) { frames in

@@ -67,6 +67,8 @@ package struct CPUComparison {
         package var difference = 0.0
         /// False if an output was too close to zero, or not finite, to show that the device computes it.
         package var isConclusive = true
+        /// The difference above which this graph is wrong in any arithmetic; nil for the usual limits.
+        package var limit: Double?
     }
 
     /// One output, or a part of it.
@@ -83,20 +85,30 @@ package struct CPUComparison {
         }
     }
 
+    /// Turns the inputs into others of the same shapes, on which faults show more clearly; nil to compare the pass itself.
+    package var probe: (([Tensor]) -> [Tensor])?
+    /// See `Result.limit`.
+    package var limit: Double?
+    private let firstEntry: Int
     private let inputs: ([Tensor]) -> [Tensor]
     private let pairs: ([Pair]) -> [Pair]
 
     /// - Parameters:
-    ///   - inputs: the inputs that give the first entries of the outputs.
+    ///   - inputs: the inputs that give the entries of the outputs from `firstEntry` on.
     ///   - pairs: turns the outputs into values that rounding changes only slightly.
     package init(
-        inputs: @escaping ([Tensor]) -> [Tensor] = { $0 }, pairs: @escaping ([Pair]) -> [Pair] = { $0 }
+        from firstEntry: Int = 0, inputs: @escaping ([Tensor]) -> [Tensor] = { $0 },
+        pairs: @escaping ([Pair]) -> [Pair] = { $0 }
     ) {
+        self.firstEntry = firstEntry
         self.inputs = inputs
         self.pairs = pairs
     }
 
-    package static func firstEntries(of inputs: [Tensor]) -> [Tensor] { inputs.map { $0[0..<1] } }
+    /// Compares the last entry of a batch that is no padding. A wrong stride between entries leaves only the first one right.
+    package init(lastOf count: Int, pairs: @escaping ([Pair]) -> [Pair] = { $0 }) {
+        self.init(from: count - 1, inputs: { given in given.map { $0[count - 1..<count] } }, pairs: pairs)
+    }
 
     /// Values that stay on the device are read back. So a graph that writes them is checked, and so is one that reads them.
     func result(of outputs: [Tensor], for given: [Tensor], _ body: ([Tensor]) throws -> [Tensor]) throws
@@ -108,9 +120,9 @@ package struct CPUComparison {
         defer { MemoryPool.shared.trim() }
         let expected = try Compute.$current.withValue(cpu) { try body(inputs(given).map { try $0.onHost() }) }
         let all = try zip(outputs, expected).map { found, expected in
-            Pair(device: try found[0..<expected.shape[0]].onHost(), cpu: expected)
+            Pair(device: try found[firstEntry..<firstEntry + expected.shape[0]].onHost(), cpu: expected)
         }
-        var result = Result()
+        var result = Result(limit: limit)
         for pair in pairs(all) where pair.cpu.count > 0 { result.add(pair) }
         return result
     }

@@ -142,7 +142,10 @@ public final class DeviceGraph: Sendable {
             byteInputs: inputs.indices.filter { inputs[$0].holdsBytes }, variant: variant.hashValue)
         let outputs = try forward(inputs, key, runner, body)
         try compute.device.checker?.check(compared(key, variant: variant)) {
-            try comparison.result(of: outputs, for: inputs, body)
+            guard let probe = comparison.probe?(inputs) else {
+                return try comparison.result(of: outputs, for: inputs, body)
+            }
+            return try comparison.result(of: forward(probe, key, runner, body), for: probe, body)
         }
         return outputs
     }
@@ -185,15 +188,15 @@ public final class DeviceGraph: Sendable {
         _ inputs: [Tensor], batch: Int, variant: some Hashable = 0, _ body: ([Tensor]) throws -> [Tensor]
     ) throws -> [Tensor] {
         let count = inputs[0].shape[0]
-        let comparison = count > 0 ? CPUComparison(inputs: CPUComparison.firstEntries) : CPUComparison()
         guard Self.isActive, count > 0, count != batch else {
+            let comparison = count > 0 ? CPUComparison(lastOf: count) : CPUComparison()
             return try self(inputs, variant: variant, comparison: comparison, body)
         }
         let calls = try stride(from: 0, to: count, by: batch).map { start in
             let entries = start..<min(start + batch, count)
             let outputs = try self(
-                inputs.map { $0[entries].padded(toEntries: batch) }, variant: variant, comparison: comparison,
-                body)
+                inputs.map { $0[entries].padded(toEntries: batch) }, variant: variant,
+                comparison: CPUComparison(lastOf: entries.count), body)
             return outputs.map { $0[0..<entries.count] }
         }
         return calls[0].indices.map { output in .stacked(calls.map { $0[output] }) }

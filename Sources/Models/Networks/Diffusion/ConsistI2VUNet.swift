@@ -104,11 +104,12 @@ public struct ConsistI2VUNet: Network {
                 found: "\(shape), \(firstFrame.shape) and \(text.batch) prompts")
         }
         let frames = shape[1] + 1
-        let embedding = trunk.timeEmbedding([timestep]) + strideEmbedding([frameStride])
+        let ofStride = strideEmbedding([frameStride])
+        let embedding = trunk.timeEmbedding([timestep]) + ofStride
         let pass = UNetPass(
             frames: frames, conditioning: conditioning ?? configuredConditioning, text: text,
             activatedEmbedding: embedding.activated(.silu), trace: trace)
-        return try trunk([sample, firstFrame], pass) { inputs in
+        return try trunk([sample, firstFrame], pass, addedEmbedding: ofStride) { inputs in
             // Each video's first frame stands in front of its noisy ones.
             .stacked((0..<inputs[0].shape[0]).flatMap { [inputs[1].entry($0), inputs[0].entry($0)] })
         } result: { output in

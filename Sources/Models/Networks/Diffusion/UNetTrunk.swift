@@ -154,25 +154,54 @@ struct UNetTrunk: Sendable {
     /// A forward on the device of the current task.
     ///
     /// - Parameters:
+    ///   - addedEmbedding: what the network adds to the embedding of the timestep.
     ///   - images: makes `[N, h, w, C]` of the inputs.
     ///   - result: what becomes of the images that come out.
     func callAsFunction(
-        _ inputs: [Tensor], _ pass: UNetPass, images: ([Tensor]) -> Tensor, result: (Tensor) -> Tensor
+        _ inputs: [Tensor], _ pass: UNetPass, addedEmbedding: Tensor? = nil, images: ([Tensor]) -> Tensor,
+        result: (Tensor) -> Tensor
     ) throws -> Tensor {
         let (text, embedding) = (inputs.count, inputs.count + 1)
-        let variant = [pass.conditioning.spatial, pass.conditioning.temporal, pass.holdsFirstFrame]
-        let firstVideo = CPUComparison(inputs: { [frames = pass.frames] given in
-            let rows = min(frames, given[embedding].shape[0])
-            return CPUComparison.firstEntries(of: given.dropLast()) + [given[embedding][0..<rows]]
-        })
+        // A single entry proves nothing about batches, so these get a check of their own.
+        let variant = [
+            pass.conditioning.spatial, pass.conditioning.temporal, pass.holdsFirstFrame, pass.text.batch > 1,
+        ]
         let isOnDevice = DeviceGraph.isActive || DeviceGraph.isRecording
         let all = inputs + [pass.text.prompts, pass.activatedEmbedding]
-        return try graph(all, variant: variant, comparison: firstVideo) { given in
+        return try graph(all, variant: variant, comparison: comparison(of: pass, addedEmbedding)) { given in
             var pass = pass
             if isOnDevice { pass.text = prepare(text: given[text]) }
             pass.activatedEmbedding = given[embedding]
             return [result(forward(images(given), pass))]
         }[0]
+    }
+
+    /// Sampling begins where the predicted noise is mostly the input, whatever the inner layers compute. So a device is checked at
+    /// a later timestep, and with random prompts, whose tokens all differ.
+    private static let probeTimestep = 250
+    /// docs/gpus-and-clusters.md has the measured rounding, and the differences that faults cause.
+    private static let largestDifference = 0.02
+
+    /// Compares the last video of a batch. The inputs of the graph end with the prompts and the embedding.
+    private func comparison(of pass: UNetPass, _ addedEmbedding: Tensor?) -> CPUComparison {
+        func last(_ count: Int, of tensor: Tensor) -> Tensor {
+            tensor[max(0, tensor.shape[0] - count)..<tensor.shape[0]]
+        }
+        var comparison = CPUComparison(
+            from: pass.text.batch - 1,
+            inputs: { given in
+                given.dropLast().map { last(1, of: $0) } + [last(pass.frames, of: given[given.count - 1])]
+            })
+        comparison.limit = Self.largestDifference
+        comparison.probe = { given in
+            var random = TorchNormalSource(seed: 0)
+            let prompts = Tensor(pass.text.prompts.shape, random.normals(pass.text.prompts.count))
+            let rows = pass.activatedEmbedding.shape[0]
+            var embedding = timeEmbedding([Int](repeating: Self.probeTimestep, count: rows))
+            if let addedEmbedding { embedding = embedding + addedEmbedding }
+            return Array(given.dropLast(2)) + [prompts, embedding.activated(.silu)]
+        }
+        return comparison
     }
 
     private func forward(_ images: Tensor, _ pass: UNetPass) -> Tensor {

@@ -95,7 +95,7 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
             if !isSkipped, comparison.difference == nil {
                 let result = try measure(graph, compare)
                 comparison.difference = result.difference
-                guard !comparison.isGross else {
+                guard !comparison.isGross, result.difference <= result.limit ?? .infinity else {
                     let failure = WrongDevice(device: device.name, comparison: comparison)
                     state.failure = failure
                     throw failure
