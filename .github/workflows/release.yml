@@ -63,7 +63,7 @@ jobs:
         run: |
           mkdir packages
           cp .build/archive/i2vbench-*.{tar.zst,whl,oci.tar} packages/
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages-${{ matrix.runner }}
           path: packages/
@@ -76,7 +76,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: packages-*
           merge-multiple: true

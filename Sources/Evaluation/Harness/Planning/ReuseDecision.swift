@@ -88,8 +88,7 @@ struct ReuseDecision {
     private func warning(for alike: [Variant]) -> String {
         let first = alike[0]
         let program = first.program
-        let edit =
-            "\(PlanWarnings.listed(first.changes)) \(first.changes.count == 1 ? "has" : "have") changed"
+        let edit = Self.sentence(on: first.code.decision)
         if first.code.hasResults {
             return
                 "\(edit), and \(program.name) goes on with the \(program.results) of an earlier version that matches"
@@ -98,7 +97,25 @@ struct ReuseDecision {
         let results = count > 0 ? CountText.text(count, "new video") : "new \(program.results)"
         let warning = "\(edit), so \(program.name) gets \(results)"
         guard !keepsVideos, first.code.decision.otherChanges.isEmpty else { return warning }
-        return warning + "; to keep the old ones after a harmless edit, stop and add --keep-videos"
+        let advice = warning + "; to keep the old ones after a harmless edit, stop and add --keep-videos"
+        guard first.code.decision.editedFiles.contains(where: { !$0.isCode }) else { return advice }
+        return advice + ". A script can list files that never matter, such as a cache, in ignored_files"
+    }
+
+    /// `net.py has changed, and cache.bin was deleted`
+    private static func sentence(on decision: ProgramCode.Decision) -> String {
+        let deleted = decision.editedFiles.filter { $0.isAbsent && PathKind(at: $0.fullPath) == nil }.map(
+            \.path)
+        let changed =
+            decision.editedFiles.map(\.path).filter { !deleted.contains($0) } + decision.otherChanges
+        var clauses: [String] = []
+        if !changed.isEmpty {
+            clauses.append("\(PlanWarnings.listed(changed)) \(changed.count == 1 ? "has" : "have") changed")
+        }
+        if !deleted.isEmpty {
+            clauses.append("\(PlanWarnings.listed(deleted)) \(deleted.count == 1 ? "was" : "were") deleted")
+        }
+        return clauses.joined(separator: ", and ")
     }
 
     /// One for each model with stored videos.

@@ -48,7 +48,7 @@ enum Remark: String {
 extension SourceFile {
     var isRemark: Bool { fullPath.isEmpty && isAbsent }
 
-    var isAbsent: Bool { sha256 == Self.absent }
+    package var isAbsent: Bool { sha256 == Self.absent }
 
     /// The option that names it or its folder.
     package var option: String? { FileRole.option.subject(of: self).map { String($0.prefix { $0 != "/" }) } }
@@ -67,7 +67,7 @@ extension SourceFile {
         return text.contains("/") && fullPath.hasSuffix("/" + tail) && PathKind(at: fullPath) == nil
     }
 
-    var isCode: Bool { path.hasSuffix(".py") || path.hasSuffix(".so") }
+    package var isCode: Bool { path.hasSuffix(".py") || path.hasSuffix(".so") }
 
     func with(sha256: String) -> SourceFile {
         SourceFile(name: name, path: path, fullPath: fullPath, sha256: sha256)

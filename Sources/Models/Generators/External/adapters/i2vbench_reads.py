@@ -18,7 +18,7 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
 from importlib.machinery import SourceFileLoader
-from types import ModuleType
+from types import FunctionType, ModuleType
 from typing import Any
 
 # What a process can do with a path.
@@ -305,6 +305,9 @@ def _wrap(owner: Any, name: str, before: "Callable[[tuple[Any, ...], dict[str, A
         before(arguments, keywords)
         return original(*arguments, **keywords)
 
+    if isinstance(original, FunctionType):
+        # TorchScript looks up the names of the original's source in the globals of the function that it was given.
+        call = FunctionType(call.__code__, original.__globals__, closure=call.__closure__)
     replacement: Any
     if isinstance(original, type):
         # A native class may allow no subclass, and its name must still work in annotations and with isinstance.

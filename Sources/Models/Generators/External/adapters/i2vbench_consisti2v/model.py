@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+import i2vbench_reads
 from i2vbench_worker import reject
 
 _PIPELINE = "consisti2v/pipelines/pipeline_conditional_animation.py"
@@ -48,13 +49,15 @@ class Model:
         options["checkout"] = {"help": "A clone of TIGER-AI-Lab/ConsistI2V, or of a fork."}
         options["device"] = {"default": "auto", "help": "cpu, cuda or cuda:N; auto takes a GPU if PyTorch finds one."}
         options["dtype"] = {"default": "float32", "values": ["float32", "float16", "bfloat16"]}
+        sources = self._checkout / "consisti2v"
         weights = json.loads(os.environ.get("I2VBENCH_NETWORKS", "{}")).get("weights", {})
         return {
             "name": "ConsistI2V (PyTorch)",
             "version": "1",
             "options": options,
             "restart": _RESTART,
-            "files": sorted(str(path) for path in (self._checkout / "consisti2v").rglob("*.py")),
+            # Only training uses the data loaders.
+            "files": sorted(str(path) for path in sources.rglob("*.py") if sources / "data" not in path.parents),
             # The option `networks` has their hashes.
             "ignored_files": [path for origin in weights.values() for path in origin.get("files", [])],
         }
@@ -77,8 +80,10 @@ def _pins(checkout: Path) -> dict[str, str]:
     """The authors' code imports internals of these versions. A fork may have moved on to others."""
     pins = {"diffusers": "0.21.2", "transformers": "4.25.1"}
     environment = checkout / "environment.yaml"
-    if environment.is_file():
-        pins.update(re.findall(r"- (diffusers|transformers)==([\d.]+)", environment.read_text(errors="replace")))
+    # The file only chooses which versions are checked, so its edits change no video.
+    with i2vbench_reads.unwatched():
+        if environment.is_file():
+            pins.update(re.findall(r"- (diffusers|transformers)==([\d.]+)", environment.read_text(errors="replace")))
     # Old diffusers needs `cached_download`, which huggingface_hub 0.26 has removed.
     if _release(pins["diffusers"]) < [0, 29]:
         pins["huggingface_hub"] = "0.17.3"
