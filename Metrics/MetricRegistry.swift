@@ -66,7 +66,7 @@ public enum MetricRegistry {
     /// What stands in for distribution metrics in runs that stop early. No list or group has them, but their ids are known.
     package static let standIns: [any SetMetric] = sets.compactMap(UnpairedKernelMetric.init)
 
-    /// Groups of metrics: VBench's dimensions, and the metrics that the ConsistI2V paper reports on public data sets.
+    /// Groups of metrics: VBench's dimensions, those that the ConsistI2V paper reports on public data sets, and the nine main ones.
     public static let groups: KeyValuePairs<String, [String]> = [
         "vbench": [
             "subject_consistency", "background_consistency", "motion_smoothness", "dynamic_degree",
@@ -82,6 +82,7 @@ public enum MetricRegistry {
         "lpips": ["lpips@alex", "lpips@vgg"],
         "fid": ["fid@inception-2015"],
         "paper": ["fvd@i3d-tats", "inception_score@c3d-ucf101", "fid@inception-2015", "clipsim"],
+        "main": MetricInfo.usualIDs,
     ]
 
     /// Ids of the metrics with this name: an id, a group, `all` (see `special`), or a prefix of ids (`isim` for `isim_…`, `fvd` for

@@ -28,7 +28,7 @@ extension ScoreFact.Kind {
             return "stride \(number(stride)) is assumed for the reference clips\(owners)"
         case .assumedCut:
             return
-                "the real videos are only as long as the generated ones, so they are assumed to be cut already and are "
+                "real videos that are only as long as the generated ones are assumed to be cut already, and are "
                 + "read at stride 1"
         case .otherStride(let stride):
             return

@@ -91,6 +91,7 @@ struct I2VBench: AsyncParsableCommand {
         let arguments = Array(CommandLine.arguments.dropFirst())
         let check = OptionCheck(arguments)
         try check.requireRanges()
+        if let warning = check.repeatedMetrics { printToStandardError(warning) }
         if arguments.first == AblateCommand._commandName,
             let sweep = try AblateCommand.sweep(ofPlanIn: Array(arguments.dropFirst()))
         {

@@ -67,7 +67,7 @@ struct KeepingTests {
         }
         /// Metrics and numbers of videos, and the last line.
         func score(_ options: [String], in folder: String = "old") throws -> [String] {
-            let result = try tool(["score", "clips", "--quiet"] + options, in: folder)
+            let result = try tool(["score", "clips", "--verbose"] + options, in: folder)
             #expect(result.status == 0, "\(result.errors)")
             let rows = result.output.split(separator: "\n").filter { $0.contains("↑") }
                 .map { $0.split(separator: " ") }
@@ -94,7 +94,7 @@ struct KeepingTests {
         let repeated = try tool(
             ["score", "clips", "--quiet", "--metrics", "motion_smoothness", "--weights", "demo"], in: "new")
         #expect(
-            repeated.output.contains("psnr was skipped for 1 video (d): not scored yet; add --metrics psnr"))
+            repeated.output.contains(#/not scored yet for .*; add .*psnr.* to --metrics/#))
         // A number is explained by the videos that the table counts.
         let explained = try tool(["explain", "runs/clips:summary:videos/temporal_flickering"], in: "new")
         #expect(explained.output.contains("mean over 2 of 3 videos"), "\(explained)")

@@ -58,6 +58,7 @@ struct MessageOptionTests {
         // Other commands print these without the option.
         "add prompts with": ["score"],
         "add images with": ["score"],
+        "no input images; add": ["score"],
         "the test set “…” needs its dataset": generating,
         "generated frames are compressed": generating,
         "--generator-option …=": ["run", "ablate", "grid"],
@@ -85,6 +86,7 @@ struct MessageOptionTests {
         visit(try #require((dump as? [String: Any])?["command"] as? [String: Any]), [])
         // The parser accepts these without listing them.
         found[""]?.formUnion(["--generate-completion-script", "--help-hidden"])
+        found["sweep"]?.insert("--help-hidden")
         return found
     }
 

@@ -227,10 +227,11 @@ import Testing
         ablation.systems[1].toggles = Ablation(spatialConditioning: false)
         #expect(
             try Report(ablation).allFindings.last
-                == "CLIPSIM can favour blurry or static videos. Measure imaging_quality and dynamic_degree, too."
+                == "CLIPSIM can favour static videos. Add dynamic_degree to --metrics."
         )
-        // A metric that neither blur nor lack of motion improves needs no others.
+        // A metric that lack of motion does not improve needs no others.
         ablation.metrics[0].id = "clipsim"
+        ablation.metrics[0].family = .text
         for place in ablation.scores.indices { ablation.scores[place].metric = "clipsim" }
         #expect(try Report(ablation).allFindings.count == 1)
     }
@@ -241,7 +242,7 @@ import Testing
         let unchecked = try Report(still).findingsText
         #expect(unchecked.hasPrefix("B is significantly better than A in CLIPSIM ("))
         #expect(
-            unchecked.hasSuffix("CLIPSIM can favour static videos. Measure dynamic_degree, too."))
+            unchecked.hasSuffix("CLIPSIM can favour static videos. Add dynamic_degree to --metrics."))
         func add(motion: (one: Double, other: Double)) throws -> String {
             var content = still
             content.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))

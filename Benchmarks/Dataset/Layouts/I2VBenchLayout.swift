@@ -117,10 +117,13 @@ struct I2VBenchLayout: DatasetLayout {
     /// nil if every column is used.
     private static func note(onColumnsOf rows: [ManifestRecord], stated: [ColumnRole: String]) -> String? {
         let headers: KeyValuePairs<ColumnRole, [String]> = [
-            .video: Columns.file, .prompt: Columns.caption, .category: Columns.category, .objects: Columns.objects,
+            .video: Columns.file, .prompt: Columns.caption, .category: Columns.category,
+            .objects: Columns.objects,
             .scene: Columns.scene,
         ]
-        var unused = rows.flatMap { $0.fields.map(\.name) }.uniqued().filter { !$0.isEmpty && !stated.values.contains($0) }
+        var unused = rows.flatMap { $0.fields.map(\.name) }.uniqued().filter {
+            !$0.isEmpty && !stated.values.contains($0)
+        }
         var parts: [String] = []
         for (role, names) in headers {
             guard let found = rows.lazy.compactMap({ $0.field(names) }).first?.name else { continue }
@@ -129,7 +132,8 @@ struct I2VBenchLayout: DatasetLayout {
             parts.append(header == role.rawValue ? header : "\(role.rawValue) ← \(header)")
         }
         guard !unused.isEmpty else { return nil }
-        return "columns of the annotations: \(parts.joined(separator: ", ")); unused: \(unused.joined(separator: ", ")) "
+        return
+            "columns of the annotations: \(parts.joined(separator: ", ")); unused: \(unused.joined(separator: ", ")) "
             + "(to use one, add --column ROLE=HEADER)"
     }
 

@@ -160,7 +160,7 @@ extension PageSuite {
     /// Gaps are compared by their t value. By their size, the noisiest metric would nearly always have the largest.
     private func clearestGap(along factor: Factor) -> String? {
         let quotable = metrics.filter { !context.report.isNoise($0) }
-        let contrasts = factor.kind == .component ? decidingContrasts(of: factor) : pairs(along: factor)
+        let contrasts = pairs(along: factor)
         var gaps: [Gap] = []
         for contrast in contrasts where shows(contrast) {
             for metric in quotable {
@@ -170,24 +170,32 @@ extension PageSuite {
             }
         }
         func rank(_ gap: Gap) -> [Double] { [gap.test.clarity, gap.metric.size(of: gap.test)] }
-        guard let gap = gaps.max(by: { rank($0).lexicographicallyPrecedes(rank($1)) }) else { return nil }
+        guard var gap = gaps.max(by: { rank($0).lexicographicallyPrecedes(rank($1)) }) else { return nil }
 
+        // A factorial design quotes a single pair only if its main effect would hide much of the gap.
+        if let average = decidingContrasts(of: factor).first, !average.isPair,
+            let effect = test(average, gap.metric),
+            abs(gap.test.difference) < 1.5 * abs(effect.difference)
+        {
+            gap = Gap(contrast: average, metric: gap.metric, test: effect)
+        }
         let ends = (gap.contrast.variants + gap.contrast.baselines).map { name(of: $0, along: factor) }
         var sides = factor.kind == .component ? "without it" : "with \(ends[0]) than with \(ends[1])"
-        if contrasts.count > 1 { sides += context(of: gap.contrast, along: factor) }
+        if contrasts.count > 1, gap.contrast.isPair { sides += context(of: gap.contrast, along: factor) }
         let direction = gap.test.difference < 0 ? "lower" : "higher"
         return "\(name(gap.metric).withCapital) is \(direction) \(sides) \(extent(of: gap))."
     }
 
-    /// `in 9 of 10 samples`. A distribution metric has no such count, and gets its two values.
+    /// `in 9 of 10 samples`. A distribution metric has no such count, and a gap that most samples lack shows only in the means.
     private func extent(of gap: Gap) -> String {
+        let means = "(\(values(gap.contrast.reversed, gap.metric, separator: " against ")))"
         let bySample = pairedScores(gap.contrast, gap.metric).grouped(by: \.sample)
-        guard !bySample.isEmpty else {
-            return "(\(values(gap.contrast.reversed, gap.metric, separator: " against ")))"
-        }
+        guard !bySample.isEmpty else { return means }
+
         let agreeing = bySample.count { clusters in
             clusters.flatMap(\.differences).reduce(0, +) * gap.test.difference > 0
         }
-        return "in \(agreeing) of \(CountText.text(bySample.count, "sample"))"
+        let count = "in \(agreeing) of \(CountText.text(bySample.count, "sample"))"
+        return 2 * agreeing > bySample.count ? count : "\(means), but only \(count)"
     }
 }

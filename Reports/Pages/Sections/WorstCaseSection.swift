@@ -15,8 +15,8 @@ struct WorstCaseSection: ReportSection {
         let cases = report.worstVideos
         guard var table = tableOfOneModel(beside: cases) ?? table(of: cases) else { return [] }
         table.keyColumns = 2
-        if content.systems.contains(where: { $0.kind == .generated }) {
-            table.add(notes: ["Generated files are in the results folder."])
+        if content.storedVideos.values.joined().contains(where: { $0.path?.hasPrefix("videos/") == true }) {
+            table.add(notes: ["The paths of generated videos start in the results folder."])
         }
         return [.heading(2, Self.title), .table(table.explained(nil))] + cases.compactMap(figure(of:))
     }
@@ -65,10 +65,18 @@ struct WorstCaseSection: ReportSection {
         }
         let others = cases.filter { !listed.contains($0.video) }
         rows += others.map { row($0.video, lossCells($0), frame: $0.frame, events: $0.events) }
-        return Table(
+        var table = Table(
             Table.Names("worst-cases"), "The worst scores in each metric.",
-            others.isEmpty ? "" : "Other videos with events follow.",
+            others.isEmpty ? "" : "Some other videos with events follow; \(EventSummary.fileName) has all.",
             columns(Table.texts("Metric") + Table.numbers("Score", "Mean")), rows)
+        let partial = metrics.compactMap { metric -> String? in
+            guard let result = context.grid[model.id, metric, nil], result.lacksVideos else { return nil }
+            return "\(Phrase.name(metric)) (\(result.videos))"
+        }
+        if !partial.isEmpty {
+            table.add(notes: ["Only some videos have a score in \(Phrase.list(partial))."])
+        }
+        return table
     }
 
     private func table(of cases: [WorstCase]) -> Table? {

@@ -46,6 +46,14 @@ struct OptionCheck {
         }
     }
 
+    /// The parser keeps only the last value, where people expect a second `--metrics` to add to the first.
+    var repeatedMetrics: String? {
+        let lists = options.filter { $0.option == "--metrics" }.compactMap(\.value).uniqued()
+        guard lists.count > 1 else { return nil }
+        return
+            "warning: only the last --metrics counts; for all of them, write --metrics \(lists.joined(separator: ","))"
+    }
+
     /// For a rejected command line with `--metrics fvd fid`.
     func requireCommas() throws {
         guard let word = options.last(where: { $0.option == "--metrics" })?.wordAfterValue,

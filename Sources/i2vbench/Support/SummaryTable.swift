@@ -78,7 +78,6 @@ struct SummaryTable {
             case .status, .unlike, .failed: true
             // The other facts are among their notes.
             case .found(.wrongStart), .found(.assumedStride), .found(.assumedCut): false
-            case .found(.subset): isDetailed
             case .found: true
             // These are left to the report.
             case .ceiling, .smallSet, .inferenceOnly: !isDetailed
@@ -202,7 +201,10 @@ struct SummaryTable {
     /// The number of videos, unless each test set has its own.
     private var corner: String {
         guard let first = measures.first, first.suite == nil else { return "" }
-        let usual = measures.map(videos).grouped(by: \.self).max { $0.count < $1.count }
+        // Metrics of earlier commands may have fewer, which their cells say.
+        let usual = measures.filter { !$0.isCarried }.map(videos).grouped(by: \.self).max {
+            $0.count < $1.count
+        }
         return "N=\(usual?.first ?? videos(first))"
     }
 

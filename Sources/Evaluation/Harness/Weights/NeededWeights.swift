@@ -203,7 +203,12 @@ package struct NeededWeights: Sendable {
         var settings =
             try settings
             ?? DownloadSettings(environment: ProcessInfo.processInfo.environment, hub: locator.hub)
-        guard settings.offlineVariable == nil else { return }
+        guard settings.offlineVariable == nil else {
+            if needs.contains(where: \.isRequired) {
+                observer.note("note: the model's weights are missing. \(demoAdvice)")
+            }
+            return
+        }
         settings.retry.limit = 2
         let purpose =
             metrics.isEmpty
@@ -246,9 +251,13 @@ package struct NeededWeights: Sendable {
         }
     }
 
+    private var demoAdvice: String {
+        "To try small built-in weights instead, use --weights demo\(namesGeneratorWeights ? " --generator-weights demo" : "")."
+    }
+
     private var adviceWithoutGenerator: String {
         """
-        The model needs this file. To try small built-in weights instead, use --weights demo\(namesGeneratorWeights ? " --generator-weights demo" : "").
+        The model needs this file. \(demoAdvice)
         On a machine with internet access, run `\(command)` and `i2vbench weights export FOLDER`. Then copy that folder \
         here and run `i2vbench weights import FOLDER`, or serve it as a mirror and set I2VBENCH_MIRROR to its address.
         """

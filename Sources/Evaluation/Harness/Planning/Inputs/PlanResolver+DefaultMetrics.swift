@@ -12,6 +12,7 @@ struct DefaultMetrics: Sendable, Hashable, Codable {
     var added: [String] = []
     /// Ids of those without any value. One note names them all.
     var leftOut: [String] = []
+    var note: String?
 }
 
 extension PlanResolver {
@@ -56,6 +57,7 @@ extension PlanResolver {
             "\(alike.map(\.metric.familyName).uniqued().joined(separator: ", ")) (\(alike[0].reason))"
         }
         let note = "left out: " + groups.joined(separator: "; ")
+        resolved.plan.defaultMetrics?.note = note
         resolved.plan.designNotes?.append(note)
         resolved.plan.notices.append(note)
         return resolved

@@ -161,6 +161,12 @@ extension EvaluationDriver {
         let awaited = draft.downloads.metrics
         var complete = try asIfDownloaded(draft, request, resolver)
         complete.spareFolders = context.spareFolders
+        if !context.isOffline, let note = draft.resolved.plan.defaultMetrics?.note {
+            // Metrics whose weights will be downloaded are not left out.
+            draft.resolved.plan.notices = draft.resolved.plan.notices.compactMap {
+                $0 == note ? complete.plan.defaultMetrics?.note : $0
+            }
+        }
         var warnings = (outline.map { [$0.warning] } ?? []) + draft.resolved.settingWarnings
         if context.isOffline, !draft.downloads.isEmpty {
             let effect = draft.hasStandInGenerator ? "the command would fail" : "they would not be used"

@@ -103,8 +103,9 @@ public final class Runner {
         guard recordsEnd else { return outcome }
         let videos = try videosOfGenerators()
         outcome.videosOfGenerators = videos.count
-        outcome.newVideos = delegate == nil ? share.done.generated : videos.subtracting(before).count
-        if !outcome.isInterrupted, try isSuperseded { return try runSuccessor() }
+        outcome.newVideos =
+            delegate == nil ? share.done.generated - share.done.realClips : videos.subtracting(before).count
+        if !outcome.isInterrupted, try isSuperseded { return try runSuccessor(after: outcome) }
         for edit in recorded.resolved.editsSincePlanning { share.observer.note("warning: \(edit)") }
         if !outcome.isInterrupted {
             for program in recorded.resolved.programs { try store.endRun(ofProgram: program.code.key) }
@@ -116,12 +117,12 @@ public final class Runner {
         return outcome
     }
 
-    /// Ids of the finished ones.
+    /// Ids of the finished ones. Real clips are written like them, but nobody counts them as generated.
     private func videosOfGenerators() throws -> Set<Int64> {
         let resolved = recorded.resolved
         guard resolved.makesVideos else { return [] }
         let units = try recorded.units().filter { unit in
-            unit.status == .finished && resolved.plan.systems[unit.system].kind != .imported
+            unit.status == .finished && resolved.plan.systems[unit.system].kind == .generated
                 && resolved.selects(system: unit.system)
         }
         return Set(units.map(\.video))
@@ -135,7 +136,7 @@ public final class Runner {
         get throws { try recorded.wasFinished && recorded.store.isSuperseded(run: recorded.id) }
     }
 
-    private func runSuccessor() throws -> RunOutcome {
+    private func runSuccessor(after own: RunOutcome) throws -> RunOutcome {
         let next = try makeSuccessor()
         successor = next
         next.delegate = delegate
@@ -146,7 +147,7 @@ public final class Runner {
 
         var outcome = try next.run()
         outcome.work.generated += share.done.generated
-        outcome.newVideos? += share.done.generated
+        outcome.newVideos? += own.newVideos ?? 0
         carried = next.carried
         return outcome
     }

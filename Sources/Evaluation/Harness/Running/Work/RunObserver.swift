@@ -88,6 +88,10 @@ public struct RunOutcome: Sendable, Hashable, Codable {
         public var scored = 0
         /// Number of inputs per network: frames, pairs of frames, clips or prompts.
         public var forwards: [String: Int] = [:]
+        /// Those of `generated` that are real clips.
+        var realClips = 0
+
+        private enum CodingKeys: String, CodingKey { case generated, decoded, scored, forwards }
 
         public init(
             generated: Int = 0, decoded: Int = 0, scored: Int = 0, forwards: [String: Int] = [:]

@@ -173,7 +173,11 @@ struct VideoFiles {
             Timing(stage: "generate.write", seconds: writing),
         ]
         try store.finish(video: unit.video, file: file, timings: timings, origin: run.origin)
-        share.count { $0.generated += 1 }
+        let isReal = resolved.plan.systems[unit.system].kind == .reference
+        share.count { work in
+            work.generated += 1
+            if isReal { work.realClips += 1 }
+        }
     }
 
     /// Does what remains once the videos of custom models are stored. A process that has generated nothing must call this too,
