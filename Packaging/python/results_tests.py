@@ -234,11 +234,11 @@ class SweepTests(unittest.TestCase):
 
 
 class PrintingTests(unittest.TestCase):
-    def test_small_p_values_and_differences_are_not_printed_as_zero(self) -> None:
+    def test_small_differences_are_not_printed_as_zero(self) -> None:
         finding = {"metric": FLICKER, "variant": "a", "baseline": "b", "pairs": 99, "scale": 100, "verdict": "worse"}
         finding.update(mean=0.95141, baseline_mean=0.95144, difference=-0.00003, adjusted_p_value=1e-5)
         row = repr(i2vbench.Comparison({"findings": [finding]})).splitlines()[1]
-        self.assertEqual(row.split(), [FLICKER, "95.141", "95.144", "-0.003", "<", "0.001", "worse"])
+        self.assertEqual(row.split(), [FLICKER, "95.141", "95.144", "-0.003", "worse"])
 
 
 class CheckoutTests(unittest.TestCase):

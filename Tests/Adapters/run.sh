@@ -49,7 +49,7 @@ coproc replies { exec python3 "$here/replies.py"; }
 read -r port <&"${replies[0]}"
 printf 'program: vlm_judge\nname: Motion\nserver: http://127.0.0.1:%s/v1\nquestion: How good?\nlowest: 1\nhighest: 5\n' "$port" >rated.yaml
 "$program" demo render --count 4 --category balls --out rated >/dev/null
-"$program" score rated --metrics rated.yaml --quiet | tee table
+"$program" score rated --metrics rated.yaml --verbose | tee table
 kill $!
 wait $! 2>/dev/null || true
 grep --quiet 'motion@external .* 3.50 .* 4$' table

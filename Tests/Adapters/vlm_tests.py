@@ -91,4 +91,4 @@ class SmallModelTests(unittest.TestCase):
             return subprocess.check_output([self.program, *words.split()], cwd=folder, text=True)
 
         run("demo render --count 1 --category balls --out clips")
-        self.assertRegex(run("score clips --metrics sharp.yaml --quiet"), "(?m)sharp_picture@external .* 1$")
+        self.assertRegex(run("score clips --metrics sharp.yaml --verbose"), "(?m)sharp_picture@external .* 1$")

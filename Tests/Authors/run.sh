@@ -32,7 +32,7 @@ fi
 
 example="$(sed -n '/^i2vbench demo render/,/^```/p' "$here/../../docs/paper.md" | grep -v '^```' | sed 's/--weights official/--weights demo/')"
 PATH="$(dirname "$program"):$PATH" bash -ec "$example" | tee example.txt
-grep --quiet --extended-regexp '^psnr.* ([6-9][0-9]|100)\.[0-9]' example.txt
+grep --quiet --extended-regexp '^PSNR.* ([6-9][0-9]|100)\.[0-9]' example.txt
 
 compare 8 ablate demo --factorial --steps 2
 compare 2 run demo --steps 2 --preset paper --eta 0.5 --noise progressive --image-guidance 2 --frames 8 --frame-stride 2 \

@@ -78,7 +78,7 @@ struct DriverProcessTests {
         #expect(before.contains("a reference video cannot be used"), "\(result.errors)")
         let store = try Store(path: workspace.path("runs/plan/store.sqlite"), access: .readOnly)
         #expect(try store.rows("SELECT count, reference_count FROM set_score").count == 2)
-        #expect(result.output.hasSuffix("/runs/plan/images/report.md\n"))
+        #expect(result.output.hasSuffix("runs/plan/report.md\n"))
     }
 
     @Test("Videos that are too short for a metric are announced")

@@ -55,7 +55,8 @@ struct EventProcessTests {
     }
 
     @Test func eventsAreInTheTerminalTheReportAndTheDatabase() throws {
-        let output = try project.run(Self.score).output
+        #expect(try project.run(Self.score).output.contains("2 of 6 videos have a scene cut or a freeze"))
+        let output = try project.run(["show", "out"]).output
         let notice = "a (cut at frame 11), b (freeze in frames 9–15)."
         #expect(output.contains("Events in 2 of 3 videos of mine: " + notice), "\(output)")
         #expect(

@@ -71,7 +71,7 @@ struct GeneratorPromptTests {
         }
         try project.write("images/3.png\nimages/1.png\nimages/2.png\n", to: "listed/images.txt")
         try project.write(lines, to: "listed/prompts.txt")
-        #expect(try project.run(line: echo + " listed").output.contains("0 skipped"))
+        #expect(try project.run(line: echo + " listed --verbose").output.contains("0 skipped"))
         #expect(try project.takePrompts() == prompts)
     }
 

@@ -1,6 +1,7 @@
 import Benchmarks
 import Checkpoints
 import Foundation
+import Metrics
 import Hashing
 import Tensor
 import TestSupport
@@ -178,8 +179,10 @@ import Testing
         let folder = try #require(try SuiteRegistry().definitions.first { $0.id == "folder" })
         let help = try Tool.run(["score", "--help"]).output.split(whereSeparator: \.isWhitespace)
             .joined(separator: " ")
-        let list = folder.metrics.dropLast().joined(separator: ", ") + " and " + (folder.metrics.last ?? "")
-        #expect(help.contains("Default metrics: \(list)."))
+        let list = try #require(help.firstMatch(of: #/Default metrics, [^:]*: (.*?)\. Default/#)).1
+        let named = list.replacing(" and ", with: ", ").components(separatedBy: ", ").flatMap(
+            MetricRegistry.ids)
+        #expect(Set(named) == Set((MetricInfo.usualIDs + folder.metrics).flatMap(MetricRegistry.ids)))
         #expect(help.contains("Default weights: \(folder.weights.rawValue)."))
     }
 
@@ -187,6 +190,6 @@ import Testing
         let help = try Tool.run(["--help"]).output
         let commands = help.matches(of: #/\n  ([a-z][a-z-]+)  /#).map { String($0.1) }
         #expect(commands.prefix(5) == ["sweep", "ablate", "score", "report", "compare"])
-        #expect(commands.suffix(3) == ["inspect", "convert", "extract"])
+        #expect(Set(commands).isDisjoint(with: ["run", "grid", "demo", "inspect", "convert", "extract"]))
     }
 }

@@ -32,8 +32,10 @@ struct MessageValueTests {
         for number in 0..<8 { try project.put("\(number < 4 ? "A" : "B")/v\(number % 4).npy", number) }
         let rows = try [[], ["--verbose"]].map { options in
             let output = try project.run(["score", "A", "B", "--metrics", "flicker"] + options).output
-            return try #require(output.split(separator: "\n").first { $0.hasPrefix("temporal_flickering") })
+            let row = try #require(output.split(separator: "\n").first { $0.contains("↑") })
+            return row.replacing(#/\[.*?\]/#, with: "").matches(of: #/[0-9]+\.[0-9]+/#).map { String($0.0) }
         }
+        #expect(rows[0].count == 2)
         #expect(rows[0] == rows[1])
     }
 

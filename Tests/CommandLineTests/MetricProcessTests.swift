@@ -48,7 +48,7 @@ struct MetricProcessTests {
         _ = try workspace.clip("clips/c.mp4", frames: 6)
         let command =
             "ulimit -v 2500000; '\(Tool.path)' score '\(workspace.path("clips"))' --weights demo "
-            + "--metrics temporal_flickering,motion_smoothness --out '\(workspace.path("out"))'"
+            + "--verbose --metrics temporal_flickering,motion_smoothness --out '\(workspace.path("out"))'"
         for _ in 0..<2 {
             let result = try ChildProcess.run(["/bin/bash", "-c", command])
             #expect(result.status == 2, "\(result.errors)")
@@ -74,7 +74,7 @@ struct MetricProcessTests {
             let result = try ChildProcess.run([
                 "/bin/bash", "-c",
                 "ulimit -v 600000; '\(Tool.path)' score '\(clips)' --weights \(weights) --out '\(out)' "
-                    + "--metrics temporal_flickering,\(metrics)",
+                    + "--verbose --metrics temporal_flickering,\(metrics)",
             ])
             #expect(result.status == 2 && result.output.contains(need), "\(result.output)\(result.errors)")
             let lines = result.output.split(separator: "\n")
@@ -117,6 +117,7 @@ struct MetricProcessTests {
         let result = try Tool.run([
             "score", workspace.path("made.npz"), "--reference", workspace.path("real.npz"), "--metrics",
             "fid,fvd,precision,temporal_flickering", "--weights", "demo", "--out", workspace.path("images"),
+            "--verbose",
         ])
         #expect(result.status == 0, "\(result.errors)")
         let lines = result.output.split(separator: "\n")
@@ -150,7 +151,8 @@ struct MetricProcessTests {
         let shown = try Tool.run(["stats", "show", file])
         #expect(shown.output.contains("fid@inception-2015") && shown.output.contains("64 vectors"))
         let score = [
-            "score", workspace.path("made"), "--metrics", "fvd,fid,kid@inception-2015", "--reference",
+            "score", workspace.path("made"), "--verbose", "--metrics", "fvd,fid,kid@inception-2015",
+            "--reference",
         ]
         let videos = try Tool.run(
             score + [workspace.path("real"), "--weights", "demo", "--out", workspace.path("videos")])
@@ -192,7 +194,10 @@ struct MetricProcessTests {
         // Three videos of 16 frames and one of 5.
         #expect(shown.output.contains("53 vectors") && shown.output.contains("demo weights"))
         let itself = try Tool.run(
-            ["score", workspace.path("made"), "--metrics", "fvd,fid", "--weights", "demo", "--out"]
+            [
+                "score", workspace.path("made"), "--verbose", "--metrics", "fvd,fid", "--weights", "demo",
+                "--out",
+            ]
                 + [workspace.path("itself"), "--reference"] + files)
         for id in ["fvd@i3d-tats", "fvd@i3d-styleganv", "fid@inception-2015"] {
             let cells = itself.output.split(separator: "\n").first { $0.hasPrefix(id + " ") }?

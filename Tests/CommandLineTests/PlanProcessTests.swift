@@ -12,9 +12,11 @@ struct PlanProcessTests {
                 "run", "demo", "--ablate", "--seeds", "0..2", "--metrics", "temporal_flickering", "--dry-run",
                 "--out", workspace.path("out"),
             ])
-        #expect(result.status == 0 && result.errors.isEmpty)
+        #expect(result.status == 0)
+        // On a busy machine, planning shows its progress.
+        #expect(result.errors.split(separator: "\n").allSatisfy { $0.contains(#/ [0-9]+/[0-9]+/#) })
         let stable = result.output.split(separator: "\n").filter {
-            !["time", "memory", "disk", "fixed", "categories"].contains($0.prefix { $0 != " " })
+            !["time", "memory", "disk", "fixed", "categories", "advice"].contains($0.prefix { $0 != " " })
                 && !$0.contains(", prompt “")
         }
         #expect(result.output.contains("first      balls-0000: image rendered, prompt “a pink ball rolls"))

@@ -51,7 +51,7 @@ struct ScoreProcessTests {
         let result = try score([clip, "--metrics", "temporal_flickering,subject_consistency"])
         #expect(result.status == 2)
         let line = try #require(
-            result.output.split(separator: "\n").first { $0.hasPrefix("temporal_flickering") })
+            result.output.split(separator: "\n").first { $0.hasPrefix("Temporal flickering") })
         #expect(line.split(separator: " ").compactMap { Double($0) }.first ?? 0 > 90)
         #expect(
             result.output.contains(
@@ -114,8 +114,8 @@ struct ScoreProcessTests {
             try self.score(
                 [workspace.path(made), "--metrics", "psnr", "--reference", workspace.path(real)] + options)
         }
-        #expect(try score("made", "real").output.contains(#/psnr +↑ +100\.00 .* 4\n/#))
-        #expect(try score("made/cat", "real").output.contains("psnr    ↑       100.00       1"))
+        #expect(try score("made", "real", "--verbose").output.contains(#/psnr +↑ +100\.00 .* 4\n/#))
+        #expect(try score("made/cat", "real", "--verbose").output.contains("psnr    ↑       100.00       1"))
         try FileManager.default.createDirectory(
             atPath: workspace.path("large"), withIntermediateDirectories: true)
         _ = try workspace.clip("large/a.mp4", width: 80, height: 60)
@@ -246,7 +246,7 @@ struct ScoreProcessTests {
         let fourth = try score(
             folders + ["--metrics", "clipsim", "--weights", "demo", "--prompts", prompts])
         let fifth = try score(folders.reversed() + ["--metrics", "temporal_flickering", "--weights", "demo"])
-        for metric in ["motion_smoothness", "background_consistency", "clipsim"] {
+        for metric in ["Motion smoothness", "Background consistency", "CLIPSIM"] {
             #expect(fourth.output.contains(metric) && fifth.output.contains(metric))
         }
         #expect(fifth.output.contains(#/theirs +mine/#))
@@ -254,8 +254,8 @@ struct ScoreProcessTests {
         // Rows of other weights stay, and are marked.
         let sixth = try score(folders + ["--metrics", "motion_smoothness", "--weights", "synthetic"])
         let lines = sixth.output.split(separator: "\n")
-        #expect(lines.contains { $0.hasPrefix("motion_smoothness") && $0.contains("†") })
-        #expect(lines.contains { $0.hasPrefix("clipsim") && $0.contains("‡") })
+        #expect(lines.contains { $0.hasPrefix("Motion smoothness") && $0.contains("†") })
+        #expect(lines.contains { $0.hasPrefix("CLIPSIM") && $0.contains("‡") })
         let cell = "\(workspace.path("out")):6:summary:mine/clipsim"
         #expect(try Tool.run(["explain", cell]).output.contains("--metrics clipsim"))
     }

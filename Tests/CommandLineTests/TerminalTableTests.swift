@@ -36,7 +36,12 @@ struct TerminalTableTests {
     @Test(.withReports) func anAblationShowsItsComponentsAndConclusion() throws {
         let result = try run(
             ["ablate", "demo", "--limit", "1", "--steps", "1", "--frames", "4", "--out", "out"] + flicker)
-        #expect(rows(result, startingWith: "FrameInit,").map { $0.dropFirst(2).joined() } == ["✓✓✓✗✓✓✗✗✓✗✗✗"])
+        #expect(
+            result.output.contains(#/ConsistI2V +w/o FrameInit +T.Cond +S.Cond/#),
+            "\(result.output)")
+        let details = try run(["show", "out"])
+        #expect(
+            rows(details, startingWith: "FrameInit,").map { $0.dropFirst(2).joined() } == ["✓✓✓✗✓✓✗✗✓✗✗✗"])
         #expect(widestLine(result) <= 100)
         #expect(result.output.components(separatedBy: "demo weights").count == 2)
         #expect(!result.output.contains("‡"))
@@ -55,9 +60,9 @@ struct TerminalTableTests {
         try clips(models.map { "\($0)/a.mp4" })
         let result = try run(["score"] + models + flicker + ["--per-video", "--out", "out"])
         #expect(widestLine(result) <= 100)
-        let table = try #require(result.output.components(separatedBy: "\n\n").last)
+        let table = try #require(result.output.components(separatedBy: "\n\n").last { $0.contains("↑") })
         #expect(
-            table.components(separatedBy: "temporal_flickering").count
+            table.components(separatedBy: "Temporal flickering").count
                 + table.components(separatedBy: "Flicker").count == 3)
         for step in 1...8 { #expect(table.contains("\(step)0000")) }
         #expect(!result.errors.contains("as one model"))

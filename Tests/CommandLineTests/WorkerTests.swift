@@ -206,7 +206,9 @@ import Testing
         try FileManager.default.createDirectory(
             atPath: workspace.path("videos"), withIntermediateDirectories: true)
         for name in ["a", "b", "c"] { _ = try workspace.clip("videos/\(name).mp4") }
-        let score = ["score", workspace.path("videos"), "--out", workspace.path("out"), "--metrics"]
+        let score = [
+            "score", workspace.path("videos"), "--verbose", "--out", workspace.path("out"), "--metrics",
+        ]
         let first = try Tool.run(score + [workspace.path("count")])
         #expect(
             first.status == 2
@@ -297,7 +299,7 @@ import Testing
         let videos = workspace.path("videos")
         let people = try Tool.run([
             "import-scores", workspace.path("scores.csv"), "--suite", "folder", "--data", videos, "--out",
-            workspace.path("people"),
+            workspace.path("people"), "--verbose",
         ])
         #expect(people.status == 0 && people.output.contains("3.00 [-3.57, 9.57]       3"), "\(people)")
         #expect(
@@ -328,6 +330,7 @@ import Testing
             to: "scores.csv")
         let result = try Tool.run([
             "import-scores", workspace.path("scores.csv"), "--suite", "demo", "--out", workspace.path("out"),
+            "--verbose",
         ])
         #expect(result.status == 2 && result.errors.contains("A/odd.mp4: no sample has this name"))
         #expect(result.output.contains("2.00 [2.00, 2.00]  4.50* ▲ [4.50, 4.50]       8"), "\(result.output)")

@@ -127,7 +127,8 @@ import Testing
                 }?.value
         }
         let weak = MarkdownRenderer().render(try Report(content).document)
-        #expect(weak.contains("not enough data, p = 1.000"))
+        #expect(weak.contains("undecided, p = 1.000"))
+        #expect(weak.contains("but only in 1 of 8 samples"))
     }
 
     @Test func theFirstSentenceNamesSystemsThatShareTheTop() throws {

@@ -32,8 +32,7 @@ import Testing
         #expect(contrasts[2].assessment.adjustedPValue == 4.0 / 128)
         let paragraphs = report.allFindings.map { $0.replacing(#/\.0+\b/#, with: "") }
         #expect(paragraphs.count == 3)
-        #expect(
-            paragraphs[0].hasPrefix("FrameInit: no effect shown. QUALITY is undecided; about "))
+        #expect(paragraphs[0].hasPrefix("FrameInit: undecided."))
         #expect(
             paragraphs.suffix(2) == [
                 "T.Cond makes no practical difference to QUALITY (within ±1 % on average). It was removed with FrameInit already off.",
@@ -55,7 +54,7 @@ import Testing
         #expect(
             report.findingsText.replacing(#/\.[0-9]+/#, with: "")
                 == "FrameInit: not tested. 6 samples cannot show a significant difference; at least 8 are needed. "
-                + "T.Cond: not tested. S.Cond: not tested. Without S.Cond, QUALITY falls (88 → 65), but that may be chance."
+                + "T.Cond: not tested. S.Cond: not tested."
         )
         let table = try #require(report.table(titled: "Effect of removing"))
         #expect(table.cellTexts.allSatisfy { $0[2].hasSuffix("not tested") })
@@ -120,7 +119,11 @@ import Testing
         #expect(table.columns.map(\.title).prefix(4) == ["Variant", "FrameInit", "T.Cond", "S.Cond"])
         #expect(table.columns.count == 5)
         #expect(table.cellTexts.map { $0[1...3].joined() } == ["✓✓✓", "✗✓✓", "✗✗✓", "✗✗✗", "✓✓✗"])
-        #expect(report.table(titled: "Cost")?.cellTexts[0][2] == "1.50")
+        #expect(report.table(titled: "Cost")?.columns.contains { $0.title.contains("memory") } == false)
+        let files = try WrittenPage(report, formats: [.tables]).files
+        #expect(
+            files.first { $0.key.hasSuffix("costs.csv") }?.value
+                .contains(",1.50,") == true)
         let text = MarkdownRenderer().render(report.document)
         #expect(text.ranges(of: "switched off at inference").count == 1)
     }
@@ -130,7 +133,8 @@ import Testing
         let pair = RunComparison.Pair(system: "Model", baseline: "Model w/o S.Cond.")
         let comparison = try RunComparison(report, with: report, pairs: [pair])
         #expect(comparison.findings.first?.verdict == .better)
-        #expect(comparison.legend.contains { $0.contains("each metric has one test") })
+        #expect(comparison.findings.first.map(comparison.pageTest)?.verdict == .better)
+        #expect(comparison.legend.contains { $0.contains("correct") })
         let record =
             try JSONSerialization.jsonObject(with: Data(try comparison.json.utf8)) as? [String: Any]
         let finding = try #require((record?["findings"] as? [[String: Any]])?.first)

@@ -101,7 +101,7 @@ import Testing
         let findings = try WrittenPage(content).findings.map(rounded)
         #expect(
             findings.joined().contains(
-                #/Without .\.Cond \(with .*\.Cond already off\), QUALITY falls \(90 → 80\)/#),
+                #/QUALITY is lower without it \(with .*\.Cond already off\)/#),
             "\(findings)"
         )
     }
@@ -223,7 +223,9 @@ import Testing
                 == "Variant,FrameInit,T.Cond,S.Cond,QUALITY ↑ (×100),System,F.I.,T.Cond.,S.Cond.,Seconds per video ↓,"
                 + "\"Peak memory, GiB ↓\",U-Net TFLOP ↓,\"U-Net TFLOP, paper's count ↓\"")
         #expect(ablation.count { $0.contains("(published)") } == 4)
-        #expect(try lines("paired-differences.csv")[0] == "Metric,B − A,C − B,D − C,C − A,D − A,D − B")
+        let pairs = ["B − A", "C − B", "D − C", "C − A", "D − A", "D − B"]
+        let titles = ["Metric"] + pairs + pairs.prefix(3).map { $0 + " (report)" }
+        #expect(try lines("paired-differences.csv")[0] == titles.joined(separator: ","))
     }
 
     @Test func aSweepOfManySuitesIsOnePage() throws {

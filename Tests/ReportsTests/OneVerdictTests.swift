@@ -32,7 +32,7 @@ import Testing
                     report, with: report, pairs: [pair], margins: margin.flatMap { Margins($0) }))
         }
         func namesConflict(_ gate: RegressionGate) -> Bool {
-            gate.remarks.contains { $0.contains("report's margin of ±0.4") }
+            gate.remarks.contains { $0.contains("(--margin auto), the gate would fail") }
         }
         #expect(try gate(loss: 0.6).outcome == .passed)
         #expect(namesConflict(try gate(loss: 0.6)))

@@ -87,7 +87,7 @@ import Testing
         #expect(!page.tables.joined().joined().contains(""))
     }
 
-    @Test(arguments: [0.0, 10]) func aLargeUndecidedChangeBesideASmallSignificantOneIsExplained(
+    @Test(arguments: [0.0, 10]) func aLargeUndecidedChangeSaysHowFewSamplesHaveIt(
         spread: Double
     ) throws {
         let content = PlantedScores.content(Self.chain, samples: 16, noise: 0.01) { system, _, sample in
@@ -99,7 +99,7 @@ import Testing
             try PlantedScores.page(content).marks() == [
                 nil, .worse, .equivalent, spread > 0 ? .undecided : .worse,
             ])
-        let reason = #/varies much more with the choice of samples\. If it is real, about \d+ samples/#
+        let reason = "but only in 8 of 16 samples"
         #expect(try WrittenPage(content).text.contains(reason) == (spread > 0))
     }
 
@@ -121,9 +121,8 @@ import Testing
                 -2.5 * Double(Self.chain.firstIndex(of: system)!)
             }
             let table = try #require(try PlantedScores.report(content).table(titled: "Paired differences"))
-            for cell in table.cellTexts.joined() where cell.contains(#/, -[0-9.]+\] not enough data/#) {
+            for cell in table.cellTexts.joined() where cell.contains(#/, -[0-9.]+\] undecided/#) {
                 cases += 1
-                #expect(cell.contains("after the correction"))
                 #expect(table.caption.contains { $0.plain.contains("may still exclude zero") })
             }
         }

@@ -17,7 +17,7 @@ struct SchemaTests {
             .filter {
                 ![
                     "timelines", "sequences", "mainMetrics", "videoForms", "chosenCategories",
-                    "metricsOutsideSubset", "hasTimesOfWholeSet", "facts",
+                    "metricsOutsideSubset", "hasTimesOfWholeSet", "facts", "addedDefaults", "leftOutDefaults",
                 ].contains($0)
             }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }

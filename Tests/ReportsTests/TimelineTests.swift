@@ -113,7 +113,7 @@ struct TimelineTests {
         let text = markdown(report)
         #expect(
             try WrittenPage(report).findings.contains {
-                $0.hasPrefix("1 of 6 videos of b has a freeze (s3 at frame 9).")
+                $0.hasPrefix("1 of 12 videos has a freeze (s3 of b, frame 9).")
             })
         #expect(text.contains("**Events in 1 of 6 videos of b:** s3 (freeze in frames 9–19)."))
         #expect(!text.contains("Nothing failed"))

@@ -40,28 +40,11 @@ import Testing
         #expect(3 * undecidedWithAQuarter >= marks)
     }
 
-    @Test(.slow) func theEstimatedSamplesShowAGapThatIsReal() throws {
-        func content(samples: Int, difference: Double, seed: Int) -> ReportContent {
-            PlantedScores.content(metrics: Self.metrics, samples: samples, noise: 3, seed: seed) {
-                system, metric, _ in
-                system.id == "new" && metric == Self.metrics[0] ? difference : 0
-            }
-        }
-        let advice = #/SUBJECT_CONSISTENCY (?:rises|falls) .* about (\d+) samples would confirm/#
-        var pilots = 0
-        var shown = 0
-        for seed in 0..<80 {
-            let pilot = try PlantedScores.report(content(samples: 16, difference: 1.2, seed: seed))
-            guard let needed = pilot.findingsText.firstMatch(of: advice).flatMap({ Int($0.1) }) else {
-                continue
-            }
-            let gap = 100 * abs(pilot.comparisons.all[0].difference)
-            let page = try PlantedScores.page(content(samples: needed, difference: gap, seed: 1000 + seed))
-            pilots += 1
-            if page.marks()[1] == .better { shown += 1 }
-        }
-        #expect(pilots >= 30)
-        #expect((0.65...0.95).contains(Double(shown) / Double(pilots)))
+    /// The last column of the table's CSV file. Pages do not show it.
+    private func samplesNeeded(in report: Report) throws -> [Int?] {
+        let files = try WrittenPage(report, formats: [.tables]).files
+        let table = files.values.first { $0.contains("Samples needed") } ?? ""
+        return table.split(whereSeparator: \.isNewline).dropFirst().map { Int($0.split(separator: ",")[4]) }
     }
 
     /// FVD with a score for each sample, whose differences have a standard deviation of 1.
@@ -95,9 +78,8 @@ import Testing
         var shown = 0
         for seed in 0..<60 {
             let content = distances(samples: 56, difference: 0.22, seed: seed)
-            let advice = try PlantedScores.report(content).findingsText.firstMatch(
-                of: #/about (\d+) samples/#)
-            guard let needed = advice.flatMap({ Int($0.1) }), needed < 600 else { continue }
+            let estimates = try samplesNeeded(in: PlantedScores.report(content))
+            guard case let needed?? = estimates.first, needed < 600 else { continue }
             let gap = (content.setValues[1].result.value - content.setValues[0].result.value) / 100
             let page = try PlantedScores.page(distances(samples: needed, difference: gap, seed: 1000 + seed))
             pilots += 1
@@ -119,7 +101,7 @@ import Testing
         #expect(bound >= abs(interval.lower))
     }
 
-    @Test func thePageAndTheDetailsGiveTheLimitsAndTheEstimate() throws {
+    @Test func theDetailsGiveTheLimitsAndOnlyFilesTheEstimate() throws {
         let report = try PlantedScores.report(content(samples: 16, difference: 0, seed: 1))
         let finding = try #require(FirstPage(report).findings.first { $0.kind == .undecided })
         let rows = try #require(report.table(titled: "What is ruled out")).cellTexts
@@ -127,9 +109,10 @@ import Testing
         for (row, claim) in zip(rows, finding.claims) {
             let printed = try #require(Double(row[2]))
             #expect((0..<0.1).contains(try printed - 100 * #require(claim.bound)))
-            #expect(Int(row[4]) == claim.samplesNeeded)
-            #expect(finding.plain.contains("\(row[2]) in "))
+            #expect(row.count == 4)
         }
+        #expect(try samplesNeeded(in: report) == finding.claims.map(\.samplesNeeded))
+        #expect(!finding.plain.contains("would"))
     }
 
     @Test func aNoisyMetricDoesNotAlwaysHaveTheClearestGap() throws {
@@ -141,7 +124,7 @@ import Testing
             guard system.id == "new" else { return 0 }
             return metric == "clipsim" ? 2 + 15 * sign : 0.4 + sign
         }
-        #expect(try PlantedScores.page(content).findings[0].plain.contains("SUBJECT_CONSISTENCY rises"))
+        #expect(try PlantedScores.page(content).findings[0].plain.contains("SUBJECT_CONSISTENCY is higher"))
     }
 
     /// Differences near the limit of significance, where uncorrected intervals exclude zero.

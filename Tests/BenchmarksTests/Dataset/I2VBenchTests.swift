@@ -23,6 +23,17 @@ struct I2VBenchTests {
             .report(on: folder.path)
     }
 
+    @Test(arguments: ["", ",topic"]) func unusedColumnsAreNamed(further: String) throws {
+        let folder = try tree()
+        let rows = [
+            "video,category,caption", "cat one.mp4,Pet,a cat", "lake.mp4,S-N,a lake", "robot.mp4,A-H,a robot",
+        ]
+        try rows.map { $0 + further + "\n" }.joined().write(
+            toFile: folder.path + "/annotation.csv", atomically: true, encoding: .utf8)
+        let notes = try #require(try open(folder) as? DatasetSuite).notes
+        #expect(notes.map { $0.contains("unused: topic") } == (further.isEmpty ? [] : [true]))
+    }
+
     private static let expected = ["Scenery-Nature/lake", "Pet/cat one", "Animation-Hard/robot"]
 
     @Test(arguments: [

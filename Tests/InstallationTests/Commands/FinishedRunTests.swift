@@ -79,7 +79,7 @@ import Testing
 
         let compared = try Tool.run(["compare", first, second, "--out", workspace.path("compared")])
         #expect(compared.status == 0 && compared.output.contains("temporal_flickering"))
-        #expect(compared.output.contains("not tested"))
+        #expect(compared.output.contains("identical videos"))
         #expect(FileManager.default.fileExists(atPath: workspace.path("compared/compare.json")))
         #expect(try Tool.run(["compare", first, first]).status == 64)
 

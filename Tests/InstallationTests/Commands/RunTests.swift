@@ -19,7 +19,7 @@ import Testing
         let stamps = try DemoRun.videoStamps(out)
         let again = try Tool.run(DemoRun.arguments(out))
         #expect(again.status == 0)
-        #expect(again.output.contains("temporal_flickering") && again.output.hasSuffix("/out/report.md\n"))
+        #expect(again.output.contains("Temporal flickering") && again.output.hasSuffix("/out/report.md\n"))
         #expect(again.output.contains("Computed with demo weights"))
         #expect(!again.errors.contains("generating") && !again.errors.contains("scoring"))
         #expect(try DemoRun.videoStamps(out) == stamps)

@@ -19,7 +19,7 @@ import Testing
         let written = FileStamp(path: page)
         let again = try fixture.sweep("out")
         #expect(written != nil && FileStamp(path: page) == written)
-        #expect(again.status == 0 && again.output.hasSuffix("/out/demo/report.md\n"))
+        #expect(again.status == 0 && again.output.hasSuffix("/out/report.md\n"))
         #expect(try DemoRun.contents(fixture.path("out")) == undisturbed.contents)
         #expect(try SweepFixture.report(fixture.path("out") + "/demo") == report)
     }

@@ -130,7 +130,7 @@ package struct SweepFixture: Sendable {
         let result = try fixture.merge((1...count).map { "shard \($0)" }, "out")
         #expect(result.status == 0, "\(result.errors)")
         let out = fixture.path("out")
-        #expect(result.output.hasSuffix("/out/\(suite)/report.md\n"))
+        #expect(result.output.hasSuffix("/out/report.md\n"))
         #expect(try DemoRun.contents(out) == undisturbed.contents)
         let merged = try SweepFixture.report("\(out)/\(suite)")
         #expect(merged.keys.sorted() == report.keys.sorted())
