@@ -30,6 +30,7 @@ struct MessageOptionTests {
         // `grid` sets FrameInit itself and lacks these options.
         "Sources/Models/Generators": ["run", "ablate", "sweep"],
         "Sources/Evaluation/Harness/Planning/RunConfiguration": [],
+        "Sources/Evaluation/Harness/Planning/Variants/AblationRows": [],
         "Sources/Evaluation/Harness/Planning/NumericOption": [],
         "Sources/Evaluation/Harness/Planning/Inputs/PlanResolver+Pictures": ["score"],
         "Sources/Evaluation/Harness/Planning/DatasetOutline": generating,
