@@ -27,7 +27,7 @@ show_progress() {
 }
 
 print_cause() {
-    local failed_test='✘ .*recorded an issue' crash='Fatal error|\*\*\* Program crashed' cause
+    local failed_test='✘ .*recorded an issue' crash='Fatal error|\*\*\* Program crashed|^Thread .* crashed:' cause
     cause="$(grep --text -E -A 4 "$failed_test|$crash" "$log" | grep --text -v -E '^(◇|✔|➜|--)')" ||
         # The compiler repeats an error for each file of a batch.
         cause="$(grep --text -E '^[^ ].*:[0-9]+:[0-9]+: error: ' "$log" | sort --unique)" ||

@@ -24,8 +24,18 @@ if [[ $configuration == release ]]; then
         done
     fi
 fi
+command=(swift "$action" --configuration "$configuration" "${flags[@]}" "$@")
+[[ $action == build ]] || exec "${command[@]}"
+
 # The compiler spends much of its time in malloc and page faults. Tests must see the usual allocator.
-if [[ $action == build ]]; then
-    export GLIBC_TUNABLES="${GLIBC_TUNABLES-glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432:glibc.malloc.tcache_count=1000}"
-fi
-exec swift "$action" --configuration "$configuration" "${flags[@]}" "$@"
+export GLIBC_TUNABLES="${GLIBC_TUNABLES-glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432:glibc.malloc.tcache_count=1000}"
+
+# On Linux, SwiftPM itself occasionally dies of a segmentation fault (see https://github.com/swiftlang/swift/issues/87033).
+# What it has built stays valid. An error in the sources, or a crash of the compiler, ends it with exit code 1 instead.
+readonly segmentation_fault=139 attempts=3
+for ((attempt = 1; ; attempt++)); do
+    status=0
+    "${command[@]}" || status=$?
+    ((status == segmentation_fault && attempt < attempts)) || exit "$status"
+    printf 'SwiftPM crashed; continuing the build (attempt %d of %d)\n' "$((attempt + 1))" "$attempts" >&2
+done

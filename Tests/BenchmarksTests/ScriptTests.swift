@@ -179,6 +179,28 @@ import Testing
                 "1000\n"))
     }
 
+    /// Each argument is what the fake SwiftPM does in its calls, with the expected number of calls and exit code.
+    @Test(arguments: [("crash 0", 2, 0), ("crash 1 0", 2, 1), ("1 0", 1, 1), ("crash crash crash 0", 3, 139)])
+    func onlyACrashOfSwiftPMRepeatsTheBuild(outcomes: String, calls: Int, status: Int) throws {
+        let (folder, _) = try toolbox([
+            "swift": """
+            [[ $1 == build ]] || exit 0
+            echo call >> "$LOG"
+            outcomes=(\(outcomes))
+            outcome="${outcomes[$(wc -l < "$LOG") - 1]}"
+            [[ $outcome == crash ]] || exit "$outcome"
+            ulimit -c 0
+            kill -SEGV $$
+            """
+        ])
+        let log = folder.path + "/log"
+        let result = try ChildProcess.run(
+            [script("scripts/swift.sh"), "build", "release"],
+            environment: ["PATH": folder.path + ":/usr/bin:/bin", "LOG": log])
+        #expect(result.status == status, "\(result.errors)")
+        #expect(try String(contentsOfFile: log, encoding: .utf8).split(separator: "\n").count == calls)
+    }
+
     @Test func aTestThatNeverEndsCountsAsFailed() throws {
         let events =
             ["good", "bad", "crashed", "skipped"].map { #""kind": "function", "id": "\#($0)""# } + [
