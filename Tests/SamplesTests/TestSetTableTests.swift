@@ -83,6 +83,22 @@ final class TestSetTableTests {
                     columns: [.prompt: "2", .category: "3"])) == expected)
     }
 
+    @Test(arguments: Route.allCases) func categoriesArriveWithoutPrompts(route: Route) throws {
+        try write(to: "set/a.mp4", "set/b.mp4")
+        let set = try read("label,video,split\ndiving,a.mp4,val\nrowing,b.mp4,val", route)
+        #expect(rows(set) == ["a.mp4|diving", "b.mp4|rowing"])
+    }
+
+    @Test(arguments: Route.allCases) func aRecordForEachIDWithItsImageInAList(route: Route) throws {
+        try write(to: "set/cup/9.jpg", "set/hat/2.jpg")
+        let json = """
+            {"one": {"img_paths": ["hat/2.jpg"], "prompt": "it falls", "class": "x"},
+             "two": {"img_paths": ["cup/9.jpg"], "prompt": "it steams", "class": "y"}}
+            """
+        let set = try read(json, route, ending: "json")
+        #expect(rows(set) == ["cup/9.jpg|it steams|y", "hat/2.jpg|it falls|x"])
+    }
+
     @Test(arguments: [Route.data, .prompts]) func similarNamesBringTheirRows(route: Route) throws {
         try write(to: "set/0001_frame.jpg", "set/0002_frame.jpg")
         let set = try read(

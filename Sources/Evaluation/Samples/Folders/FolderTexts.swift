@@ -232,14 +232,14 @@ extension FolderScan {
         return true
     }
 
-    /// A test set without any prompts takes them from the only table in its folder, if that names its files.
+    /// A test set without any prompts takes its rows from the only table in its folder, if that names its files.
     mutating func addOnlyTable() throws {
         guard options.prompts == nil, samples.allSatisfy({ $0.prompt == nil && !join.hasRow($0) }) else {
             return
         }
         let tables = unusedTexts.filter { ManifestText.extensions.contains($0.fileEnding) }
         if tables.count == 1, try addNamedRows(of: tables[0], to: samples) {
-            counts.note("prompts are read from \(tables[0])")
+            counts.note("the samples are described by \(tables[0])")
         }
     }
 

@@ -31,7 +31,8 @@ package struct ManifestDocument: Sendable {
         }
     }
 
-    /// The rows of a manifest: the list itself, the list in a record, or one made of a list for each column.
+    /// The rows of a manifest: the list itself, the list in a record, one made of a list for each column, or a record
+    /// for each id.
     package func records() throws -> [ManifestRecord] {
         switch root {
         case .list(let values):
@@ -39,6 +40,7 @@ package struct ManifestDocument: Sendable {
         case .record(let record):
             if let records = try PublishedLists.columns(record) { return records }
             guard case .list(let values)? = record.sampleList?.value else {
+                if let records = record.recordsByID { return records }
                 throw record.lacks("a list of samples, or one under `items`", among: record.fields)
             }
             return try values.records("sample", file)
@@ -57,6 +59,15 @@ package indirect enum ManifestValue: Sendable, Hashable {
     case literal(String)
     case list([ManifestValue])
     case record(ManifestRecord)
+
+    /// The path of an image or video, which may stand alone in a list.
+    var singleFile: String? {
+        switch self {
+        case .text(let path) where FileKind(path: path).isMedia: path
+        case .list(let values) where values.count == 1: values[0].singleFile
+        default: nil
+        }
+    }
 
     /// What an error calls it.
     package var kind: String {
@@ -114,6 +125,19 @@ package struct ManifestRecord: Sendable, Hashable {
         }
         return fields.first { ["items", "samples"].contains($0.name.lowercased()) }
             ?? (lists.count == 1 ? lists[0] : nil)
+    }
+
+    /// The rows of `{"ID": {"image": "a.png", …}, …}`; nil unless the first one names a file.
+    var recordsByID: [ManifestRecord]? {
+        var rows: [ManifestRecord] = []
+        for field in fields {
+            guard case .record(var row) = field.value else { return nil }
+            if row.field(ManifestColumns.id) == nil {
+                row.fields.append(Field(name: "id", line: field.line, value: .text(field.name)))
+            }
+            rows.append(row)
+        }
+        return rows.first?.fields.contains { $0.value.singleFile != nil } == true ? rows : nil
     }
 
     /// The first column of the list that holds something.

@@ -75,6 +75,10 @@ package struct ManifestRoles {
     func isDecided(_ role: ColumnRole) -> Bool { closed.contains(role) }
 
     var hasFiles: Bool { column(of: .image) != nil || column(of: .video) != nil }
+    /// Whether it has categories and nothing that may be prompts, like the table of an action dataset.
+    var hasOnlyCategories: Bool {
+        column(of: .category) != nil && column(of: .prompt) == nil && promptIssue == nil
+    }
     /// The header of the column with the prompts, if its header alone would not make it that.
     var promptColumn: String? { assigned[.prompt].flatMap { $0.name == "prompt" ? nil : $0.header } }
     var statedKey: Int? {

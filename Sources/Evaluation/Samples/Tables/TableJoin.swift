@@ -27,7 +27,7 @@ struct TableJoin {
         // The matcher reports what is wrong with a table, after it has tried its other rules.
         let index = FileIndex(owners.keys.sorted(), below: tree?.root ?? file.parentFolder)
         guard var table = try? TestSetTable(file: file, naming: index, options: options),
-            table.roles.column(of: .prompt) != nil
+            table.roles.column(of: .prompt) != nil || table.roles.hasOnlyCategories
         else { return false }
 
         // Bare numbers that fit most files may count from another start.

@@ -62,20 +62,34 @@ struct TableRows {
                 options.promptColumn.map { [ManifestColumns.normalized($0)] } ?? ManifestColumns.prompt + [
                     "prompts", "captions",
                 ]
-            records = records.flatMap { $0.oneForEachPrompt(in: names) }
+            records = records.flatMap { $0.withSingleFilesAsText.oneForEachPrompt(in: names) }
         }
         return ColumnTable(records, header: header, file: file, hasTitles: hasTitles)
     }
 }
 
 extension ManifestRecord {
+    /// Test sets for several input images have a list also where there is only one.
+    fileprivate var withSingleFilesAsText: ManifestRecord {
+        var record = self
+        var place = 0
+        while place < fields.count {
+            if case .list = fields[place].value, let path = fields[place].value.singleFile {
+                record.fields[place].value = .text(path)
+            }
+            place += 1
+        }
+        return record
+    }
+
     fileprivate func namesFile(of files: FileIndex) -> Bool {
         // In the quick build, `contains` would take longer than parsing.
         var place = 0
         while place < fields.count {
             switch fields[place].value {
             case .text(let cell), .literal(let cell): if files.hasName(in: cell) { return true }
-            case .null, .list, .record: break
+            case .list: if fields[place].value.singleFile.map(files.hasName) == true { return true }
+            case .null, .record: break
             }
             place += 1
         }
