@@ -32,6 +32,8 @@ struct TestSetSampleTests {
         let before = try samples(of: "real")
         let refusal = try run("score runs/out --metrics psnr", status: 65).errors
         try run(String(#require(refusal.firstMatch(of: #/: i2vbench (.*)/#)).1))
+        let store = try Store(path: model.project.path("runs/out/store.sqlite"), access: .readOnly)
+        #expect(try store.runs().count == 2)
         try model.project.move("runs/out", to: "real/earlier")
         #expect(try samples(of: "real").map(\.hash) == before.map(\.hash))
     }

@@ -58,6 +58,7 @@ extension PlanResolver {
             to: (plan.metrics.filter { $0.program == nil }.map(\.id) + (configuration.metrics ?? []))
                 .uniqued().joined(separator: ","))
         let isElsewhere = plan.directory.map { $0.standardizedPath != ".".standardizedPath } ?? false
+        command.set("--out", to: isElsewhere ? folder.standardizedPath : folder)
         let place = isElsewhere ? " in \(plan.directory ?? "")" : ""
         return
             "this is a results folder. To add metrics, repeat its command\(place), which reuses the videos: \(command.text)"
