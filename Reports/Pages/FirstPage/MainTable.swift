@@ -15,7 +15,7 @@ package struct MainTable {
 
     /// One metric of one suite.
     package struct Measure: Hashable {
-        fileprivate var source: Int
+        var source: Int
         package var suite: String?
         package var metric: MetricInfo
         /// Whether it is from an earlier command. It then decides nothing but its own cells.
@@ -33,17 +33,17 @@ package struct MainTable {
 
     let suites: [PageSuite]
     /// The same with the variants that a selection hides. The marks come from these.
-    private let markedSuites: [PageSuite]
+    let markedSuites: [PageSuite]
     package let measures: [Measure]
     package let systems: [System]
     package let labels: VariantLabels
-    private let layout: Layout
-    private let allSystems: Int
+    let layout: Layout
+    let allSystems: Int
     private let hasOneVariant: Bool
     /// Every cell asks whether its measure is among them, and finding out takes all variants.
     private var untestedMeasures: Set<Measure> = []
     /// Sentences that stand above it, and that its legend does not repeat.
-    private var statedTexts: Set<String> = []
+    var statedTexts: Set<String> = []
     /// False below a heading that names its only suite.
     private var namesSuites = true
 
@@ -382,240 +382,6 @@ extension MainTable {
         table.explanation = []
         table.weightsNote = ""
         return table
-    }
-}
-
-// MARK: - Legend
-
-extension MainTable {
-    private var directions: [String] {
-        let metrics = measures.map(\.metric)
-        let higher = metrics.filter { $0.direction == .higher }
-        let arrows = [
-            higher.contains(where: \.measuresQuality) ? "↑ higher is better" : nil,
-            metrics.contains { $0.direction == .lower } ? "↓ lower is better" : nil,
-        ].compactMap(\.self)
-
-        var sentences = arrows.isEmpty ? [] : [arrows.joined(separator: ", ") + "."]
-        if higher.contains(where: \.measuresMotion) {
-            sentences.append("For dynamic degree, ↑ only means more motion.")
-        }
-        if let scaling = metrics.scaling { sentences.append(scaling.withCapital + ".") }
-        return sentences
-    }
-
-    /// `17 more metrics and 42 more variants are`; nil if the table has all.
-    package var omitted: String? {
-        let metrics = suites.reduce(0) { $0 + $1.context.scoredMetrics.count } - measures.count
-        let variants = allSystems - systems.count
-        let parts = [
-            metrics > 0 ? CountText.text(metrics, "more metric") : nil,
-            variants > 0 ? CountText.text(variants, "more \(suites[0].context.rowNoun)") : nil,
-        ].compactMap(\.self)
-        guard !parts.isEmpty else { return nil }
-        return Phrase.list(parts) + (max(0, metrics) + variants == 1 ? " is" : " are")
-    }
-
-    /// What the marks mean.
-    ///
-    /// - Parameter isBrief: true for the terminal.
-    package func legend(hasVariantRows: Bool, isBrief: Bool = false) -> [String] {
-        hasVariantRows
-            ? markLegend(of: measures, unit: "row", previous: "the row above", isBrief: isBrief)
-            : markLegend(of: measures, unit: "column", previous: "the column to the left", isBrief: isBrief)
-    }
-
-    /// The caveats of the variants and metrics shown, and of the metrics that have no value to show.
-    ///
-    /// - Parameter isStated: whether the reader is told a caveat in another place.
-    package func caveats(except isStated: (Caveat) -> Bool) -> [String] {
-        suites.caveats(except: isStated)
-    }
-
-    func boldLegend(of table: Table, except unranked: [Measure] = []) -> [String] {
-        guard table.rows.joined().contains(where: { $0.emphasis == .best }) else { return [] }
-        let meaning =
-            suites[0].context.report.bold == .ties ? "best, or not significantly worse" : "best value"
-        guard !unranked.isEmpty else { return ["Bold: \(meaning)."] }
-        return ["Bold: \(meaning) (not marked for \(Phrase.names(unranked.map(\.metric))))."]
-    }
-
-    /// - Parameters:
-    ///   - unit: what holds one variant.
-    ///   - previous: where the variant before it is.
-    func markLegend(of measures: [Measure], unit: String, previous: String, isBrief: Bool = false) -> [String]
-    {
-        let used = Set(measures.flatMap { measure in systems.compactMap { mark(measure, $0) } })
-        let isSelected = suites[0].context.report.selection.variants != nil
-        let compared = markedSuites.filter { $0.variants.count > 1 && !$0.metrics.isEmpty }
-        let margin = compared.first?.sharedMargin(of: measures.map(\.metric))
-        let meanings: [Mark: String] = [
-            .better: "significantly better", .worse: "significantly worse",
-            .movesMore: "moves significantly more", .movesLess: "moves significantly less",
-            .different: "significantly different",
-            .equivalent: margin.map { "equivalent within \($0)" }
-                ?? (isBrief ? "equivalent" : Self.equivalence),
-            .identical: "identical videos",
-            .undecided: "undecided",
-        ]
-        let explained = Mark.allCases.filter(used.contains).compactMap { mark in
-            meanings[mark].map { "\(mark.rawValue)\u{A0}\($0)" }
-        }
-        let references = compared.grouped(by: \.reference).map { alike in
-            let text =
-                switch alike[0].reference {
-                case .previous: isSelected ? "the variant with one more component" : previous
-                case .baseline(let id): alike[0].labels[id] + headingOfLevels(id)
-                case .withinBlock: "the unmarked \(unit) with the same samples"
-                case .best:
-                    "the best value of each metric"
-                        + (alike[0].systems.count > systems.count
-                            ? " among all \(alike[0].context.noun)s" : "")
-                        + (measures.contains(where: \.metric.measuresMotion) ? ", or the most motion" : "")
-                }
-            let names = Phrase.list(alike.compactMap(\.name), atMost: 3, of: "test set")
-            return alike.count == compared.count ? text : "\(text) (\(names))"
-        }
-        let isChain = !isBrief && !isSelected && compared.contains { $0.reference == .previous }
-        var sentences =
-            isChain ? ["Each \(unit) removes one more component."] : []
-        if !explained.isEmpty {
-            sentences.append(
-                "Against \(Phrase.list(references, last: "or")): \(explained.joined(separator: ", ")).")
-        }
-        sentences += testedDistances(of: measures)
-        let carried = measures.filter(\.isCarried).map(\.metric).uniqued(by: \.id)
-        if !explained.isEmpty, !carried.isEmpty {
-            sentences.append("Carried over, and not part of the findings: \(Phrase.names(carried)).")
-        }
-        if used.contains(.otherSamples) { sentences.append(verdictsOnOtherSamples(in: measures)) }
-        let untested = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
-        if isBrief, !untested.isEmpty,
-            untested.allSatisfy({ context(of: $0).content.hasSmallSets(in: $0.metric) })
-        {
-            sentences.append("°\u{A0}Mostly noise below \(Shortfall.fewestSamplesOfSets) samples.")
-        } else if !untested.isEmpty {
-            let reasons =
-                untested
-                .uniqued { [isNoise($0), report(of: $0).aggregates.hasSeveralCuts(in: $0.metric)] }.map {
-                    markedSuites[$0.source].reasonForNoTest(in: $0.metric)
-                }.uniqued()
-            let isStated = reasons.allSatisfy { statedTexts.contains($0.withCapital + ".") }
-            sentences.append(
-                "°\u{A0}Not tested" + (isStated ? "." : ": \(reasons.joined(separator: ". Also, "))."))
-        }
-        return sentences
-    }
-
-    /// A small change in FVD can be significant beside a large one that is not, because the test is of another distance.
-    private func testedDistances(of measures: [Measure]) -> [String] {
-        func distance(_ measure: Measure) -> String? {
-            let suite = markedSuites[measure.source]
-            let changes = suite.variants.compactMap { suite.change(to: $0, in: measure.metric) }
-            return changes.compactMap { suite.test($0, measure.metric) }.first(where: \.isTested)?.kernel?
-                .name
-        }
-        return measures.filter(\.metric.isFrechetDistance).grouped(by: distance).compactMap { alike in
-            let metrics = alike.map(\.metric).uniqued(by: \.id)
-            let verb = metrics.count == 1 ? "is" : "are"
-            return distance(alike[0]).map { "\(Phrase.names(metrics)) \(verb) tested by \($0)." }
-        }
-    }
-
-    /// ` (✓ ✓ ✓)` where only that heads a variant's column, or else nothing.
-    private func headingOfLevels(_ id: String) -> String {
-        guard layout == .levels, labels.isAblation, let levels = labels.keys.first?.texts[id] else {
-            return ""
-        }
-        return " (\(levels))"
-    }
-
-    private func verdictsOnOtherSamples(in measures: [Measure]) -> String {
-        let texts = measures.flatMap { measure -> [String] in
-            let suite = markedSuites[measure.source]
-            let metric = measure.metric
-            return systems.filter { mark(measure, $0) == .otherSamples }.compactMap { system in
-                guard let change = suite.change(to: system.id, in: metric),
-                    let test = suite.test(change, metric)
-                else { return nil }
-                let verdict = test.verdict.isDifference ? "significantly \(test.verdict.words)" : test.words
-                let values = suite.values(change.contrast.reversed, metric, separator: " against ")
-                return "\(labels[system.id]) is \(verdict) in \(suite.name(metric)) (\(values))"
-            }
-        }
-        return
-            "\(Mark.otherSamples.rawValue)\u{A0}The two values cover different samples. On the shared ones, "
-            + "\(Phrase.list(texts, atMost: 2, of: "comparison"))."
-    }
-}
-
-extension [PageSuite] {
-    func caveats(except isStated: (Caveat) -> Bool) -> [String] {
-        let found = map { suite -> SuiteSentences in
-            let metrics =
-                suite.metrics + suite.content.metrics.filter { !suite.context.scoredMetrics.contains($0) }
-            let scope = ResultScope(variants: suite.systems.map(\.id), metrics: metrics.map(\.id))
-            return SuiteSentences(
-                name: suite.name, sentences: suite.context.caveatSentences(scope, except: isStated))
-        }
-        return CaveatText.merged(found)
-    }
-}
-
-extension PageSuite {
-    fileprivate func claim(_ change: Change, _ metric: MetricInfo) -> Claim? {
-        test(change, metric).flatMap { Claim(change.contrast, in: metric, test: $0) }
-    }
-
-    /// A test covers the samples that two variants share, and the table's means may cover others.
-    fileprivate func meansContradictVerdict(on change: Change, in metric: MetricInfo) -> Bool {
-        guard let test = test(change, metric), let own = mean(change.variant, metric),
-            let other = mean(change.baseline, metric)
-        else { return false }
-        if test.verdict == .equivalent || test.isIdentical == true { return abs(own - other) > test.margin }
-        return (own - other) * test.difference <= 0
-    }
-
-    /// `±1 %`, or words if the metrics have different margins.
-    func margin(of metrics: [MetricInfo]) -> String {
-        sharedMargin(of: metrics) ?? "each metric's margin"
-    }
-
-    /// `±1 %`; nil if the metrics have different margins.
-    fileprivate func sharedMargin(of metrics: [MetricInfo]) -> String? {
-        let margins = content.pageMargins
-        return margins.isShared(by: metrics) ? margins.words(for: metrics) : nil
-    }
-
-    func reasonForNoTest(in metric: MetricInfo) -> String {
-        guard metric.direction != .neither || reference != .best else {
-            return "\(Phrase.name(metric)) has no best value"
-        }
-        if context.aggregates.hasSeveralCuts(in: metric) {
-            return "the \(context.noun)s have different reference clips"
-        }
-        let shortfalls = variants.compactMap { change(to: $0, in: metric) }.compactMap {
-            test($0, metric)?.notTested
-        }
-        if shortfalls.isEmpty, variants.contains(where: { context.aggregates.isDisqualified($0, in: metric) })
-        {
-            if case .baseline(let id) = reference, context.aggregates.isDisqualified(id, in: metric) {
-                return "the metric rewards a defect of the baseline, \(labels[id])"
-            }
-            return "the metric rewards a defect of one \(context.noun)"
-        }
-        if let largest = shortfalls.max(by: { $0.needed ?? 0 < $1.needed ?? 0 }) { return largest.text }
-
-        let models = content.systems.filter { variants.contains($0.id) }
-        let obstacles = models.flatMap { ColumnPair.obstacles($0, models[0]) }.map(\.kind)
-        if obstacles.contains(.weights) {
-            return "the \(context.noun)s have different kinds of weights; generate with official ones"
-        }
-        if !obstacles.isEmpty { return "the \(context.noun)s need the same protocol" }
-        if context.leaders[metric.id]?.undecided == .differentVideos {
-            return "the \(context.noun)s have different videos"
-        }
-        return "the \(context.noun)s need values for the same samples and seeds"
     }
 }
 
