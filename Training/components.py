@@ -29,13 +29,16 @@ def leading(rows: torch.Tensor, count: int) -> tuple[torch.Tensor, torch.Tensor]
 
 
 @torch.no_grad()
-def start_from_components(vae, images: torch.Tensor):
-    """Overwrites the encoder's initialisation; images [N, 3, H, W] are what the components are computed from."""
+def start_from_components(vae, images: torch.Tensor, remainder: float = REMAINDER, constant: float = CONSTANT):
+    """Overwrites the encoder's initialisation; images [N, 3, H, W] are what the components are computed from.
+
+    With no remainder and a large constant, the encoder is linear.
+    """
     encoder = vae.encoder
     for module in encoder.modules():
         if isinstance(module, (nn.Conv2d, nn.Linear)):
-            module.weight *= REMAINDER
-            module.bias *= REMAINDER
+            module.weight *= remainder
+            module.bias *= remainder
     latent = vae.quant_conv.weight.shape[0] // 2
 
     for channel in range(3):
@@ -44,7 +47,7 @@ def start_from_components(vae, images: torch.Tensor):
     for stage in encoder.down_blocks[:-1]:
         pass_through(stage.resnets, x.shape[1])
         x = merge(stage.downsamplers[0].conv, x)
-    split_signs(encoder.down_blocks[-1].resnets[0].conv_shortcut, x, latent, vae)
+    split_signs(encoder.down_blocks[-1].resnets[0].conv_shortcut, x, latent, vae, constant)
     vae.quant_conv.weight.zero_()
     for channel in range(2 * latent):
         vae.quant_conv.weight[channel, channel, 0, 0] = 1
@@ -70,7 +73,7 @@ def merge(convolution, x: torch.Tensor) -> torch.Tensor:
     return mixed.unflatten(0, (len(x), x.shape[2] // 2, x.shape[3] // 2)).permute(0, 3, 1, 2)
 
 
-def split_signs(shortcut, x: torch.Tensor, latent: int, vae):
+def split_signs(shortcut, x: torch.Tensor, latent: int, vae, constant: float):
     """The leading `latent` components as pairs of signs, constant channels in every group, and their way out."""
     encoder = vae.encoder
     norm, out = encoder.conv_norm_out, encoder.conv_out
@@ -85,7 +88,7 @@ def split_signs(shortcut, x: torch.Tensor, latent: int, vae):
     shortcut.bias.zero_()
     constants = size - 2 * each
     # The norm divides by the root mean square of the group.
-    spread = ((2 * each + constants * CONSTANT**2) / size) ** 0.5
+    spread = ((2 * each + constants * constant**2) / size) ** 0.5
     out.bias[latent:] = -7.0
     for component in range(latent):
         first = component // each * size + component % each * 2
@@ -98,5 +101,5 @@ def split_signs(shortcut, x: torch.Tensor, latent: int, vae):
     for group in range(groups):
         for index in range(constants):
             channel = group * size + 2 * each + index
-            shortcut.bias[channel] = CONSTANT if index % 2 == 0 else -CONSTANT
+            shortcut.bias[channel] = constant if index % 2 == 0 else -constant
     norm.weight.fill_(spread)
