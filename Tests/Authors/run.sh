@@ -37,4 +37,5 @@ grep --quiet --extended-regexp '^PSNR.* ([6-9][0-9]|100)\.[0-9]' example.txt
 compare 8 ablate demo --factorial --steps 2
 compare 2 run demo --steps 2 --preset paper --eta 0.5 --noise progressive --image-guidance 2 --frames 8 --frame-stride 2 \
     --negative-prompt 'a red ball' --frameinit-filter butterworth --vary camera=none,zoom_in
+compare 1 run demo --generator-weights small --width 128 --height 128
 printf 'the generators agree\n'

@@ -41,6 +41,7 @@ struct WeightListTests {
     @Test(arguments: [
         ("a/,official,demo", WeightChoice.list([.path("a/"), .official, .demo])),
         ("official,synthetic:x,y", .list([.official, .synthetic(salt: "x,y")])),
+        ("official,small", .list([.official, .small])),
         ("synthetic:x,demo", .synthetic(salt: "x,demo")),
     ])
     func listsAreSeparatedByCommas(_ text: String, expected: WeightChoice) {
@@ -60,6 +61,12 @@ struct WeightListTests {
     ])
     func eachNetworkComesFromTheFirstSourceThatHasIt(_ network: String, expected: String) throws {
         #expect(try sources(network, in: "trained,official,demo") == [expected])
+    }
+
+    @Test func smallHasTheDemoNetworksUnlessAFolderOfThatNameHasWeights() throws {
+        #expect(try sources("i3d_k400", in: "small") == ["demo"])
+        try write("small/mine.safetensors", as: "i3d_k400")
+        #expect(try sources("i3d_k400", in: "small") == ["small"])
     }
 
     @Test func theOrderDecides() throws {

@@ -25,12 +25,16 @@ struct SummarySection: ReportSection {
     var weightsNotice: [Block] {
         let label = content.weightsLabel
         guard !label.isEmpty else { return [] }
-        let hasDemoGenerator = content.systems.contains { $0.weights == .demo }
-        let limit =
-            hasDemoGenerator && !DemoSuites.ids.contains(content.suite.id)
-            ? " The demo model was trained on toy clips and only suits toy images: it turns photos into toy "
-                + "scenes within a few frames." : ""
-        return [.notice(label + [.text(limit)])]
+        var limits = ""
+        if content.systems.contains(where: \.isToyModel), !DemoSuites.ids.contains(content.suite.id) {
+            limits +=
+                " The demo model was trained on toy clips and only suits toy images: it turns photos into toy "
+                + "scenes within a few frames. The weights “small” keep them."
+        }
+        if content.systems.contains(where: { $0.isSmallModel == true }) {
+            limits += " The small model only moves the camera and knows no objects."
+        }
+        return [.notice(label + [.text(limits)])]
     }
 
     /// The table that answers first: a row for each metric, by family, and a column for each system.

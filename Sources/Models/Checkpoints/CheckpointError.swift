@@ -73,7 +73,7 @@ extension CheckpointError {
             return "\(file): cannot be read: \(reason)"
         case .absent(let path):
             return
-                "\(path): no such checkpoint file or folder. Check the path; weights can also be official, demo or synthetic."
+                "\(path): no such checkpoint file or folder. Check the path; weights can also be official, small, demo or synthetic."
         case .unwritable(let file, let reason):
             return "\(file): cannot be written: \(reason)"
         case .malformed(let file, let expected, let found, let advice):

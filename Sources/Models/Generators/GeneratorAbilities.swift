@@ -20,6 +20,8 @@ public struct GeneratorAbilities: Sendable {
     package var ablation: Variants<Ablation>?
     /// Whether the user named the weights, so that facts about the published model's training do not apply.
     package var hasOwnCheckpoint = false
+    /// Whether it is the included model that only moves the camera.
+    package var isSmallModel = false
     /// The same networks with the options of another setup, whose weights are not looked at; nil if there are none to share.
     package var withOptions: (@Sendable (GeneratorSetup) throws -> any VideoGenerator)?
     /// A video that guides the layout; nil if there is none.

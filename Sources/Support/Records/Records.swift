@@ -172,10 +172,12 @@ public struct System: Sendable, Codable, Hashable {
     package var isBaseline: Bool?
     /// Whether its name suggests that, and the user has named none; nil for no.
     package var isGuessedBaseline: Bool?
+    /// Whether it is the included model that only moves the camera; nil for no.
+    package var isSmallModel: Bool?
 
     private enum CodingKeys: String, CodingKey {
         case id, title, generator, toggles, seeds, weights, gridPoint, protocols, isReal, contents, folder,
-            settings, model, isControl, isBaseline, isGuessedBaseline
+            settings, model, isControl, isBaseline, isGuessedBaseline, isSmallModel
     }
 
     /// Videos in their original size, length and frame rate.
@@ -217,6 +219,9 @@ extension System {
 
     /// Whether it is tested and ranked. Real videos and controls are shown for orientation only.
     package var competes: Bool { isReal != true && isControl != true }
+
+    /// Whether its generator knows only the toy scenes of the demo.
+    package var isToyModel: Bool { weights == .demo && isSmallModel != true }
 
     /// The last part of the folder's path.
     public var folderName: String? { folder?.split(separator: "/").last.map(String.init) }

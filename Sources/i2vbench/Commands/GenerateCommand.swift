@@ -47,7 +47,7 @@ struct GenerateCommand: ExampleCommand {
 
     @Option(
         help:
-            "official, demo (small, for toy images), synthetic[:SALT] (random), a diffusers folder, or CHECKPOINT,official."
+            "official, small (moves the camera), demo (for toy images), synthetic[:SALT] (random), a diffusers folder, or CHECKPOINT,official."
     )
     var weights = "official"
 
@@ -120,7 +120,10 @@ struct GenerateCommand: ExampleCommand {
         if seconds > PlanText.longWork {
             messages.note("generating takes about \(ProgressReporter.duration(seconds)) on this machine")
         }
-        if computing.device == .cpu, let advice = PlanText.gpuAdvice(secondsOnCPU: seconds) {
+        let smallModel = generator == ConsistI2VGenerator.id ? "--weights small" : nil
+        if computing.device == .cpu,
+            let advice = PlanText.gpuAdvice(secondsOnCPU: seconds, smallModel: smallModel)
+        {
             messages.note(advice)
         }
         try require(

@@ -46,8 +46,11 @@ struct DryRun {
         let plans = previews.map { PlanText($0, isNamed: previews.count > 1).text }
         let disk = diskWarning.map { "\n" + PlanText.table([PlanText.Fact("warning", [$0])]) } ?? ""
         let seconds = previews.map { PlanText($0).secondsOfNetworksOnCPU }.reduce(0, +)
+        let smallModel = previews.lazy.compactMap { PlanText($0).optionForSmallModel }.first
         let advice =
-            PlanText.gpuAdvice(secondsOnCPU: seconds).map { "\n" + PlanText.table([.init("advice", [$0])]) }
+            PlanText.gpuAdvice(secondsOnCPU: seconds, smallModel: smallModel).map {
+                "\n" + PlanText.table([.init("advice", [$0])])
+            }
             ?? ""
         return (plans + (previews.count > 1 ? [total] : [])).joined(separator: "\n\n") + advice + disk
     }

@@ -3,6 +3,7 @@ import Benchmarks
 import Checkpoints
 import Downloads
 import Foundation
+import Generators
 import I2VBenchKit
 import Statistics
 
@@ -212,12 +213,21 @@ struct PlanText {
         return (generating ?? 0) + (scoring ?? 0)
     }
 
+    /// The option that replaces a full-size ConsistI2V by the small one; nil if the plan has none.
+    var optionForSmallModel: String? {
+        let hasLargeModel = plan.systems.contains {
+            $0.generator?.id == ConsistI2VGenerator.id && $0.weights != .demo
+        }
+        return hasLargeModel ? "--generator-weights small" : nil
+    }
+
     /// nil for work of an hour or less.
-    static func gpuAdvice(secondsOnCPU seconds: Double) -> String? {
+    static func gpuAdvice(secondsOnCPU seconds: Double, smallModel option: String?) -> String? {
         guard seconds > workForGPU else { return nil }
         let gpus = CUDADriver.deviceNames.uniqued().joined(separator: " or ")
-        return "this estimate is for the CPU; add --device cuda "
-            + (gpus.isEmpty ? "on a machine with an NVIDIA GPU" : "to use this machine's \(gpus)")
+        let advice = "this estimate is for the CPU; add --device cuda "
+        guard gpus.isEmpty else { return advice + "to use this machine's \(gpus)" }
+        return advice + "on a machine with an NVIDIA GPU" + (option.map { ", or try \($0)" } ?? "")
     }
 
     /// What somebody wants to know before the work begins.
@@ -231,9 +241,11 @@ struct PlanText {
 
     private var advice: [String] {
         var lines: [String] = []
-        if !DemoSuites.ids.contains(plan.suite.id), plan.systems.contains(where: { $0.weights == .demo }) {
-            lines.append(
-                "note: the demo model knows only toy scenes, not photographs")
+        if !DemoSuites.ids.contains(plan.suite.id), plan.systems.contains(where: \.isToyModel) {
+            lines.append("note: the demo model knows only toy scenes; for photographs use --weights small")
+        }
+        if plan.systems.contains(where: { $0.isSmallModel == true }) {
+            lines.append("note: the small model only moves the camera and knows no objects")
         }
         if let rule = plan.stopping, rule.order.count <= SequentialTest.samplesForEstimatedBound {
             lines.append(

@@ -227,7 +227,8 @@ final class ConsoleObserver: NoticeObserver {
             seconds += text.secondsOfNetworksOnCPU
             return seconds
         }
-        guard let advice = PlanText.gpuAdvice(secondsOnCPU: seconds), !Self.hasAnnounced(.note(advice)) else {
+        let advice = PlanText.gpuAdvice(secondsOnCPU: seconds, smallModel: text.optionForSmallModel)
+        guard let advice, !Self.hasAnnounced(.note(advice)) else {
             return
         }
         receive(Notice(note: advice))

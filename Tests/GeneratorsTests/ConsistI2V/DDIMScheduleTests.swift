@@ -33,6 +33,10 @@ import Testing
                 #""prediction_type": "v_prediction", "timestep_spacing": "trailing", "rescale_betas_zero_snr": true"#,
                 [999, 856, 713, 570, 428, 285, 142], [0.31053692, -0.4195458, -0.13121283]
             ),
+            (
+                #""prediction_type": "sample", "timestep_spacing": "trailing""#,
+                [999, 856, 713, 570, 428, 285, 142], [0.90539187, 0.25575221, 0.63992316]
+            ),
         ] as [(String, [Int], [Float])])
     func otherSchedulesEqualDiffusers(keys: String, timesteps: [Int], expected: [Float]) throws {
         let schedule = try DDIMSchedule(
@@ -95,10 +99,10 @@ import Testing
         #expect(throws: GeneratorError.self) { try schedule.timesteps(1000) }
         #expect(try schedule.timesteps(999).first == 999)
         var config = DDIMSchedulerConfig()
-        config.predictionType = "sample"
+        config.predictionType = "flow"
         #expect(
             throws: GeneratorError.schedulerConfig(
-                key: "prediction_type", expected: "epsilon or v_prediction", found: "sample")
+                key: "prediction_type", expected: "epsilon or v_prediction or sample", found: "flow")
         ) { try DDIMSchedule(config) }
     }
 

@@ -91,11 +91,11 @@ extension SweepPlanReader {
             problems.add("\(name): \(path) does not exist (paths are relative to the plan)", at: text.line)
         } else if text.line == PlanProblem.commandLine {
             problems.add(
-                "\(name): expected official, demo, synthetic or a path, but \(path) does not exist",
+                "\(name): expected official, small, demo, synthetic or a path, but \(path) does not exist",
                 at: text.line)
         } else {
             problems.addUnknown(
-                "weights", (path as NSString).lastPathComponent, ["official", "demo", "synthetic"],
+                "weights", (path as NSString).lastPathComponent, ["official", "small", "demo", "synthetic"],
                 at: text.line)
         }
         return nil

@@ -47,6 +47,7 @@ public struct PlanResolver: Sendable {
         let variants = try PlannedVariants(sources, configuration)
         try Limits.checkVideos(
             samples: sources.samples.count, variants.systems.map(\.system), seeds: configuration.seeds.count)
+        for system in variants.systems { try system.abilities?.check(configuration.compute.precision) }
         let members = try members(of: sources, for: variants.systems)
         let features = networks ?? FeatureExtractors(WeightChoice(sources.weights), locator: locator)
 

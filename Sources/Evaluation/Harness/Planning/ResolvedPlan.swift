@@ -49,6 +49,7 @@ public struct PlannedSystem: Sendable {
                 toggles: abilities.components.includesPaperComponents ? generator.currentAblation : nil),
             .generator { generator }, cost: abilities.cost)
         (format, firstFrameCheck) = (abilities.format, generator.firstFrameCheck)
+        if abilities.isSmallModel { system.isSmallModel = true }
         self.abilities = abilities
         custom = generator as? ExternalGenerator
     }

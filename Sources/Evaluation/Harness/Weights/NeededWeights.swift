@@ -252,7 +252,7 @@ package struct NeededWeights: Sendable {
     }
 
     private var demoAdvice: String {
-        "To try small built-in weights instead, use --weights demo\(namesGeneratorWeights ? " --generator-weights demo" : "")."
+        "To try built-in weights instead, use --weights small\(namesGeneratorWeights ? " --generator-weights small" : "")."
     }
 
     private var adviceWithoutGenerator: String {

@@ -13,9 +13,15 @@ public enum WeightChoice: Sendable, Hashable, CustomStringConvertible {
     /// Several sources in order of preference. Each network comes from the first source that has it.
     case list([WeightChoice])
 
-    /// Parses `official`, `demo`, `synthetic`, `synthetic:SALT`, a path, or several of these separated by commas.
+    /// The small ConsistI2V that keeps any picture, and the demo's weights for every other network.
     ///
-    /// A comma is part of a path if that path exists. A salt extends to the end of the text.
+    /// A released enum cannot gain a case, so this is a list of a form that no other text gives.
+    package static let small = WeightChoice.list([.list([.demo])])
+
+    /// Parses `official`, `demo`, `small`, `synthetic`, `synthetic:SALT`, a path, or several of these separated by commas.
+    ///
+    /// A comma is part of a path if that path exists. A salt extends to the end of the text. `small` is a path if
+    /// it holds weights.
     public init(_ text: String) {
         self.init(text, resolvingPaths: { $0 })
     }
@@ -55,6 +61,7 @@ public enum WeightChoice: Sendable, Hashable, CustomStringConvertible {
         switch text {
         case "official": .official
         case "demo": .demo
+        case "small" where !holdsWeights(resolve(text)): .small
         case "synthetic": .synthetic(salt: "")
         case "": .path("")
         case _ where text.hasPrefix(saltPrefix): .synthetic(salt: String(text.dropFirst(saltPrefix.count)))
@@ -62,11 +69,22 @@ public enum WeightChoice: Sendable, Hashable, CustomStringConvertible {
         }
     }
 
-    /// The sources in order of preference. None of them is a list.
-    package var sources: [WeightChoice] {
-        guard case .list(let choices) = self else { return [self] }
-        return choices.flatMap(\.sources)
+    private static func holdsWeights(_ path: String) -> Bool {
+        guard let kind = PathKind(at: path) else { return false }
+        return kind == .file || WeightFolder(path).files.contains(where: WeightLocator.isRecognised)
     }
+
+    /// The sources as the user has named them, in order of preference.
+    package var entries: [WeightChoice] {
+        guard case .list(let choices) = self, self != .small else { return [self] }
+        return choices.flatMap(\.entries)
+    }
+
+    /// The sources in order of preference, with `demo` in place of `small`. None of them is a list.
+    package var sources: [WeightChoice] { entries.map { $0 == .small ? .demo : $0 } }
+
+    /// Whether `small` is listed before any `demo`.
+    package var prefersSmall: Bool { entries.first { $0 == .small || $0 == .demo } == .small }
 
     /// Whether the official weights are among the sources.
     package var includesOfficial: Bool { sources.contains(.official) }
@@ -75,6 +93,7 @@ public enum WeightChoice: Sendable, Hashable, CustomStringConvertible {
         switch self {
         case .official: "official"
         case .demo: "demo"
+        case .small: "small"
         case .synthetic(let salt): salt.isEmpty ? "synthetic" : Self.saltPrefix + salt
         case .path(let path): path
         case .list(let choices): choices.map(\.description).joined(separator: ",")

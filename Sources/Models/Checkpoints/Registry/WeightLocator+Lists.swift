@@ -106,7 +106,7 @@ extension WeightLocator {
         let listed = choice.sources
         guard !listed.isEmpty, !listed.contains(.path("")) else {
             throw error(
-                "official, demo, synthetic or a path between commas", found: "an empty entry",
+                "official, small, demo, synthetic or a path between commas", found: "an empty entry",
                 advice: "Remove the extra comma.")
         }
         for (index, source) in listed.enumerated() {
@@ -131,7 +131,7 @@ extension WeightLocator {
         }
     }
 
-    private static func isRecognised(_ file: String) -> Bool {
+    static func isRecognised(_ file: String) -> Bool {
         let name = (file as NSString).lastPathComponent
         if Checkpoint.componentFileNames.contains(name) || !OfficialFile.named(name).isEmpty { return true }
         return FileDigests.current.answer("holds a known network", about: file) {

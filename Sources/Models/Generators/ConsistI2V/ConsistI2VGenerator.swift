@@ -29,17 +29,19 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
 
     /// - Throws: `GeneratorError` for settings out of range, `CheckpointError` for missing weights.
     public init(_ setup: GeneratorSetup) throws {
-        try self.init(.open(setup.weights, size: setup.size ?? .full, locator: setup.locator), setup)
+        try self.init(.openIncludingSmall(setup), setup)
     }
 
     private init(_ model: ConsistI2VModel, _ setup: GeneratorSetup) throws {
         if !setup.runsAuthorsCode { try model.configuration.unet.validate() }
+        try self.init(model: model, settings: Self.settings(of: model, setup), batch: setup.batch)
+    }
+
+    private static func settings(of model: ConsistI2VModel, _ setup: GeneratorSetup) -> ConsistI2VSettings {
+        if model.isSmall { return .forSmallModel(setup) }
         let isDemoSize = model.isDemoSizeWithAnyConditioning
-        try self.init(
-            model: model,
-            settings: setup.settings(
-                over: ConsistI2VSettings(preset: isDemoSize ? .demo : .released), isDemoSize: isDemoSize),
-            batch: setup.batch)
+        return setup.settings(
+            over: ConsistI2VSettings(preset: isDemoSize ? .demo : .released), isDemoSize: isDemoSize)
     }
 
     /// - Throws: `GeneratorError.setting` for the first setting that is out of range, `MediaError` for a layout video
@@ -88,6 +90,11 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
         abilities.describe(model)
         abilities.describe(settings.guidance)
         abilities.warnings += [configurationWarning, trainingWarning].compactMap(\.self)
+        if model.isSmall {
+            abilities.isSmallModel = true
+            abilities.warnings += settings.warningsForSmallModel
+            abilities.inactiveSettings["frame-stride"] = "the small model has one speed"
+        }
         abilities.hasOwnCheckpoint = model.training != nil
         abilities.components = Self.descriptor.components
         abilities.trainedWithout = ConsistI2VComponent.all.filter {
@@ -158,6 +165,7 @@ extension ConsistI2VGenerator {
         _ request: GenerationRequest, output: String?, progress: (Int, Int) throws -> Void,
         frame: (RGBImage) throws -> Void
     ) throws -> GeneratedVideo {
+        try abilities.check(Compute.current.precision)
         try firstFrameCheck?(request.firstFrame.width, request.firstFrame.height)
         let folder = try chunkFolder(request, output: output)
         let finished = min(folder?.finished ?? 0, settings.chunks)
@@ -194,6 +202,7 @@ extension ConsistI2VGenerator {
     public func generate(_ requests: [GenerationRequest], progress: (Int, Int) throws -> Void) throws
         -> [GeneratedVideo]
     {
+        try abilities.check(Compute.current.precision)
         for request in requests {
             try firstFrameCheck?(request.firstFrame.width, request.firstFrame.height)
         }

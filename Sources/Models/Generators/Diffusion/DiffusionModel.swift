@@ -280,7 +280,7 @@ extension DiffusionModel {
                 resource(UNet.demoFolder + "/scheduler/scheduler_config.json").path))
     }
 
-    private static func resource(_ path: String) -> URL {
+    static func resource(_ path: String) -> URL {
         Bundle.module.bundleURL.appendingPathComponent("Resources/" + path)
     }
 
@@ -367,7 +367,7 @@ struct ModelFolder {
 
     private static let advice =
         "Give the folder of the official checkpoint (`i2vbench weights fetch consisti2v` downloads it), "
-        + "or use --weights demo or --weights synthetic."
+        + "or use --weights small, demo or synthetic."
 
     static func hasWeights(in folder: String) -> Bool {
         Checkpoint.componentFileNames.contains {

@@ -15,7 +15,14 @@ public struct DDIMSchedule: Sendable {
     public let finalAlpha: Float
     private let stepsOffset: Int
     private let spacing: String
-    private let predictsVelocity: Bool
+    private let prediction: Prediction
+
+    /// What a model returns, by the values of `prediction_type`.
+    enum Prediction: String, CaseIterable {
+        case noise = "epsilon"
+        case velocity = "v_prediction"
+        case clean = "sample"
+    }
 
     /// - Throws: `GeneratorError.schedulerConfig` for an unsupported schedule.
     public init(_ config: DDIMSchedulerConfig = DDIMSchedulerConfig()) throws {
@@ -24,7 +31,7 @@ public struct DDIMSchedule: Sendable {
         alphasCumprod = Self.alphaProducts(
             config.rescaleBetasZeroSNR ? Self.withZeroTerminalSNR(betas) : betas)
         spacing = config.timestepSpacing
-        predictsVelocity = config.predictsVelocity
+        prediction = config.prediction
         finalAlpha = config.setAlphaToOne ? 1 : alphasCumprod[0]
         stepsOffset = config.stepsOffset
     }
@@ -98,9 +105,12 @@ public struct DDIMSchedule: Sendable {
 
     /// - Parameter output: the model's prediction for `x`, at the timestep with √ᾱ = `signal` and √(1-ᾱ) = `deviation`.
     func split(_ x: Float, _ output: Float, signal: Float, deviation: Float) -> Parts {
-        predictsVelocity
-            ? Parts(clean: signal * x - deviation * output, noise: signal * output + deviation * x)
-            : Parts(clean: (x - deviation * output) / signal, noise: output)
+        switch prediction {
+        case .noise: Parts(clean: (x - deviation * output) / signal, noise: output)
+        case .velocity: Parts(clean: signal * x - deviation * output, noise: signal * output + deviation * x)
+        // Inversion starts from a sample without noise.
+        case .clean: Parts(clean: output, noise: deviation > 0 ? (x - signal * output) / deviation : 0)
+        }
     }
 
     private static func alphaProducts(_ betas: [Float]) -> [Float] {
@@ -274,7 +284,8 @@ public struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
     /// Whether images are sampled with PNDM's multistep method.
     var isMultistep: Bool { samplerClass == Self.pndm }
 
-    var predictsVelocity: Bool { predictionType == "v_prediction" }
+    /// `validate` rejects unknown types.
+    var prediction: DDIMSchedule.Prediction { .init(rawValue: predictionType) ?? .noise }
 
     private static let ddim = "DDIMScheduler"
     private static let pndm = "PNDMScheduler"
@@ -298,11 +309,11 @@ public struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
         for flag in [$clipSample, $thresholding] { try require(flag, "false") { !$0 } }
         let spacings = isMultistep ? ["leading"] : ["leading", "trailing", "linspace"]
         try require($timestepSpacing, spacings.joined(separator: " or "), spacings.contains)
-        let predictions = isMultistep ? ["epsilon"] : ["epsilon", "v_prediction"]
+        let predictions = (isMultistep ? [.noise] : DDIMSchedule.Prediction.allCases).map(\.rawValue)
         try require($predictionType, predictions.joined(separator: " or "), predictions.contains)
         // Without signal, the noise says nothing about the clean sample.
         try require($rescaleBetasZeroSNR, "false, unless prediction_type is v_prediction") {
-            !$0 || predictsVelocity
+            !$0 || prediction == .velocity
         }
         guard samplerClass == nil || isMultistep else {
             throw failure("_class_name", "\(Self.ddim) or \(Self.pndm)", samplerClass!)

@@ -87,7 +87,7 @@ struct BundledFactory: ModelFactory {
         if standsInForOfficial, setup.weights.includesOfficial {
             // They have the shapes, and so the cost, of the official ones. The salt keeps checkpoints apart.
             let standIn = WeightChoice.synthetic(salt: "stand-in for \(weights)")
-            let own = setup.weights.sources.prefix { $0 != .official }
+            let own = setup.weights.entries.prefix { $0 != .official }
             setup.weights = own.isEmpty ? standIn : .list(own + [standIn])
         }
         let others = GeneratedFirstFrame.removed(from: setup.options)

@@ -1,0 +1,32 @@
+import Foundation
+import I2VBenchKit
+import Store
+import TestSupport
+import Testing
+
+@Suite("A sweep with --weights small", .slow)
+struct SmallModelSweepTests {
+    @Test func itNeedsNoDownloadAndIsLabelledAndReused() throws {
+        let project = try Project()
+        // A test set of this name is no checkpoint.
+        try project.put("small/a.png", 1)
+        let sweep = ["sweep", "small", "--frames", "3", "--metrics", "subject_consistency", "--out", "out"]
+        func runs() throws -> [RunPlan] {
+            let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
+            return try store.runsByRequest().map { try store.run($0).decodedPlan() }
+        }
+
+        try project.run(sweep + ["--weights", "small"])
+        let plan = try #require(try runs().first)
+        #expect(plan.weights == "small")
+        #expect(plan.systems.map(\.weights) == [.demo])
+        #expect(plan.systems.map(\.isSmallModel) == [true])
+        #expect(plan.systems[0].generator?.settings["width"] == "128")
+        #expect(try project.printed(["show", "out"]).values("subject_consistency").count == 1)
+
+        try project.run(sweep + ["--weights", "demo", "--generator-weights", "small"])
+        #expect(try runs()[0].systems[0].generator == plan.systems[0].generator)
+        let videos = try FileManager.default.subpathsOfDirectory(atPath: project.path("out/videos"))
+        #expect(videos.count { $0.hasSuffix(".mp4") } == 1)
+    }
+}
