@@ -114,6 +114,11 @@ import Testing
         #expect(try generator(options: options).abilities.warnings.count == 1)
     }
 
+    @Test func aLongerVideoNeedsChunks() throws {
+        #expect(throws: GeneratorError.self) { try generator(options: ["frames": .integer(17)]) }
+        #expect(try generator(options: ["chunks": .integer(2)]).settings.totalFrames == 31)
+    }
+
     @Test func halfPrecisionIsRejected() throws {
         #expect(throws: GeneratorError.self) { try generator().abilities.check(.float16) }
         try generator().abilities.check(.float32)

@@ -49,6 +49,13 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
     public init(model: ConsistI2VModel, settings: ConsistI2VSettings, batch: BatchSize = .automatic) throws {
         var settings = settings
         try settings.validate(reduction: model.configuration.autoencoder.reduction, schedule: model.schedule)
+        if model.isSmall {
+            // Its camera would leave the range of shifts that it knows, and the picture would dissolve.
+            try require(
+                settings.frames <= model.configuration.unet.frames, "--frames",
+                "at most \(model.configuration.unet.frames) for the small model", settings.frames,
+                "For a longer video, add --chunks 2 instead.")
+        }
         // Switching off what the checkpoint lacks changes no video, so it must not change their identity.
         for component in ConsistI2VComponent.all where component.isMissing(from: model.configuration.unet) {
             settings[keyPath: component.setting] = true
