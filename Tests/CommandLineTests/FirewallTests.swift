@@ -41,10 +41,10 @@ struct FirewallTests {
         let stopped = try run(command, proxy: proxy)
         #expect(stopped.status == 69)
         #expect(hub.requests.allSatisfy { $0.target == "/" || $0.target.contains("/unet/") })
-        for advice in ["weights import", "I2VBENCH_MIRROR", "--weights demo"] {
+        for advice in ["weights import", "I2VBENCH_MIRROR", "--weights small"] {
             #expect(stopped.errors.contains(advice), "\(stopped.errors)")
         }
-        #expect(try run(command + ["--weights", "demo"], proxy: proxy).status == 0)
+        #expect(try run(command + ["--weights", "small"], proxy: proxy).status == 0)
 
         let partial = try run(command + ["--generator-weights", "official,demo"], proxy: proxy)
         #expect(partial.status == 2, "\(partial.errors)")

@@ -53,6 +53,7 @@ struct MessageOptionTests {
     /// Messages in shared files that only some commands can cause, by their start.
     private static let narrower: KeyValuePairs<String, [String]> = [
         "--seeds: expected": generating,
+        "--generator-weights small": generating,
         "--shard: expected": ["sweep"],
         "--tau and --d0": ["grid"],
         "; skip such files with": ["score"],

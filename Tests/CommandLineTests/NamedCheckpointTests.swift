@@ -154,7 +154,7 @@ struct NamedCheckpointTests {
         ("unet/config.json", "layers_per_block", "3"),
         ("vae/config.json", "block_out_channels", "[]"),
         ("text_encoder/config.json", "num_hidden_layers", "7"),
-        ("scheduler/scheduler_config.json", "prediction_type", "\"sample\""),
+        ("scheduler/scheduler_config.json", "prediction_type", "\"flow\""),
     ])
     func theDryRunFindsWhatGeneratingWould(file: String, key: String, value: String) throws {
         try change(
