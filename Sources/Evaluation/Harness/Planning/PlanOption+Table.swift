@@ -109,9 +109,7 @@ extension PlanOption {
         },
         PlanOption(
             "weights", .text, .common, paths: .weights,
-            help:
-                "official, demo (built-in networks for toy clips), small (those with a generator that keeps "
-                + "photographs), synthetic[:SALT] (random, for testing), or a "
+            help: "official, small or demo (both built in), synthetic[:SALT] (random, for testing), or a "
                 + "checkpoint file or folder. In a list separated by commas, each network comes from the first "
                 + "source that has it (default: official, unless the test set sets others, as demo does)."
         ) { value, run in
