@@ -5,6 +5,7 @@ import Metrics
 import Networks
 import SharedCases
 import Tensor
+import TestSupport
 import Testing
 
 /// The long variants through the demo networks, against the short metrics of clips that are really cut out.
@@ -76,5 +77,29 @@ import Testing
         #expect(found.map(\.caption) == expected)
         #expect(try found.map(\.text) == detector.detect(LongVideoCase.frames[0]).map(\.text))
         #expect(found.map(\.text) != expected)
+    }
+
+    @Test(.needsThirdPartyFiles) func fusionWithinAndAcrossClips() throws {
+        let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: TestHome.path))
+        let examples = try VBenchExamples("long").fusion.list
+        #expect(examples.count == 6)
+        for example in examples {
+            let id = "vbench_\(example.dimension.text.prefix { $0 != "_" })_table"
+            let file = try locator.weights(for: id, .path(SharedParity.path("parity/vbench-rest")))
+            #expect(file.identity.provenance == .official)
+            let table = try MappingTable(try #require(file as? DataFile))
+            let clips = example.videos.list.flatMap { video in
+                // VBench finds no value across clips for a name with an underscore. Names play no part here.
+                let hasAcross = !video.across.isNull && !video.name.text.contains("_")
+                return AcrossClips.fused(
+                    within: video.within.numbers, across: hasAcross ? video.across.number : nil, table: table
+                ).parts["clips"] ?? []
+            }
+            #expect(clips.count == example.expected_clips.list.count)
+            for (found, expected) in zip(clips, example.expected_clips.numbers) {
+                #expect(abs(found - expected) < 1e-12, "\(example.shows.text)")
+            }
+            #expect(abs(clips.reduce(0, +) / Double(clips.count) - example.expected_set.number) < 1e-12)
+        }
     }
 }
