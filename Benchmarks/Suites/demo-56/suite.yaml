@@ -18,13 +18,8 @@ protocol:
   size: [64, 64]
   fps: 8
   conditioning_frame: first
-reading: >-
-  A small built-in generator animates drawn pictures. Scenes, colours and directions of motion are recognisable, but
-  moving parts are blurred. Disabling parts of the generator should lower quality step by step, most of all without
-  spatial conditioning, where the video forgets its input image.
-ablation_note: >-
-  In the paper, results improve without temporal conditioning: the spatial layers come from a pretrained image model and
-  do not need it. Here, all layers were trained together and depend on temporal conditioning.
+reading: The clips are drawn toy scenes of the kind that the demo weights were trained on.
+ablation_note: An ablation on these toy clips says nothing about the paper's results.
 metrics:
   - subject_consistency
   - background_consistency
