@@ -6,7 +6,7 @@ import Testing
 
 @Suite("A sweep with --weights small", .slow)
 struct SmallModelSweepTests {
-    @Test func itNeedsNoDownloadAndIsLabelledAndReused() throws {
+    @Test(.withReports) func itNeedsNoDownloadAndIsLabelledAndReused() throws {
         let project = try Project()
         // A test set of this name is no checkpoint.
         try project.put("small/a.png", 1)
@@ -23,6 +23,7 @@ struct SmallModelSweepTests {
         #expect(plan.systems.map(\.isSmallModel) == [true])
         #expect(plan.systems[0].generator?.settings["width"] == "128")
         #expect(try project.printed(["show", "out"]).values("subject_consistency").count == 1)
+        #expect(try project.text("out/report.md").contains("only moves the camera"))
 
         try project.run(sweep + ["--weights", "demo", "--generator-weights", "small"])
         #expect(try runs()[0].systems[0].generator == plan.systems[0].generator)

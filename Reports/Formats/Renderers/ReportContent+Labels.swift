@@ -26,6 +26,12 @@ extension ReportContent {
         ]
     }
 
+    /// What the scores of `--weights small` cannot show; nil if that model is not among the variants.
+    var smallModelLimit: String? {
+        guard systems.contains(where: { $0.isSmallModel == true }) else { return nil }
+        return "The small model only moves the camera and knows no objects."
+    }
+
     /// The generators and metrics that have this kind of weights.
     private func users(of kind: Records.Provenance) -> [String] {
         let generators = systems.filter { $0.weights != nil }

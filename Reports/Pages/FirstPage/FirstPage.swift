@@ -200,8 +200,9 @@ package struct FirstPage {
         guard !kinds.isEmpty else { return [.text(size + ".")] }
         let names = kinds.map { $0 == .synthetic && kinds.count > 1 ? "random synthetic weights" : $0.words }
         let start = Set(used.compactMap(\.self)).count > kinds.count ? "Partly made" : "Made"
-        let meaning =
+        var meaning =
             kinds == [.synthetic] ? "such numbers are meaningless." : "do not compare with published numbers."
+        if let limit = suites.compactMap(\.content.smallModelLimit).first { meaning += " " + limit }
         return [
             .text(size + ". "), .strong("\(start) with \(Phrase.list(names.reversed())):"),
             .text(" " + meaning),

@@ -31,9 +31,7 @@ struct SummarySection: ReportSection {
                 " The demo model was trained on toy clips and only suits toy images: it turns photos into toy "
                 + "scenes within a few frames. The weights “small” keep them."
         }
-        if content.systems.contains(where: { $0.isSmallModel == true }) {
-            limits += " The small model only moves the camera and knows no objects."
-        }
+        if let limit = content.smallModelLimit { limits += " " + limit }
         return [.notice(label + [.text(limits)])]
     }
 
