@@ -12,16 +12,16 @@ extension ConsistI2VModel {
         guard setup.weights.prefersSmall, sources.allSatisfy({ $0 == .demo }) else {
             return try open(setup.weights, size: setup.size ?? .full, locator: setup.locator)
         }
-        return try ConsistI2VModel(smallConfiguration()) { component in
+        return try ConsistI2VModel(smallConfiguration.get()) { component in
             let folder = resource("\(smallFolder)/\(component.rawValue)").path
             return CheckpointWeights(try Checkpoint.open(folder), provenance: .demo)
         }
     }
 
     /// Also true for a folder that the training of this model has written.
-    var isSmall: Bool { configuration == (try? Self.smallConfiguration()) }
+    var isSmall: Bool { configuration == (try? Self.smallConfiguration.get()) }
 
-    private static func smallConfiguration() throws -> Configuration {
+    private static let smallConfiguration = Result {
         let folder = try ModelFolder(resource(smallFolder).path)
         return Configuration(
             unet: try folder.decode("unet/config.json"), autoencoder: try folder.decode("vae/config.json"),
