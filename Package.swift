@@ -232,7 +232,8 @@ let package = Package(
                 "Generators", "Networks", "Checkpoints", "Downloads", "Statistics", "Files", "Hashing",
                 "Workers", "Studies", "CProcess",
                 "Media", "Tensor", .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ], path: "Sources/i2vbench", swiftSettings: moduleSettings("i2vbench")),
+            ], path: "Sources/i2vbench", resources: [.copy("../../NOTICE")],
+            swiftSettings: moduleSettings("i2vbench")),
         .executableTarget(
             name: "i2vbench-benchmark",
             dependencies: [

@@ -45,7 +45,7 @@ mkdir -p "$root"/share/{bash-completion/completions,zsh/site-functions,fish/vend
 "$build/i2vbench" --generate-completion-script zsh >"$root/share/zsh/site-functions/_i2vbench"
 "$build/i2vbench" --generate-completion-script fish >"$root/share/fish/vendor_completions.d/i2vbench.fish"
 Packaging/manual.py "$build/i2vbench" >"$root/share/man/man1/i2vbench.1"
-cp LICENSE CHANGELOG.md "$root/"
+cp LICENSE NOTICE CITATION.cff CHANGELOG.md "$root/"
 
 tar --create --directory "$target" --sort=name --owner=0 --group=0 --numeric-owner \
     --mtime="@$(git log -1 --format=%ct 2>/dev/null || date +%s)" "$name" |

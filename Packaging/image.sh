@@ -35,7 +35,8 @@ gzip --no-name -6 "$work/layer"
 layer="$(add "$work/layer.gz" layer.v1.tar+gzip)"
 cat >"$work/config" <<JSON
 {"architecture":"$architecture","os":"linux","config":{"Entrypoint":["/usr/local/bin/i2vbench"],"WorkingDir":"/work",
-"Env":["PATH=/usr/local/bin","HOME=/tmp"],"Labels":{"org.opencontainers.image.version":"$version"}},
+"Env":["PATH=/usr/local/bin","HOME=/tmp"],
+"Labels":{"org.opencontainers.image.version":"$version","org.opencontainers.image.licenses":"GPL-3.0-or-later"}},
 "rootfs":{"type":"layers","diff_ids":["sha256:$content"]}}
 JSON
 config="$(add "$work/config" config.v1+json)"

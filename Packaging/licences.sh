@@ -7,9 +7,13 @@ readonly folder="$1" checkouts="$2"
 mkdir -p "$folder"
 cp LICENSE "$folder/i2vbench"
 cp Packaging/licence-dejavu.txt "$folder/dejavu-sans"
+cp Sources/Models/Tokenizers/Resources/LICENSE-CLIP.txt "$folder/clip-vocabulary"
+cp Sources/Models/Tokenizers/Resources/LICENSE-Apache-2.0.txt "$folder/bert-and-tag2text"
+{ printf 'License: BSD-2-Clause\n\n' && cat Sources/Models/Networks/Resources/LICENSE-LPIPS.txt; } >"$folder/lpips"
 for package in "$checkouts"/*/; do
     cp "$package"LICENSE* "$folder/$(basename "$package")"
 done
+packages=()
 while read -r library; do
     library="$(realpath "$library")"
     if [[ $library == */usr/lib/swift/* ]]; then
@@ -18,6 +22,7 @@ while read -r library; do
         # Packages may still know a library by its place before /lib and /usr/lib became one.
         package="$({ dpkg-query --search "$library" || dpkg-query --search "${library#/usr}"; } 2>/dev/null | cut -d : -f 1)"
         cp "/usr/share/doc/$package/copyright" "$folder/$package"
+        packages+=("$package")
     fi
 done
 
@@ -33,11 +38,20 @@ licence() {
 }
 
 list="$(for file in "$folder"/*; do printf '%-24s %s\n' "$(basename "$file")" "$(licence "$file")"; done)"
+# Debian's files only refer to these.
+cp /usr/share/common-licenses/{Apache-2.0,GPL-2,GPL-3,LGPL-2,LGPL-2.1,LGPL-3} "$folder/"
 cat >"$folder/README" <<END
-I2VBench is MIT. This package also holds x264 and a build of FFmpeg under the GNU General Public License,
-so whoever passes on the package as a whole does so under that licence, version 3.
+LICENCE TEXTS IN THIS PACKAGE
 
-Its libraries and its font, each with the licence that its text names first; \`i2vbench licences NAME\` prints the whole text:
+Each component is listed with the licence that its text names first. \`i2vbench licences NAME\` prints
+the whole text, also for Apache-2.0, GPL-2, GPL-3, LGPL-2, LGPL-2.1 and LGPL-3.
 
 $list
+END
+
+cat >"$folder/sources" <<END
+The system libraries are those of $(sed -n 's/^PRETTY_NAME="\(.*\)"/\1/p' /etc/os-release).
+On that system, \`apt-get source NAME=VERSION\` fetches their sources:
+
+$(dpkg-query --show --showformat='${source:Package}=${source:Version}\n' "${packages[@]}" | sort --unique)
 END

@@ -47,5 +47,8 @@ if ((status != 69)) || ! grep --quiet 'error: rsvg_[a-z_]* of librsvg' "$root/tm
     printf 'a call of a stub ended with status %d and the text above\n' "$status" >&2
     exit 1
 fi
-inside licences | head -n 4
+inside licences >"$root/tmp/licences"
+cmp --bytes="$(stat --format=%s "$root/opt/moved/NOTICE")" "$root/opt/moved/NOTICE" "$root/tmp/licences"
+inside licences sources | grep '^fftw3='
+inside licences GPL-3 | grep 'Version 3'
 printf 'the archive works in %s\n' "${2:-an empty root}"

@@ -23,7 +23,7 @@ def metadata(version: str) -> str:
 Name: i2vbench
 Version: {version}
 Summary: Measures image-to-video generation: FVD, FID, VBench's metrics, reports with significance
-License: GPL-2.0-or-later
+License: GPL-3.0-or-later
 Requires-Python: >=3.8
 Classifier: Operating System :: POSIX :: Linux
 Classifier: Typing :: Typed
@@ -47,7 +47,8 @@ def main() -> None:
     for folder in ("lib", "share"):
         for file in sorted(path for path in (root / folder).rglob("*") if path.is_file()):
             files[f"{data}/data/{file.relative_to(root)}"] = file
-    files[f"{info}/licenses/LICENSE"] = root / "LICENSE"
+    for notice in ("LICENSE", "NOTICE"):
+        files[f"{info}/licenses/{notice}"] = root / notice
 
     target.mkdir(parents=True, exist_ok=True)
     wheel = target / f"i2vbench-{version}-py3-none-{'.'.join(platforms)}.whl"

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Files
 import Foundation
 import I2VBenchKit
 
@@ -13,32 +14,23 @@ struct LicencesCommand: ExampleCommand {
         i2vbench licences i2vbench
         """
 
-    @Argument(help: "Print the full licence of one component.")
+    @Argument(help: "In a package, print the full licence of one component.")
     var component: String?
 
     func run() throws {
+        let notice = Bundle.module.text("NOTICE")
+        // Only the packages have this folder. For a build from source, the notice says where each text is.
         let folder = try ProgramFile.folder().appendingPathComponent("licences")
-        let names = ((try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []).sorted()
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
         guard !names.isEmpty else {
-            print(
-                """
-                i2vbench: MIT, see LICENSE in its sources.
-                DejaVu Sans, the font of contact sheets: Bitstream Vera, see Packaging/licence-dejavu.txt.
-                It was built on this machine and uses the machine's libraries. Their licences are in \
-                /usr/share/doc/*/copyright.
-                """)
+            print(notice, terminator: "")
             return
         }
-        guard let component else {
-            print(
-                try String(contentsOf: folder.appendingPathComponent("README"), encoding: .utf8),
-                terminator: "")
-            return
-        }
+
+        let name = component ?? "README"
         try require(
-            names.contains(component),
-            "unknown component “\(component)”. `i2vbench licences` lists the components.")
-        print(
-            try String(contentsOf: folder.appendingPathComponent(component), encoding: .utf8), terminator: "")
+            names.contains(name), "unknown component “\(name)”. `i2vbench licences` lists the components.")
+        if component == nil { print(notice + "\n") }
+        print(try String(contentsOf: folder.appendingPathComponent(name), encoding: .utf8), terminator: "")
     }
 }
