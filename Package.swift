@@ -247,6 +247,7 @@ let package = Package(
                 "compare_torch.py", "detect_events.py", "host_work", "requirements.txt",
                 "requirements-engines.txt",
                 "requirements-libraries.txt", "sleeping_model.py", "torch_reference",
+                "README.md", "Calibration/README.md",
             ],
             swiftSettings: settings),
 

@@ -171,7 +171,7 @@ extension PerVideoMetric {
         try require(demands(framesPerSecond: clip.metadata.framesPerSecond).frames, framesOf: clip)
     }
 
-    /// The tutorial in `docs/architecture.md` uses this, so custom metrics depend on it.
+    /// The tutorial in `Sources/README.md` uses this, so custom metrics depend on it.
     ///
     /// - Throws: `MetricError.tooFewFrames` when the clip is shorter than `needed`.
     func require(_ needed: Int, framesOf clip: ClipFeatures) throws {

@@ -5,7 +5,7 @@ Usage: broken_models.py PROGRAM CLIP... [--metrics A,B] [--weights W] [--models 
 
 A sample is a square window of a clip, in two takes that start a few pixels and frames apart. In every run, chance decides which
 take is the baseline's. The other is the equally good model, and the broken models are made from it. Needs ffmpeg and NumPy.
-The results are in docs/validation.md.
+The results are in Benchmarks/Performance/Calibration/README.md.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 Usage: detect_events.py PROGRAM CLIP... [--seed N] [--keep FOLDER]
 
 Each clip is also scored untouched, and with changes that are no defects, such as a fade. Needs ffmpeg and NumPy.
-The results are in docs/validation.md.
+The results are in Benchmarks/Performance/Calibration/README.md.
 """
 
 from __future__ import annotations

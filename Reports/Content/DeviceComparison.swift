@@ -20,7 +20,7 @@ package struct DeviceComparison: Sendable, Hashable, Codable {
         self.difference = difference
     }
 
-    /// docs/gpus-and-clusters.md has the measurements behind these limits.
+    /// Sources/Compute/Accelerator/README.md has the measurements behind these limits.
     package var exceedsRounding: Bool { difference ?? 0 > (arithmetic == "fp32" ? 0.002 : 0.02) }
 
     package var isGross: Bool { difference ?? 0 > (arithmetic == "fp32" ? 0.05 : 0.2) }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the example programs against the modules of a finished build. Only `Metrics` is compiled again, with two more
-# metrics that are added as `docs/architecture.md` says. Prints the folder of the programs.
+# metrics that are added as `Sources/README.md` says. Prints the folder of the programs.
 # Usage: Tests/Example/build.sh [BUILD]   (default: .build/release)
 set -euo pipefail
 

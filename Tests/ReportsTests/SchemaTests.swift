@@ -5,7 +5,7 @@ import Testing
 @Suite("The manual's list of the fields of report.json")
 struct SchemaTests {
     @Test func namesEveryPartOfTheContent() throws {
-        let manual = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../docs/file-formats.md")
+        let manual = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../Reports/README.md")
             .standardized
         let blocks = try String(contentsOf: manual, encoding: .utf8).components(separatedBy: "```")
         let list = try #require(blocks.first { $0.hasPrefix("\nformat, format_version") })

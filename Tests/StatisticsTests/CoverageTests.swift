@@ -10,7 +10,7 @@ extension SampleBlocks {
     }
 }
 
-/// Small, seeded versions of the simulation in docs/validation.md.
+/// Small, seeded versions of the simulation in Benchmarks/Performance/Calibration/README.md.
 @Suite struct CoverageTests {
     private static func exponential(_ random: inout SplitMix64) -> Double {
         -log((Double(random.next() >> 11) + 0.5) * 0x1p-53)

@@ -5,7 +5,7 @@
 /// range, and the error rate holds for any distribution. Real differences are far smaller than that, and with this bound alone
 /// a margin of 1 % could never be shown in fewer than 370 samples. So from ``samplesForEstimatedBound`` on, the bound is a
 /// multiple of the largest difference so far. That can miss differences that are both larger and rarer than one in a hundred
-/// samples; docs/validation.md has the measured error rates.
+/// samples; Benchmarks/Performance/Calibration/README.md has the measured error rates.
 package struct SequentialTest: Sendable {
     /// The scores of one sample, each the mean over its seeds.
     package struct Pair: Sendable {

@@ -179,7 +179,7 @@ struct UNetTrunk: Sendable {
     /// Sampling begins where the predicted noise is mostly the input, whatever the inner layers compute. So a device is checked at
     /// a later timestep, and with random prompts, whose tokens all differ.
     private static let probeTimestep = 250
-    /// docs/gpus-and-clusters.md has the measured rounding, and the differences that faults cause.
+    /// Sources/Compute/Accelerator/README.md has the measured rounding, and the differences that faults cause.
     private static let largestDifference = 0.02
 
     /// Compares the last video of a batch. The inputs of the graph end with the prompts and the embedding.
