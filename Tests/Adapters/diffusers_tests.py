@@ -212,7 +212,7 @@ class ProgramTests(VideoTestCase):
         script = f'i2vbench() {{ {shlex.quote(PROGRAM)} "$@"; }}\n{commands}'
         forked_workers.output_of(["bash", "-euc", script], project, ["my-pipeline"])
         videos = {path.read_bytes() for path in project.glob("runs/plan/videos/Ours*/[!.]*.mp4")}
-        self.assertEqual(len(videos), 4, "two samples at two guidance scales")
+        self.assertEqual(len(videos), 12, "six samples at two guidance scales")
 
     def test_what_cannot_run_stops_the_command(self) -> None:
         for options, words in [
