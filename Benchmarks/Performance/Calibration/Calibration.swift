@@ -3,7 +3,7 @@ import Foundation
 import Statistics
 import Tensor
 
-/// Measures the intervals and tests of reports by simulation, for the figures in Benchmarks/Performance/Calibration/README.md.
+/// Measures the intervals and tests of reports by simulation, for the figures in this folder's README.md.
 struct Calibration: ParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Measure the coverage of confidence intervals and the false-positive rate of tests.")
