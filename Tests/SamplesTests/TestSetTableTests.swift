@@ -99,6 +99,39 @@ final class TestSetTableTests {
         #expect(rows(set) == ["cup/9.jpg|it steams|y", "hat/2.jpg|it falls|x"])
     }
 
+    @Test(arguments: [Route.data, .prompts, .inFolder]) func aRecordForEachVideo(route: Route) throws {
+        try write(to: "set/a.mp4", "set/b.mkv")
+        let json = """
+            {"b": {"timestamps": [[0, 4], [9, 12]], "sentences": ["it runs", "it sits"], "class": "x"},
+             "a": {"timestamps": [[0, 3]], "sentences": ["it grows"], "class": "y"}}
+            """
+        let set = try read(json, route, ending: "json", columns: [.prompt: "sentences"])
+        #expect(rows(set) == ["a.mp4|it grows|y", "b.mkv|it runs|x", "b.mkv|it sits|x"])
+        #expect(set.warnings.count { $0.contains("timestamps") } == 1)
+    }
+
+    @Test(arguments: Route.allCases, [5, 20])
+    func onlySeveralTimesInOneVideoAreAWarning(route: Route, start: Int) throws {
+        try write(to: "set/a.mp4", "set/b.mp4")
+        let table = "video,caption,start_time\na.mp4,it runs,5\na.mp4,it sits,\(start)\nb.mp4,it grows,9"
+        #expect(try read(table, route).warnings.count == (start == 5 ? 0 : 1))
+    }
+
+    @Test(arguments: [Route.data, .prompts, .inFolder]) func convertedFilesKeepTheirRows(route: Route) throws
+    {
+        try write(to: "set/a.avi.mp4", "set/b.mov.mp4")
+        let set = try read("video,caption\nb.mov,it runs\nb.mov,it sits\na.avi,it grows", route)
+        #expect(rows(set) == ["a.avi.mp4|it grows|all", "b.mov.mp4|it runs|all", "b.mov.mp4|it sits|all"])
+    }
+
+    @Test func everyPromptOfAnAbsentVideoIsCounted() throws {
+        try write(to: "set/v599.mp4")
+        let lines = (0..<600).map { #"{"video": "v\#($0).mp4", "caption": ["it runs", "it sits"]}"# }
+        let set = try read(lines.joined(separator: "\n"), .data, ending: "jsonl")
+        #expect(set.samples.count == 2)
+        #expect(set.counts.notes.contains { $0.contains("1198 of 1200") })
+    }
+
     @Test(arguments: [Route.data, .prompts]) func similarNamesBringTheirRows(route: Route) throws {
         try write(to: "set/0001_frame.jpg", "set/0002_frame.jpg")
         let set = try read(

@@ -73,7 +73,8 @@ package struct FileIndex {
         let space = UInt8(ascii: " ")
         var bytes: [UInt8] = []
         bytes.reserveCapacity(name.utf8.count)
-        for byte in stem(name).utf8 {
+        // Scripts that convert `a.avi` often write `a.avi.mp4`.
+        for byte in stem(stem(name)).utf8 {
             switch Unicode.Scalar(byte) {
             case "A"..."Z": bytes.append(byte | 0x20)
             case "a"..."z", "0"..."9", "\u{80}"...: bytes.append(byte)

@@ -93,10 +93,10 @@ struct KeyColumn {
 
 extension FileIndex {
     private static func words(inNameOf path: String) -> [Substring] {
-        let name = path.replacingASCII("\\", with: "/").fileName
-        return (FileKind(path: name).isMedia ? name.withoutEnding : name).split {
-            $0.isASCII && !$0.isLetter && !$0.isNumber
-        }
+        var name = path.replacingASCII("\\", with: "/").fileName
+        // A converted file may have two extensions.
+        for _ in 0..<2 where FileKind(path: name).isMedia { name = name.withoutEnding }
+        return name.split { $0.isASCII && !$0.isLetter && !$0.isNumber }
     }
 
     /// - Parameter category: may be the folder of a file that is named without one.

@@ -31,7 +31,7 @@ package struct Manifest: Sendable {
         if isComplete, rows.records.count > 10 * TableRows.inspected {
             // Looking for each file of a dataset that lies elsewhere would take minutes.
             var head = rows
-            head.keepRows(naming: FileIndex(endings: []))
+            head.keepRows(naming: FileIndex(endings: []), options)
             do {
                 _ = try Manifest(head, isComplete: true, listsResults: listsResults, options)
             } catch SuiteError.missingFiles(_, let files) {
@@ -48,7 +48,7 @@ package struct Manifest: Sendable {
     static func partial(_ file: String, in tree: FileTree, options: InputOptions) throws -> Manifest {
         let all = try TableRows(file: file, namesPaths: true)
         var rows = all
-        if rows.records.count > TableRows.inspected { rows.keepRows(naming: FileIndex(tree)) }
+        if rows.records.count > TableRows.inspected { rows.keepRows(naming: FileIndex(tree), options) }
         let manifest = try Manifest(rows, isComplete: false, listsResults: false, options)
 
         let root = tree.root.standardizedPath + "/"
@@ -93,6 +93,7 @@ package struct Manifest: Sendable {
         if listsResults {
             try Self.tellApart(&samples, paths: paths, records: records, listsResults: true)
         } else {
+            remarks.checkTimes(of: records, videos: samples.map { $0.reference ?? $0.video })
             try nameSamplesPortably(paths, records, options)
         }
         if !isComplete {

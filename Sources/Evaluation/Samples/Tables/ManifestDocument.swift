@@ -33,14 +33,16 @@ package struct ManifestDocument: Sendable {
 
     /// The rows of a manifest: the list itself, the list in a record, one made of a list for each column, or a record
     /// for each id.
-    package func records() throws -> [ManifestRecord] {
+    ///
+    /// - Parameter idsMayNameFiles: false if a record for each id must have the path of a file to be a row.
+    package func records(idsMayNameFiles: Bool = false) throws -> [ManifestRecord] {
         switch root {
         case .list(let values):
             return try values.map { PublishedLists.pair($0, file: file) ?? $0 }.records("sample", file)
         case .record(let record):
             if let records = try PublishedLists.columns(record) { return records }
             guard case .list(let values)? = record.sampleList?.value else {
-                if let records = record.recordsByID { return records }
+                if let records = record.recordsByID(needsFile: !idsMayNameFiles) { return records }
                 throw record.lacks("a list of samples, or one under `items`", among: record.fields)
             }
             return try values.records("sample", file)
@@ -127,8 +129,8 @@ package struct ManifestRecord: Sendable, Hashable {
             ?? (lists.count == 1 ? lists[0] : nil)
     }
 
-    /// The rows of `{"ID": {"image": "a.png", …}, …}`; nil unless the first one names a file.
-    var recordsByID: [ManifestRecord]? {
+    /// The rows of `{"ID": {"image": "a.png", …}, …}`; nil for any other record.
+    func recordsByID(needsFile: Bool) -> [ManifestRecord]? {
         var rows: [ManifestRecord] = []
         for field in fields {
             guard case .record(var row) = field.value else { return nil }
@@ -137,7 +139,11 @@ package struct ManifestRecord: Sendable, Hashable {
             }
             rows.append(row)
         }
-        return rows.first?.fields.contains { $0.value.singleFile != nil } == true ? rows : nil
+        guard let first = rows.first else { return nil }
+        if first.fields.contains(where: { $0.value.singleFile != nil }) { return rows }
+        // `{"boats": {"a.png": "a boat sails"}}` has a record for each category instead.
+        let isKeyedByFiles = first.fields.contains { FileKind(path: $0.name).isMedia }
+        return needsFile || isKeyedByFiles ? nil : rows
     }
 
     /// The first column of the list that holds something.

@@ -235,6 +235,8 @@ extension ManifestRecord {
                         value: prompts[number])
                 case .list(let values) where ManifestColumns.negativePrompt.contains(field.column):
                     field.value = values.count == prompts.count ? values[number] : values.first ?? .null
+                case .list(let times) where times.count == prompts.count && field.isNamedLikeTime:
+                    field.value = times[number]
                 default: break
                 }
                 return field

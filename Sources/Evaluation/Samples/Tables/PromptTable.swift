@@ -122,18 +122,23 @@ package struct PromptTable: Sendable {
         switch document.root {
         case .record(let record)
         where try PublishedLists.columns(record) == nil && record.sampleList == nil:
+            let stated = options.promptColumn.map { [ManifestColumns.normalized($0)] } ?? []
+            let promptNames = stated + ManifestColumns.prompt
             for field in record.fields where field.value != .null {
                 switch field.value {
                 case .text(let prompt):
                     readings[0].add(Entry(name: field.name, prompt: prompt), file: file, line: field.line)
                 case .record(let entry):
-                    guard let prompt = try entry.text(ManifestColumns.prompt) else { continue }
+                    guard let prompt = try entry.text(promptNames) else { continue }
                     let image = try? entry.text(ManifestColumns.image)?.text
                     readings[0].add(
                         Entry(name: field.name, prompt: prompt.text, image: image, record: entry), file: file,
                         line: field.line)
                 default: throw record.wrong(field, expected: "a prompt")
                 }
+            }
+            if readings[0].entries.isEmpty, case .record(let first)? = record.fields.first?.value {
+                throw first.lacks("a prompt (name its column with --column prompt=HEADER)")
             }
         case .list(let values) where values.allSatisfy { if case .text = $0 { true } else { false } }:
             readings = [

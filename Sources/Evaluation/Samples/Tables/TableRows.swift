@@ -21,7 +21,7 @@ struct TableRows {
     init(file: String, namesPaths: Bool) throws {
         self.file = file
         let document = try ManifestDocument(file: file)
-        records = try document.records()
+        records = try document.records(idsMayNameFiles: !namesPaths)
         header = document.header
         guard let first = header, !namesPaths || first.contains(where: { FileKind(path: $0).isMedia }) else {
             return
@@ -40,11 +40,25 @@ struct TableRows {
     }
 
     /// A dataset's table may have a million rows, of which the user has a few files.
-    mutating func keepRows(naming files: FileIndex) {
+    mutating func keepRows(naming files: FileIndex, _ options: InputOptions) {
         let others = records.dropFirst(Self.inspected)
         let kept = others.filter { $0.namesFile(of: files) }
         skipped = others.count - kept.count
+
+        // Each prompt of a list will count as a row.
+        if let prompts = records.first?.field(Self.promptNames(options)), case .list = prompts.value {
+            func furtherPrompts(of row: ManifestRecord) -> Int {
+                guard case .list(let list)? = row.field([prompts.column])?.value else { return 0 }
+                return max(0, list.count - 1)
+            }
+            skipped += others.map(furtherPrompts).reduce(0, +) - kept.map(furtherPrompts).reduce(0, +)
+        }
         records = records.prefix(Self.inspected) + kept
+    }
+
+    private static func promptNames(_ options: InputOptions) -> [String] {
+        if let stated = options.promptColumn { return [ManifestColumns.normalized(stated)] }
+        return ManifestColumns.prompt + ["prompts", "captions"]
     }
 
     /// Makes a row of each prompt in a list, and returns the columns.
@@ -58,10 +72,7 @@ struct TableRows {
                 }
             }
         } else if header == nil, !listsResults {
-            let names =
-                options.promptColumn.map { [ManifestColumns.normalized($0)] } ?? ManifestColumns.prompt + [
-                    "prompts", "captions",
-                ]
+            let names = Self.promptNames(options)
             records = records.flatMap { $0.withSingleFilesAsText.oneForEachPrompt(in: names) }
         }
         return ColumnTable(records, header: header, file: file, hasTitles: hasTitles)

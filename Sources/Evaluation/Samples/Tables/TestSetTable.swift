@@ -52,7 +52,7 @@ struct TestSetTable {
         guard options.match != .order, var written = try? TableRows(file: file, namesPaths: false) else {
             return nil
         }
-        written.keepRows(naming: files)
+        written.keepRows(naming: files, options)
         roles = try ManifestRoles(written.columns(options), options: options)
         guard let found = try KeyColumn.best(of: roles, in: files) else { return nil }
         if let ambiguity = found.ambiguity { throw ambiguity }
@@ -173,9 +173,14 @@ struct TestSetTable {
 
     var remarks: TableRemarks {
         func examples(_ names: [String]) -> String {
-            names.isEmpty ? "" : ", such as " + names.prefix(3).map { $0.prefix(80) }.joined(separator: ", ")
+            let shown = names.uniqued().prefix(3).map { $0.prefix(80) }
+            return shown.isEmpty ? "" : ", such as " + shown.joined(separator: ", ")
         }
         var remarks = TableRemarks(roles, key: key)
+        let videos = rows.map { row in
+            row.files[.reference] ?? row.files[.video] ?? (Self.fits(row.file, .video) ? row.file : nil)
+        }
+        remarks.checkTimes(of: rows.map(\.record), videos: videos)
         if absentRows > 0 {
             let verbs = absentRows == 1 ? "has no file and is" : "have no file and are"
             remarks.notes.append(
