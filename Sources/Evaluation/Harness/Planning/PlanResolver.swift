@@ -60,8 +60,9 @@ public struct PlanResolver: Sendable {
             let plan = try plan(of: suite, sources, clips, features, configuration)
             return try resolved(plan, sources, members, clips, features, configuration)
         }
-        guard configuration.addsMainMetrics else { return try completed(with: sources.selection.metrics) }
-        return try withMainMetrics(beside: sources.selection.metrics, plan: completed)
+        let metrics = sources.selection.metrics
+        if configuration.addsMainMetrics { return try withMainMetrics(beside: metrics, plan: completed) }
+        return try withChosenMetrics(metrics, names: configuration.metrics ?? [], plan: completed)
     }
 
     private func members(of sources: RunSources, for systems: [PlannedSystem]) throws -> [SampleRecord] {

@@ -21,6 +21,26 @@ extension PlanResolver {
         var reason: String
     }
 
+    private struct SupportedPlan {
+        var resolved: ResolvedPlan
+        var omissions: [Omission]
+
+        var note: String? {
+            let groups = omissions.grouped(by: \.reason).map { alike in
+                "\(alike.map(\.metric.familyName).uniqued().joined(separator: ", ")) (\(alike[0].reason))"
+            }
+            return groups.isEmpty ? nil : "left out: " + groups.joined(separator: "; ")
+        }
+
+        var withNote: ResolvedPlan {
+            guard let note else { return resolved }
+            var noted = resolved
+            noted.plan.designNotes?.append(note)
+            noted.plan.notices.append(note)
+            return noted
+        }
+    }
+
     /// Plans the main metrics too, as far as the inputs support them.
     ///
     /// - Parameter plan: completes the plan with some metrics.
@@ -31,36 +51,52 @@ extension PlanResolver {
         let all = (main + defaults).uniqued(by: \.descriptor.id)
         let added = main.filter { metric in !defaults.contains { $0.descriptor.id == metric.descriptor.id } }
 
-        var complete: ResolvedPlan?
-        var omissions: [Omission]
+        var supported = try planSupported(all, optional: added, plan: plan)
+        let addedIDs = added.map(\.descriptor.id)
+        supported.omissions += Self.emptyColumns(of: supported.resolved, added: addedIDs)
+        var resolved = supported.withNote
+        resolved.plan.defaultMetrics = DefaultMetrics(
+            added: addedIDs, leftOut: supported.omissions.map(\.metric.id), note: supported.note)
+        return resolved
+    }
+
+    /// Plans the metrics that the user has chosen. Like the defaults, the group `main` has only those distribution metrics that
+    /// the inputs support.
+    ///
+    /// - Parameter names: the metrics and groups as the user wrote them.
+    func withChosenMetrics(
+        _ metrics: [any Metric], names: [String], plan: ([any Metric]) throws -> ResolvedPlan
+    ) throws -> ResolvedPlan {
+        let otherNames = names.filter { $0.lowercased() != "main" }
+        guard otherNames.count < names.count else { return try plan(metrics) }
+
+        let onlyOfGroup = Set(MetricInfo.usualIDs).subtracting(otherNames.flatMap(MetricRegistry.ids))
+        let optional = metrics.filter { $0 is any SetMetric && onlyOfGroup.contains($0.descriptor.id) }
+        return try planSupported(metrics, optional: optional, plan: plan).withNote
+    }
+
+    private func planSupported(
+        _ all: [any Metric], optional: [any Metric], plan: ([any Metric]) throws -> ResolvedPlan
+    ) throws -> SupportedPlan {
+        let omissions: [Omission]
         do {
             let resolved = try plan(all)
-            complete = resolved
-            omissions = try added.compactMap { metric in
+            let unsupported = try optional.compactMap { metric in
                 try obstacle(to: metric, in: resolved).map {
                     Omission(metric: metric.descriptor.info, reason: $0)
                 }
             }
+            if unsupported.isEmpty { return SupportedPlan(resolved: resolved, omissions: []) }
+            omissions = unsupported
         } catch let error as any UserFacingError {
             // An error that these metrics have not caused comes again without them.
-            omissions = added.map { Omission(metric: $0.descriptor.info, reason: "\(error)".withoutFullStop) }
+            omissions = optional.map {
+                Omission(metric: $0.descriptor.info, reason: "\(error)".withoutFullStop)
+            }
         }
 
         let supported = all.filter { metric in !omissions.contains { $0.metric.id == metric.descriptor.id } }
-        var resolved = try (omissions.isEmpty ? complete : nil) ?? plan(supported)
-        let addedIDs = added.map(\.descriptor.id)
-        omissions += Self.emptyColumns(of: resolved, added: addedIDs)
-        resolved.plan.defaultMetrics = DefaultMetrics(added: addedIDs, leftOut: omissions.map(\.metric.id))
-        guard !omissions.isEmpty else { return resolved }
-
-        let groups = omissions.grouped(by: \.reason).map { alike in
-            "\(alike.map(\.metric.familyName).uniqued().joined(separator: ", ")) (\(alike[0].reason))"
-        }
-        let note = "left out: " + groups.joined(separator: "; ")
-        resolved.plan.defaultMetrics?.note = note
-        resolved.plan.designNotes?.append(note)
-        resolved.plan.notices.append(note)
-        return resolved
+        return SupportedPlan(resolved: try plan(supported), omissions: omissions)
     }
 
     /// Why a distribution metric would have no value for some model; nil if nothing is known against it.
