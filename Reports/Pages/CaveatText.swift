@@ -105,9 +105,9 @@ struct CaveatText {
         let fact = "\(subject): \(list(owners))."
         let rewarding = Phrase.names(metrics(of: alike).filter(first.isRewarded))
         if rewarding.isEmpty { return fact }
-        guard first.disqualifies else { return "\(fact) That can improve \(rewarding)." }
+        guard first.disqualifies else { return "\(fact) That can flatter \(rewarding)." }
         return
-            "\(fact) That can improve \(rewarding), where \(owners.count == 1 ? "it is" : "they are") not ranked."
+            "\(fact) That can flatter \(rewarding), where \(owners.count == 1 ? "it is" : "they are") not ranked."
     }
 
     private func unranked(_ alike: [Caveat]) -> String {

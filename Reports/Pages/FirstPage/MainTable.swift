@@ -376,7 +376,8 @@ extension MainTable {
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {
             table.note += [
-                .text(" \(omitted) in the "), details.map { .reference("details", to: $0) } ?? "details", ".",
+                .text(" \(omitted) in the "),
+                details.map { .reference("details", to: $0) } ?? "details of the full report", ".",
             ]
         }
         table.explanation = []

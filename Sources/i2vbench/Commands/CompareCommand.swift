@@ -81,7 +81,8 @@ struct CompareCommand: ExampleCommand {
         try require(metrics == nil || failIfWorse, "--metrics needs --fail-if-worse.")
         if first == second ?? first, system == nil || system == baseline {
             throw ValidationError(
-                "to compare two variants of one experiment, name them with --system and --baseline.")
+                "name a second experiment, such as FOLDER@1 for the first one in a folder (`i2vbench runs` lists them). "
+                    + "To compare two variants of one experiment, name them with --system and --baseline.")
         }
         if (system == nil) != (baseline == nil) {
             throw ValidationError("--system and --baseline must be given together.")

@@ -105,8 +105,9 @@ struct RunsCommand: ExampleCommand {
         }
         let changes = step.allChanges
         let place = step.results.experiment?.folder ?? "another folder"
+        let started = step.results.experiment.map { ", started \($0.started)" } ?? ""
         return "\(folder)@\(step.number)  \(suites.joined(separator: ", "))"
-            + (place == "." ? "" : " in \(place)")
+            + (place == "." ? "" : " in \(place)") + started
             + (changes.isEmpty ? "" : "\n  \(changes.summary)")
     }
 

@@ -45,7 +45,10 @@ final class ProgressReporter: @unchecked Sendable {
                 "\(title) \(done)/\(self.total)" + (note.isEmpty ? "" : " " + note)
                 + (left.map { ", \(Self.duration($0)) left" } ?? "")
             if style == .bar {
-                write("\r\u{1B}[2K" + bar(done: done) + " " + text)
+                // Only one line is erased, so the terminal must cut a longer text instead of wrapping it.
+                let noWrap = "\u{1B}[?7l"
+                let wrap = "\u{1B}[?7h"
+                write("\r\u{1B}[2K" + noWrap + bar(done: done) + " " + text + wrap)
                 barIsOnScreen = true
             } else {
                 let record: JSONObject = [

@@ -88,7 +88,7 @@ struct SummaryTable {
         }
     }
 
-    private var omitted: [String] { main.omitted.map { ["\($0) in `i2vbench show`."] } ?? [] }
+    private var omitted: [String] { main.omitted.map { ["\($0) in `i2vbench show FOLDER`."] } ?? [] }
 
     private var tableLines: [String] {
         var layouts: [Layout] = categories.isEmpty ? [] : [.categoryColumns, .categoryRows]
