@@ -1,30 +1,26 @@
 #!/usr/bin/env python3
-"""Writes drawn/NETWORK.safetensors: what the reference implementations compute from images that this script draws.
+"""Recomputes drawn/NETWORK.safetensors: what the reference implementations compute from images that this script draws.
 
-Usage: PYTHONPATH=VBENCH:COTRACKER make_drawn.py [NETWORK...]
+Usage: PYTHONPATH=VBENCH:COTRACKER make_drawn.py [--write] [NETWORK...]
 
 VBENCH and COTRACKER are checkouts. README.md lists their commits and the Python packages that are needed.
 """
 
 import argparse
 import importlib
-import importlib.util
 import math
 import sys
-import types
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial
-from pathlib import Path
 from unittest import mock
 
+import golden
 import numpy as np
 import synthetic
 import torch
-from safetensors.torch import save_file
+from golden import TensorFile, Tensors, fill, skip_initialisers, weight
 from torch import Tensor, nn
-
-Tensors = dict[str, Tensor]
 
 
 @dataclass
@@ -50,26 +46,6 @@ def scene(count: int, height: int, width: int, step: float = 1.5) -> Tensor:
     return torch.from_numpy(video.round().clip(0, 255).astype(np.uint8))
 
 
-def weight(name: str, like: Tensor) -> Tensor:
-    return torch.from_numpy(synthetic.weight(name, like.shape))
-
-
-def fill(model: nn.Module, value: Callable[[str, Tensor], Tensor] = weight) -> nn.Module:
-    """Where two names share a tensor, the later one decides."""
-    for name, tensor in model.state_dict().items():
-        if tensor.is_floating_point():
-            tensor.copy_(value(name, tensor))
-    return model.eval()
-
-
-def skip_initialisers(*packages: str) -> None:
-    """Makes submodules importable without their package's __init__.py, which imports every network that it has."""
-    for name in packages:
-        module = types.ModuleType(name)
-        module.__path__ = list(importlib.util.find_spec(name).submodule_search_locations)
-        sys.modules[name] = module
-
-
 def amt() -> Case:
     def scaled(name: str, like: Tensor) -> Tensor:
         factor = 1.0
@@ -90,6 +66,7 @@ def amt() -> Case:
         result = model(first, second, torch.full((1, 1, 1, 1), 0.5))
         return {"imgt_pred": result["imgt_pred"], "flow0_4": result["flow0_pred"][3], "flow0_2": result["flow0_pred"][1]}
 
+    skip_initialisers("vbench")
     model = importlib.import_module("vbench.third_party.amt.networks.AMT-S").Model(corr_radius=3, corr_lvls=4, num_flows=3)
     frames = scene(2, 128, 128, step=3)
     return Case(fill(model, scaled), {"image0": frames[0], "image1": frames[1]}, run)
@@ -172,7 +149,7 @@ def lpips(backbone: str) -> Case:
     return Case(fill(model, published_names), {"images": scene(2, 77, 101, step=5)}, run)
 
 
-def musiq() -> Case:
+def musiq(height: int, width: int) -> Case:
     def run(model: nn.Module, inputs: Tensors) -> Tensors:
         outputs = {}
         hook = model.head.register_forward_pre_hook(lambda _, arguments: outputs.update(cls=arguments[0]))
@@ -182,8 +159,7 @@ def musiq() -> Case:
 
     skip_initialisers("pyiqa", "pyiqa.archs", "pyiqa.data", "pyiqa.utils")
     model = importlib.import_module("pyiqa.archs.musiq_arch").MUSIQ(pretrained=False)
-    # No scale of this size is a whole number of patches.
-    return Case(fill(model), {"image": scene(1, 137, 233)[0]}, run)
+    return Case(fill(model), {"image": scene(1, height, width)[0]}, run)
 
 
 def raft() -> Case:
@@ -197,6 +173,7 @@ def raft() -> Case:
         coarse, fine = model(*utilities.InputPadder(first.shape).pad(first, second), iters=20, test_mode=True)
         return {"flow_low": coarse, "flow_up": fine}
 
+    skip_initialisers("vbench")
     utilities = importlib.import_module("vbench.third_party.RAFT.core.utils_core.utils")
     options = argparse.Namespace(small=False, mixed_precision=False)
     model = importlib.import_module("vbench.third_party.RAFT.core.raft").RAFT(options)
@@ -210,7 +187,10 @@ CASES: dict[str, Callable[[], Case]] = {
     "dreamsim": dreamsim,
     "lpips_alex": partial(lpips, "alex"),
     "lpips_vgg": partial(lpips, "vgg"),
-    "musiq_spaq": musiq,
+    # No scale of this size is a whole number of patches.
+    "musiq_spaq": partial(musiq, 137, 233),
+    # For the PyTorch network in Benchmarks/Performance, which takes only squares of whole patches.
+    "musiq_spaq_square": partial(musiq, 64, 64),
     "raft_things": raft,
 }
 
@@ -231,23 +211,41 @@ def tolerance(single: Tensor, double: Tensor) -> float:
     return math.ceil(bound / digit) * digit
 
 
-def write(network: str) -> None:
-    case = CASES[network]()
-    single = evaluate(case, torch.float32)
-    double = evaluate(case, torch.float64)
-    tensors = {f"input.{name}": value for name, value in case.inputs.items()}
-    for name, value in single.items():
-        bound = tolerance(value, double[name])
-        tensors[name] = value
-        tensors[f"tolerance.{name}"] = torch.tensor([bound])
-        print(f"{network} {name}: largest value {value.abs().max():.3g}, tolerance {bound:.0e}")
-    path = Path(__file__).parent / "drawn" / f"{network}.safetensors"
-    save_file({name: value.contiguous().clone() for name, value in tensors.items()}, path)
+class DrawnFile(TensorFile):
+    """Stores its tolerances as tensors. They measure one machine's rounding, so a check applies them and does not compare them."""
+
+    def committed(self) -> Tensors:
+        return {name: value for name, value in super().committed().items() if not name.startswith("tolerance.")}
+
+    def check(self) -> bool:
+        stored = super().committed()
+        self.tolerances = {name: stored[f"tolerance.{name}"].item() for name in stored if f"tolerance.{name}" in stored}
+        return super().check()
+
+
+def files(networks: list[str], measure_tolerances: bool) -> Iterator[DrawnFile]:
+    for network in networks:
+        case = CASES[network]()
+        single = evaluate(case, torch.float32)
+        tensors = single | {f"input.{name}": value for name, value in case.inputs.items()}
+        if measure_tolerances:
+            for name, double in evaluate(case, torch.float64).items():
+                bound = tolerance(single[name], double)
+                tensors[f"tolerance.{name}"] = torch.tensor([bound])
+                print(f"{network} {name}: largest value {double.abs().max():.3g}, tolerance {bound:.0e}")
+        yield DrawnFile(f"drawn/{network}.safetensors", tensors, tolerances={})
+
+
+def main() -> None:
+    parser = golden.option_parser(__doc__)
+    parser.add_argument("networks", nargs="*", metavar="NETWORK", help=f"{', '.join(CASES)} (default: all)")
+    options = parser.parse_args()
+    for network in options.networks:
+        if network not in CASES:
+            parser.error(f"unknown network {network}; choose from {', '.join(CASES)}")
+    patterns = [f"drawn/{network}.safetensors" for network in options.networks or ["*"]]
+    golden.run(files(options.networks or list(CASES), measure_tolerances=options.write), patterns, options.write)
 
 
 if __name__ == "__main__":
-    torch.set_num_threads(1)
-    torch.set_grad_enabled(False)
-    skip_initialisers("vbench")
-    for network_name in sys.argv[1:] or CASES:
-        write(network_name)
+    main()
