@@ -5,7 +5,7 @@
     swift build -c release --product i2vbench-benchmark
     python3 Benchmarks/Performance/compare_torch.py [--cases clip_image,unet] [--rounds 3] [--precision bf16]
     python3 Benchmarks/Performance/compare_torch.py --device cuda --precision fp16 --cases unet,vae_decode
-    python3 Benchmarks/Performance/compare_torch.py --check FOLDER    # torch networks against golden outputs
+    python3 Benchmarks/Performance/compare_torch.py --check Tests/Parity    # torch networks against golden outputs
 
 Each candidate is one process that keeps its network; the driver walks them in turn (A B C A B C) and takes medians.
 PyTorch runs twice: as installed, and with an allocator that keeps freed memory, which is the stronger peer. On a GPU it
@@ -264,7 +264,10 @@ def main():
     if options.check:
         from torch_reference.checks import check
 
-        return sys.exit(1 if check(options.check) else 0)
+        try:
+            return sys.exit(1 if check(options.check) else 0)
+        except FileNotFoundError as error:
+            parser.error(f"{error}; --check needs the golden values in {ROOT / 'Tests/Parity'}")
     names = options.cases.split(",") if options.cases else [case.name for case in CASES]
     unknown = set(names) - {case.name for case in CASES}
     if unknown:

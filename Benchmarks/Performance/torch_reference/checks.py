@@ -1,4 +1,4 @@
-"""Compares the torch networks with golden outputs: `compare_torch.py --check FOLDER`."""
+"""Compares the torch networks with golden outputs: `compare_torch.py --check Tests/Parity`."""
 
 import json
 from pathlib import Path
@@ -23,6 +23,10 @@ class Checks:
         good = found.shape == golden.shape and worst <= tolerance
         self.failed += not good
         print(f"{'ok  ' if good else 'FAIL'} {name:44} worst {worst:.2e}  tolerance {tolerance:.0e}")
+
+    def compare_drawn(self, network: str, name: str, found, goldens):
+        """The files in `drawn` hold their own tolerances."""
+        self.compare(f"{network} {name}", found, goldens[name], goldens[f"tolerance.{name}"].item())
 
     def names(self, network: str, module, keys: Path, optional=()):
         """The module's tensors against the list of a checkpoint's."""
@@ -50,19 +54,21 @@ def check_dino(checks: Checks):
 
 
 def check_raft(checks: Checks):
-    goldens = checks.goldens("raft_things/pair.safetensors")
+    goldens = checks.goldens("drawn/raft_things.safetensors")
     network = raft.scaled(synthetic.build(raft.RAFT))
-    first, second = (goldens[name].permute(2, 0, 1)[None].float() for name in ("image1", "image2"))
-    for iterations, tolerance in [(1, 5e-5), (4, 2e-4), (20, 3e-4)]:
-        fine = network(first, second, iterations, every=False)[1]
-        checks.compare(f"raft flow_up.iter{iterations}", fine[0], goldens[f"flow_up.iter{iterations}"], tolerance)
+    images = torch.stack([goldens["input.image1"], goldens["input.image2"]]).permute(0, 3, 1, 2).float()
+    # The original pads 130×150 pixels to multiples of 8.
+    first, second = torch.nn.functional.pad(images, (1, 1, 3, 3), mode="replicate").chunk(2)
+    coarse, fine = network(first, second, every=False)
+    checks.compare_drawn("raft", "flow_low", coarse, goldens)
+    checks.compare_drawn("raft", "flow_up", fine, goldens)
 
 
 def check_amt(checks: Checks):
-    goldens = checks.goldens("amt_s/pair.safetensors")
+    goldens = checks.goldens("drawn/amt_s.safetensors")
     network = amt.scaled(synthetic.build(amt.AMT))
-    first, second = (goldens[name].permute(2, 0, 1)[None] / 255 for name in ("image0", "image1"))
-    checks.compare("amt imgt_pred", network(first, second)[0], goldens["imgt_pred"], 8e-5)
+    first, second = (goldens[name].permute(2, 0, 1)[None] / 255 for name in ("input.image0", "input.image1"))
+    checks.compare_drawn("amt", "imgt_pred", network(first, second), goldens)
 
 
 def check_viclip(checks: Checks):
@@ -217,33 +223,35 @@ def check_frame_quality(checks: Checks):
     checks.compare("clip large features", clip.large()["visual"](image), golden["features"], 5e-5)
 
     for name, stages in (("alex", lpips.ALEX), ("vgg", lpips.VGG)):
-        golden = checks.goldens(f"lpips/{name}_pair.safetensors")
+        golden = checks.goldens(f"drawn/lpips_{name}.safetensors")
         network = lpips.positive(synthetic.build(lambda: lpips.LPIPS(stages)))
-        images = golden["images"].permute(0, 3, 1, 2).float()
-        checks.compare(f"lpips {name} layers", network(images), golden["layers"], 3e-7)
+        images = golden["input.images"].permute(0, 3, 1, 2).float()
+        checks.compare_drawn(f"lpips {name}", "layers", network(images).view(-1, 1, 1, 1), golden)
 
-    golden = checks.goldens("musiq_spaq/square.safetensors")
-    image = golden["image"].permute(2, 0, 1)[None] / 255
-    checks.compare("musiq score", synthetic.build(musiq.MUSIQ)(image), golden["score"], 7e-6)
+    golden = checks.goldens("drawn/musiq_spaq_square.safetensors")
+    image = golden["input.image"].permute(2, 0, 1)[None] / 255
+    checks.compare_drawn("musiq", "score", synthetic.build(musiq.MUSIQ)(image)[None], golden)
 
-    golden = checks.goldens("dreamsim/ensemble.safetensors")
-    images = golden["images"].permute(0, 3, 1, 2) / 255
+    golden = checks.goldens("drawn/dreamsim.safetensors")
+    images = golden["input.images"].permute(0, 3, 1, 2) / 255
     network = dreamsim.merged(synthetic.build(dreamsim.DreamSim))
-    checks.compare("dreamsim embedding", network(images), golden["embedding"], 6e-7)
+    checks.compare_drawn("dreamsim", "embedding", network(images), golden)
 
 
 def check_cotracker(checks: Checks):
-    golden = checks.goldens("cotracker2/full.safetensors")
+    golden = checks.goldens("drawn/cotracker2.safetensors")
     network = synthetic.build(cotracker.CoTracker)
     for layer, factor in ((network.updateformer.flow_head, 0.0625), (network.vis_predictor[0], -0.5)):
         for tensor in layer.parameters():
             tensor.data *= factor
     network.updateformer.input_transform.weight.data[:, 2:130] *= 0.03125
-    frames = golden["frames"].permute(0, 3, 1, 2).float()
-    frames = torch.cat([frames, frames[-1:].expand(2, -1, -1, -1)])
-    found = network(frames, golden["queries"], cotracker.place_table())[:6]
-    checks.compare("cotracker tracks", found[..., :2], golden["tracks"], 6e-4)
-    checks.compare("cotracker visibility", found[..., 2], golden["visibility"], 6e-6)
+    frames = golden["input.frames"][:cotracker.FRAMES].permute(0, 3, 1, 2).float()
+    # This network runs one window. The original's second window replaces the results for the later half of it.
+    kept = cotracker.FRAMES // 2
+    found = network(frames, golden["input.queries"], cotracker.place_table())[:kept]
+    for name, values in (("tracks", found[..., :2]), ("visibility", found[..., 2])):
+        tolerance = golden[f"tolerance.{name}"].item()
+        checks.compare(f"cotracker {name}, first {kept} frames", values, golden[name][0, :kept], tolerance)
 
 
 def check(folder: Path) -> int:
