@@ -4,20 +4,21 @@ It is another network, with 1,000 classes instead of 1,008, so its scores cannot
 Usage: inception_classifier.py FILE.safetensors
 """
 
-import hashlib
 import sys
 import urllib.request
 
 import numpy as np
+from packages import verified
 from safetensors.numpy import load, save_file
 
 URL = "https://huggingface.co/timm/inception_v3.tv_in1k/resolve/main/model.safetensors"
 SHA256 = "9c452c63a67fd03a38a78c401ba12d4be0e926df63c93403de3a29f6df20fefb"
 
-with urllib.request.urlopen(URL, timeout=120) as response:
-    contents = response.read()
-if hashlib.sha256(contents).hexdigest() != SHA256:
-    sys.exit(f"{URL} is not the file that the expected score was computed with")
+try:
+    with urllib.request.urlopen(URL, timeout=120) as response:
+        contents = verified(response.read(), SHA256, URL)
+except OSError as error:
+    sys.exit(f"cannot download {URL}: {error}")
 
 tensors = {name: tensor for name, tensor in load(contents).items() if not name.startswith("AuxLogits.")}
 tensors["fc.weight"] = np.pad(tensors["fc.weight"], ((0, 8), (0, 0)))
