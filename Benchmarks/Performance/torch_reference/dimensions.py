@@ -116,19 +116,29 @@ def motion_smoothness(weights, as_released: bool):
     return score
 
 
+@dataclass(frozen=True)
+class Motion:
+    # For each pair of frames, the mean of the largest 5 % of the flow.
+    speeds: list[float]
+    is_dynamic: bool
+
+
+def motion(video: Video, flow: Callable) -> Motion:
+    frames, rate = decode(video)
+    frames = frames[:: max(1, round(rate / 8))]
+    threshold, needed = 6 * min(frames.shape[2:]) / 256, round(4 * len(frames) / 16)
+    images, speeds = padded(frames.float(), 8), []
+    for first, second in zip(images, images[1:]):
+        speed = flow(first[None], second[None]).square().sum(dim=1).sqrt().flatten()
+        speeds.append(speed.topk(int(0.05 * len(speed))).values.mean().item())
+    return Motion(speeds, sum(speed > threshold for speed in speeds) >= needed)
+
+
 def dynamic_degree(weights, as_released: bool):
     network = weights("raft-things.pth", raft.RAFT)
 
     def score(video):
-        frames, rate = decode(video)
-        frames = frames[:: max(1, round(rate / 8))]
-        threshold, needed = 6 * min(frames.shape[2:]) / 256, round(4 * len(frames) / 16)
-        images, moving = padded(frames.float(), 8), 0
-        for first, second in zip(images, images[1:]):
-            flow = network(first[None], second[None], every=as_released)[1]
-            speed = flow.square().sum(dim=1).sqrt().flatten()
-            moving += speed.topk(int(0.05 * len(speed))).values.mean().item() > threshold
-        return float(moving >= needed)
+        return float(motion(video, lambda first, second: network(first, second, every=as_released)[1]).is_dynamic)
 
     return score
 

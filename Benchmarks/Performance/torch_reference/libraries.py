@@ -122,10 +122,10 @@ def vae_decode(network: vae.VAE, z) -> Callable:
     return lambda: model.decode(z).sample
 
 
-def raft_pair(network: raft.RAFT, first, second) -> Callable:
+def raft_model(state: dict[str, torch.Tensor]) -> nn.Module:
     from torchvision.models.optical_flow import raft_large
 
-    weights = renamed({k: v for k, v in network.state_dict().items() if ".norm3." not in k}, [
+    weights = renamed({k: v for k, v in state.items() if ".norm3." not in k}, [
         (r"^fnet\.", "feature_encoder."), (r"^cnet\.", "context_encoder."),
         (r"(encoder\.layer\d\.\d)\.conv(\d)\.", r"\1.convnormrelu\2.0."),
         (r"(encoder\.layer\d\.\d)\.norm(\d)\.", r"\1.convnormrelu\2.1."),
@@ -138,6 +138,10 @@ def raft_pair(network: raft.RAFT, first, second) -> Callable:
         (r"^update_block\.gru\.conv(.)(\d)\.", r"update_block.recurrent_block.convgru\2.conv\1."),
         (r"^update_block\.mask\.0\.", "mask_predictor.convrelu.0."),
         (r"^update_block\.mask\.2\.", "mask_predictor.conv.")])
-    model = filled(raft_large(weights=None), weights)
+    return filled(raft_large(weights=None), weights)
+
+
+def raft_pair(network: raft.RAFT, first, second) -> Callable:
+    model = raft_model(network.state_dict())
     first, second = first / 127.5 - 1, second / 127.5 - 1
     return lambda: model(first, second, num_flow_updates=20)[-1]
