@@ -6,7 +6,7 @@ BUILD := .build/$(CONFIGURATION)
 MACHINE := $(shell uname -m)
 FORMATTED := Package.swift Sources Tests Metrics Benchmarks Reports
 
-.PHONY: help setup setup-build setup-packages build program demo archive wheel image install test test-all test-quick gpu-placement docs lint format benchmark clean
+.PHONY: help setup setup-build setup-packages build program demo archive wheel image install test test-all test-quick check-accuracy gpu-placement docs lint format benchmark clean
 # The set-up has to finish before a build starts.
 .NOTPARALLEL:
 
@@ -15,6 +15,7 @@ help:
 	    'make demo        set up, build, run the demo ablation, print the path of its report' \
 	    'make test        set up and check every kernel, network, metric and main command once' \
 	    'make test-all    set up and run all Swift tests; .ci/run all adds the manual, packages and adapters' \
+	    'make check-accuracy  recompute a small sweep with Python libraries; takes CLIPS=folder, WEIGHTS=folder, LIMIT=n' \
 	    'make build       set up and build i2vbench and i2vbench-benchmark' \
 	    'make program     set up and build the program alone, as the demo does' \
 	    'make archive     optimise the program fully and pack it with its libraries, for any Linux of this architecture' \
@@ -54,6 +55,10 @@ test-quick: test
 
 test-all: setup
 	@scripts/test.sh $(CONFIGURATION)
+
+check-accuracy: program
+	@Benchmarks/Accuracy/run.sh "$(BUILD)/i2vbench" $(if $(CLIPS),--clips "$(CLIPS)") \
+	    $(if $(WEIGHTS),--weights "$(WEIGHTS)") $(if $(LIMIT),--limit "$(LIMIT)")
 
 gpu-placement: setup
 	scripts/gpu-placement.sh $(CONFIGURATION)

@@ -185,7 +185,7 @@ let package = Package(
                 "DemoClips", "Records", "Samples", "Checkpoints", "Files", "Media", "Tensor", "Hashing",
                 .product(name: "Yams", package: "Yams"),
             ],
-            exclude: ["Demo", "Performance"], resources: [.copy("Suites")]),
+            exclude: ["Accuracy", "Demo", "Performance"], resources: [.copy("Suites")]),
         module(
             "Store",
             [

@@ -1,0 +1,92 @@
+"""Compares the reported values of a metric with the recomputed ones, and prints the result."""
+
+import math
+from dataclasses import dataclass
+from statistics import fmean
+
+from clips import Sample
+from metrics import PORT, Metric
+from sweep import OVERALL, Reported
+from weights import Files
+
+
+def by_subject(values: list[float] | float, samples: tuple[Sample, ...]) -> dict[str, float]:
+    """Returns the value of each video, each category and the whole set. A mean alone could hide swapped videos."""
+    if not isinstance(values, list):
+        return {OVERALL: values}
+    groups: dict[str, list[float]] = {}
+    for sample, value in zip(samples, values, strict=True):
+        for subject in (sample.id, sample.category, OVERALL):
+            groups.setdefault(subject, []).append(value)
+    return {subject: fmean(group) for subject, group in groups.items()}
+
+
+@dataclass(frozen=True)
+class Comparison:
+    metric: Metric
+    reported: Reported
+    expected: dict[str, float]
+
+    def difference(self, subject: str) -> float:
+        difference = self.metric.tolerance.difference(self.reported.value(subject), self.expected[subject])
+        # NaN is never larger than a tolerance, so a missing value would pass.
+        return math.inf if math.isnan(difference) else difference
+
+    @property
+    def worst_subject(self) -> str:
+        return max(self.expected, key=self.difference)
+
+    @property
+    def mismatch(self) -> str | None:
+        subject = self.worst_subject
+        if subject not in self.reported.values:
+            return f"the report has no value for {subject}"
+        if self.difference(subject) > self.metric.tolerance.limit:
+            return f"for {subject}, i2vbench has {self.reported.value(subject):.9g} and Python {self.expected[subject]:.9g}"
+        printed = self.reported.printed
+        if printed is None:
+            return "the table in report.md has no value"
+        exact = self.reported.value(OVERALL) * self.reported.scale
+        last_digit = 10 ** -len(printed.partition(".")[2])
+        # A tie may be rounded either way.
+        if abs(float(printed) - exact) > 0.501 * last_digit:
+            return f"report.md prints {printed} for {exact:.9g}"
+        return None
+
+    @property
+    def is_trivial(self) -> bool:
+        """Whether a network that ignores its input would have come close to passing."""
+        trivial = self.metric.trivial_value
+        margin = 10 * self.metric.tolerance.limit
+        return trivial is not None and all(abs(value - trivial) <= margin for value in self.expected.values())
+
+    def cells(self, files: Files) -> list[str]:
+        networks = self.metric.networks
+        label = self.reported.weights_label
+        if not networks:
+            origin = "none"
+        elif label == "official":
+            origin = label
+        else:
+            origin = f"{label}: {files[networks[0]].name}"
+        return [
+            self.metric.title,
+            f"{self.reported.value(OVERALL):#.8g}",
+            f"{self.expected[OVERALL]:#.8g}",
+            f"{self.difference(self.worst_subject):.1e}",
+            str(self.metric.tolerance),
+            "DIFFERS" if self.mismatch else "agrees",
+            self.metric.library,
+            origin,
+        ]
+
+
+def print_table(comparisons: list[Comparison], files: Files) -> None:
+    rows = [["metric", "i2vbench", "Python", "difference", "tolerance", "result", "library", "weights"]]
+    rows += [comparison.cells(files) for comparison in comparisons]
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    for row in rows:
+        print("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip())
+    print("\nThe difference is the largest of any video, any category and the whole set.")
+    if any(comparison.metric.library == PORT for comparison in comparisons):
+        print("Our port is the PyTorch code in Benchmarks/Performance/torch_reference, for networks that no usual library has.")
