@@ -63,13 +63,16 @@ def make_test_set(program: Program, folder: Path | None, limit: int) -> None:
     clips.link(clips.select(folder, limit), TEST_SET)
 
 
-def obstacle(metric: Metric, files: weights.Files, sample_count: int) -> str | None:
+def obstacle(metric: Metric, files: weights.Files, test_clips: list[Path]) -> str | None:
     """Returns why the metric cannot be checked, and what to do about it."""
     missing = [network.official_name for network in metric.networks if network not in files]
     if missing:
         return f"no weights could be downloaded. Put {' and '.join(missing)} into a folder, and add WEIGHTS=folder."
-    if sample_count < metric.minimum_samples:
-        return f"it needs {metric.minimum_samples} clips, not {sample_count}. Give more CLIPS, or raise LIMIT."
+    if len(test_clips) < metric.minimum_samples:
+        return f"it needs {metric.minimum_samples} clips, not {len(test_clips)}. Give more CLIPS, or raise LIMIT."
+    for clip in test_clips:
+        if metric.reads_references and clips.bit_depth(clip) > 8:
+            return f"{clip.resolve().name} has more than 8 bits, which decoders round differently. Use 8-bit CLIPS."
     return None
 
 
@@ -106,6 +109,8 @@ def conclude(comparisons: list[Comparison], obstacles: dict[Metric, str], files:
         print_table(checked, files)
     print_list("Not checked", unchecked)
     print_list("Different", mismatches)
+    if any(metric.reads_references for metric in mismatches):
+        print("  If your clips are not H.264, convert them and try again: versions of FFmpeg decode Xvid slightly differently.")
     print(f"\nThe sweep and the log of downloads are in {os.path.relpath(WORK)}.")
     if not any(comparison.metric.networks for comparison in checked):
         print("FAILED: no network was checked.")
@@ -131,8 +136,8 @@ def check(options: argparse.Namespace) -> bool:
     if not options.recheck:
         needed = max(metric.minimum_samples for metric in wanted if files.keys() >= set(metric.networks))
         make_test_set(program, options.clips, options.limit or max(DEFAULT_SAMPLES, needed))
-    sample_count = len(clips.find(TEST_SET))
-    obstacles = {metric: reason for metric in wanted if (reason := obstacle(metric, files, sample_count))}
+    test_clips = clips.find(TEST_SET)
+    obstacles = {metric: reason for metric in wanted if (reason := obstacle(metric, files, test_clips))}
     possible = [metric for metric in wanted if metric not in obstacles]
     if not options.recheck:
         sweep.run(program, TEST_SET, RESULTS, possible, own_files, torch.get_num_threads())

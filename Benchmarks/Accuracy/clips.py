@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from itertools import chain, zip_longest
 from pathlib import Path
 
+import av
 import cv2
 from PIL import Image
 from program import Program
@@ -47,6 +48,11 @@ def decode(path: Path) -> list[Image.Image]:
         frames.append(Image.fromarray(cv2.cvtColor(bgr, cv2.COLOR_BGR2RGB)))
     capture.release()
     return frames
+
+
+def bit_depth(clip: Path) -> int:
+    with av.open(str(clip)) as container:
+        return int(next(container.decode(video=0)).format.components[0].bits)
 
 
 def cut_reference(clip: Path) -> list[Image.Image]:
@@ -92,9 +98,13 @@ def select(folder: Path, limit: int) -> list[Path]:
         else:
             skipped.append(clip)
     if skipped:
-        print(f"note: skipped for fewer than {CLIP_LENGTH} readable frames: {len(skipped)}, such as {skipped[0]}", file=sys.stderr)
+        print(
+            f"note: skipped for fewer than {CLIP_LENGTH} readable frames: {len(skipped)}, such as {skipped[0]}", file=sys.stderr
+        )
     if not selected:
-        sys.exit(f"{folder} has no clip of at least {CLIP_LENGTH} frames. Expected files that end in {', '.join(sorted(SUFFIXES))}.")
+        sys.exit(
+            f"{folder} has no clip of at least {CLIP_LENGTH} frames. Expected files that end in {', '.join(sorted(SUFFIXES))}."
+        )
     return sorted(selected)
 
 

@@ -6,17 +6,17 @@ from statistics import fmean
 
 from clips import Sample
 from metrics import PORT, Metric
-from sweep import OVERALL, Reported
+from sweep import OVERALL, STORED, Reported
 from weights import Files
 
 
 def by_subject(values: list[float] | float, samples: tuple[Sample, ...]) -> dict[str, float]:
     """Returns the value of each video, each category and the whole set. A mean alone could hide swapped videos."""
     if not isinstance(values, list):
-        return {OVERALL: values}
+        return {OVERALL: values, STORED: values}
     groups: dict[str, list[float]] = {}
     for sample, value in zip(samples, values, strict=True):
-        for subject in (sample.id, sample.category, OVERALL):
+        for subject in (sample.id, sample.category, OVERALL, STORED):
             groups.setdefault(subject, []).append(value)
     return {subject: fmean(group) for subject, group in groups.items()}
 
@@ -40,7 +40,7 @@ class Comparison:
     def mismatch(self) -> str | None:
         subject = self.worst_subject
         if subject not in self.reported.values:
-            return f"the report has no value for {subject}"
+            return f"i2vbench has no value for {subject}"
         if self.difference(subject) > self.metric.tolerance.limit:
             return f"for {subject}, i2vbench has {self.reported.value(subject):.9g} and Python {self.expected[subject]:.9g}"
         printed = self.reported.printed

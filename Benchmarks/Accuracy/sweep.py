@@ -15,11 +15,12 @@ from weights import Files
 # At this rate dynamic degree reads every fourth frame. That makes RAFT cheap, and the small model's pans fast enough to count.
 FRAME_RATE = 30
 OVERALL = "all videos"
+STORED = "the summary in the database"
 
 
 @dataclass(frozen=True)
 class Reported:
-    # By sample id, by category, and under OVERALL.
+    # By sample id, by category, and under OVERALL and STORED.
     values: dict[str, float]
     # The number in the table of report.md, and the factor by which that table multiplies.
     printed: str | None
@@ -57,6 +58,9 @@ def reported(results: Path, metric: Metric) -> Reported:
     for set_value in content["set_values"]:
         if set_value["metric"] == metric.id:
             values[OVERALL] = set_value["value"]
+    with closing(sqlite3.connect(results / "store.sqlite")) as database:
+        for (value,) in database.execute("SELECT value FROM current_summary WHERE metric = ?", [metric.id]):
+            values[STORED] = value
 
     page = (results / "report.md").read_text("utf-8")
     cell = re.search(rf"^\| {re.escape(metric.title)} [^|]*\| *([-−]?[\d.]+)", page, re.MULTILINE)
