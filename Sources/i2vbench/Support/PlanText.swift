@@ -245,7 +245,9 @@ struct PlanText {
             lines.append("note: the demo model knows only toy scenes; for photographs use --weights small")
         }
         if plan.systems.contains(where: { $0.isSmallModel == true }) {
-            lines.append("note: the small model only moves the camera and knows no objects")
+            let isAblation = Set(plan.systems.compactMap(\.toggles)).count > 1
+            let limit = isAblation ? "hardly depends on its components" : "knows no objects"
+            lines.append("note: the small model only moves the camera and \(limit)")
         }
         if let rule = plan.stopping, rule.order.count <= SequentialTest.samplesForEstimatedBound {
             lines.append(

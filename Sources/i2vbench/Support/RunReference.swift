@@ -59,6 +59,13 @@ struct RunReference: ExpressibleByArgument, Hashable {
                 "run", expected: "FOLDER:NUMBER, or a number together with --store", found: "\(number ?? 0)",
                 advice: "Add the database, as in --store runs/demo/store.sqlite.")
         }
+        if PathKind(at: named) == nil, let mark = named.lastIndex(of: "@"),
+            PathKind(at: named[..<mark] + "/store.sqlite") != nil
+        {
+            throw SuiteError.unreadable(
+                file: named,
+                reason: "an experiment's number follows @; `i2vbench runs` lists the numbers and dates")
+        }
         let location = try StoreLocation(of: named, given: option)
         if PathKind(at: named) == nil, PathKind(at: location.file) == nil,
             let near = NearestNames.nearestPath(to: named),

@@ -193,14 +193,25 @@ extension EvaluationDriver {
         let replacesReport = FileManager.default.fileExists(atPath: folder.path + "/report.md")
         guard replacesReport || !context.writesReports else { return }
         let reference = store.path.hasSuffix("/store.sqlite") ? String(store.path.dropLast(13)) : store.path
+        let testSet = report.plan.reportFolder
+        let place = testSet == nil ? folder.path : "the report"
         func note(_ what: String, _ run: Int64) {
             observer.note(
-                "note: \(folder.path) shows the latest experiment; for \(what), use `i2vbench report "
+                "note: \(place) shows the latest experiment; for \(what), use `i2vbench report "
                     + "\(ShellText.quoted("\(reference):\(run)")) --out FOLDER`")
         }
-        if let other = try store.runsByRequest().first(where: {
-            $0 != report.record.id && !carried.related.contains($0)
-        }),
+
+        let others = try store.runsByRequest().filter { $0 != report.record.id }
+        if let testSet {
+            // A sweep is edited and repeated often, so only a trial that replaces larger results is worth a note.
+            for other in others {
+                guard let plan = try? store.run(other).decodedPlan(), plan.reportFolder == testSet else {
+                    continue
+                }
+                guard plan.selection.count > report.plan.selection.count else { break }
+                return note("the earlier one with \(plan.selection.count) samples", other)
+            }
+        } else if let other = others.first(where: { !carried.related.contains($0) }),
             let plan = try? store.run(other).decodedPlan()
         {
             let systems = plan.systems.map(\.title)

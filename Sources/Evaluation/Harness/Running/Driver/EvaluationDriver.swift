@@ -289,9 +289,8 @@ package struct EvaluationDriver: Sendable {
         if plan.plan.reportFolder != nil {
             // Shards may come from machines with different kernels.
             if let mixture = try store.engines(run: outcome.run).mixture { observer.note("note: \(mixture)") }
-        } else if unchanged == nil {
-            try noteOthers(in: store, than: run, runner.carried, observer)
         }
+        if unchanged == nil { try noteOthers(in: store, than: run, runner.carried, observer) }
 
         var report = try unchanged ?? files.write(run, to: folder, inputs: .init(plan, decoded: runner.shown))
         try files.write(plan.videoTable, to: folder)
