@@ -32,8 +32,8 @@ print_cause() {
         # The compiler repeats an error for each file of a batch.
         cause="$(grep --text -E '^[^ ].*:[0-9]+:[0-9]+: error: ' "$log" | sort --unique)" ||
         cause="$(tail -n 15 "$log")"
-    # The log does not outlive a CI machine.
-    if [[ -n ${CI:-} ]]; then printf '%s\n' "$cause"; else head -n 40 <<<"$cause"; fi
+    # The log does not outlive a CI machine. Elsewhere, lines are cut, because a failed test may print a whole file on one.
+    if [[ -n ${CI:-} ]]; then printf '%s\n' "$cause"; else sed -E 's/^(.{400}).+/\1…/; 40q' <<<"$cause"; fi
 }
 
 progress=''
