@@ -11,8 +11,8 @@ struct ReplacedReportTests {
         #expect(try !project.run(line: "\(sweep) --limit 3 --metrics flicker").errors.contains("out:"))
 
         let trial = try project.run(line: "\(sweep) --limit 1 --metrics flicker")
-        let advice = try #require(trial.errors.firstMatch(of: #/`i2vbench (report .*)`/#))
-        try project.run(line: String(advice.1))
+        let advice = try #require(trial.errors.firstMatch(of: #/`i2vbench report '?(.*?)'? --out FOLDER`/#))
+        try project.run(["report", String(advice.1), "--out", "FOLDER"])
         #expect(try project.text("FOLDER/report.md").contains("N = 3"))
         #expect(try project.run(line: "show out@yesterday", status: 65).errors.contains("number"))
     }
