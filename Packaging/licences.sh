@@ -9,7 +9,7 @@ cp LICENSE "$folder/i2vbench"
 cp Packaging/licence-dejavu.txt "$folder/dejavu-sans"
 cp Sources/Models/Tokenizers/Resources/LICENSE-CLIP.txt "$folder/clip-vocabulary"
 cp Sources/Models/Tokenizers/Resources/LICENSE-Apache-2.0.txt "$folder/bert-and-tag2text"
-{ printf 'License: BSD-2-Clause\n\n' && cat Sources/Models/Networks/Resources/LICENSE-LPIPS.txt; } >"$folder/lpips"
+cp Sources/Models/Networks/Resources/LICENSE-LPIPS.txt "$folder/lpips"
 for package in "$checkouts"/*/; do
     cp "$package"LICENSE* "$folder/$(basename "$package")"
 done
@@ -26,25 +26,13 @@ while read -r library; do
     fi
 done
 
-# The name of a licence: Debian's files have a field for it; others are known by their words, or begin with it.
-licence() {
-    if grep --quiet '^License: ' "$1"; then
-        sed -n 's/^License: *//p' "$1" | sed -n 1p
-    elif grep --quiet 'Permission is hereby granted, free of charge' "$1"; then
-        printf 'MIT\n'
-    else
-        sed -n '/./{s/^ *//p;q}' "$1"
-    fi
-}
-
-list="$(for file in "$folder"/*; do printf '%-24s %s\n' "$(basename "$file")" "$(licence "$file")"; done)"
 # Debian's files only refer to these.
 cp /usr/share/common-licenses/{Apache-2.0,GPL-2,GPL-3,LGPL-2,LGPL-2.1,LGPL-3} "$folder/"
+list="$(basename --multiple "$folder"/* | fmt --width=100)"
 cat >"$folder/README" <<END
 LICENCE TEXTS IN THIS PACKAGE
 
-Each component is listed with the licence that its text names first. \`i2vbench licences NAME\` prints
-the whole text, also for Apache-2.0, GPL-2, GPL-3, LGPL-2, LGPL-2.1 and LGPL-3.
+\`i2vbench licences NAME\` prints the whole text for any of these names:
 
 $list
 END
