@@ -23,9 +23,11 @@ let modulesWithLoops: Set = [
     "DemoClips", "Files", "Hashing", "KernelCases", "Media", "Records", "Statistics", "Tensor", "Tokenizers",
 ]
 /// The large modules that change most often are compiled file by file, so that an edit compiles only the files that it affects.
-/// From scratch that is slower than a whole module, and more so with many small batches.
-let incremental = quick(
+/// From scratch that is slower than a whole module, and more so with many small batches. Swift Build fails with these flags, so
+/// scripts/swift.sh sets `I2VBENCH_INCREMENTAL=1` only for the native build system.
+let incrementalFlags = quick(
     "-no-whole-module-optimization", "-enable-batch-mode", "-incremental", "-driver-batch-size-limit", "100")
+let incremental = Context.environment["I2VBENCH_INCREMENTAL"] == "1" ? incrementalFlags : []
 let incrementalModules: Set = [
     "Experiments", "Harness", "Reports", "Samples", "i2vbench", "CommandLineTests",
 ]
@@ -348,8 +350,7 @@ for target in package.targets where !target.isTest && target.type != .plugin {
     }
 }
 
-// All tests are linked into one program, so SwiftPM builds them all even for `--filter`. scripts/test.sh sets this
-// variable to leave the others out.
+// SwiftPM builds all test targets even for `--filter`. scripts/test.sh sets this variable to leave the others out.
 if let only = Context.environment["I2VBENCH_TEST_TARGET"] {
     package.targets.removeAll { $0.isTest && $0.name != only }
 }

@@ -20,9 +20,7 @@ files="$root/lib/i2vbench"
 loader="$(readelf --program-headers "$build/i2vbench" | sed -n 's/.*interpreter: .*\/\(.*\)\]/\1/p')"
 cc -static -O2 -s -Wall -Werror -DLOADER="\"$loader\"" -o "$root/bin/i2vbench" Packaging/launcher.c
 install --mode 755 --strip "$build/i2vbench" "$files/"
-for resources in "$build"/*.resources; do
-    [[ $resources == *Tests.resources ]] || cp --recursive "$resources" "$files/"
-done
+scripts/resources.sh "$build" | xargs --delimiter='\n' cp --recursive --target-directory "$files"
 # The program opens these by name when it needs them.
 mapfile -t opened < <(strings "$build/i2vbench" | grep -E '^lib(av[a-z]+|swscale|openblas)\.so\.[0-9]+$' | sort --unique)
 # ONNX Runtime, CUDA and NVIDIA's driver ask for these parts of the C library. The machine's own may be missing or belong
@@ -36,8 +34,11 @@ for library in "${opened[@]}"; do
     path="$(/sbin/ldconfig -p | awk -v name="$library" -v folder="$multiarch" '$1 == name && index($NF, folder) && !found++ { print $NF }')"
     paths+=("${path:?"$library is not installed"}")
 done
+# The build systems put their products at different depths below the folder that has the dependencies' sources.
+scratch="$build"
+until [[ -d $scratch/checkouts || $scratch == / ]]; do scratch="$(dirname "$scratch")"; done
 Packaging/libraries.sh "$build/i2vbench" "$files" "${paths[@]}" |
-    Packaging/licences.sh "$files/licences" "$build/../../checkouts"
+    Packaging/licences.sh "$files/licences" "$scratch/checkouts"
 
 # Where shells and `man` look below /usr, /usr/local and ~/.local.
 mkdir -p "$root"/share/{bash-completion/completions,zsh/site-functions,fish/vendor_completions.d,man/man1}

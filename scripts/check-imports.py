@@ -53,7 +53,8 @@ class Target:
 def targets() -> Iterator[Target]:
     # With a folder of its own, SwiftPM does not wait for a build that is running.
     command = ["swift", "package", "--scratch-path", ".build/manifest", "dump-package"]
-    manifest = json.loads(subprocess.check_output(command, cwd=ROOT, env={**os.environ, "I2VBENCH_QUICK": "1"}))
+    environment = {**os.environ, "I2VBENCH_QUICK": "1", "I2VBENCH_INCREMENTAL": "1"}
+    manifest = json.loads(subprocess.check_output(command, cwd=ROOT, env=environment))
     for target in manifest["targets"]:
         folder = ROOT / (target.get("path") or f"Tests/{target['name']}")
         yield Target(

@@ -2,7 +2,7 @@
 """Counts the results in Swift Testing's stream of events, and lists the reasons for skipped tests.
 
 Fails if a test failed or did not finish, if there was none, or if Tests/skip.sh rejects a reason.
-Usage: scripts/test-summary.py EVENTS
+Usage: scripts/test-summary.py FOLDER   (it has a file of events for each test program)
 """
 
 from __future__ import annotations
@@ -27,10 +27,11 @@ class Results:
     skip_reasons: dict[str, str] = field(default_factory=dict)
 
 
-def read(events: Path) -> Results:
+def read(folder: Path) -> Results:
     results = Results()
     # A crash may leave half a line at the end.
-    for line in events.read_bytes().split(b"\n")[:-1]:
+    lines = [line for events in folder.iterdir() for line in events.read_bytes().split(b"\n")[:-1]]
+    for line in lines:
         payload = json.loads(line)["payload"]
         kind = payload["kind"]
         test = payload.get("testID", "outside of tests")

@@ -18,11 +18,11 @@ source scripts/direct-python.sh
 # A crash names the functions that led to it.
 export SWIFT_BACKTRACE="${SWIFT_BACKTRACE:-enable=yes,interactive=no,color=no,threads=crashed,registers=none,images=none,limit=40,top=0}"
 
-events="$(mktemp)"
+events="$(mktemp --directory)"
 # Tests write their times here; see Tests/TestSupport/TestTimes.swift.
 I2VBENCH_TEST_TIMES="$(mktemp)"
 export I2VBENCH_TEST_TIMES
-trap 'rm -f "$events" "$I2VBENCH_TEST_TIMES"' EXIT
+trap 'rm -rf "$events" "$I2VBENCH_TEST_TIMES"' EXIT
 
 filters=()
 previous=''
@@ -39,13 +39,25 @@ fi
 if [[ ${I2VBENCH_TEST_TARGET:-CommandLineTests} =~ ^(CommandLine|Installation)Tests$ ]]; then
     scripts/stage.sh build 'Building the program' scripts/swift.sh build "$configuration" --product i2vbench
 fi
-scripts/stage.sh build-tests 'Building the tests' scripts/swift.sh build "$configuration" --product i2vbenchPackageTests
+scripts/stage.sh build-tests 'Building the tests' scripts/swift.sh build-tests "$configuration"
 
-options=(--skip-build --disable-xctest --event-stream-output-path "$events" --event-stream-version 0)
+options=(--skip-build --disable-xctest --event-stream-version 0)
 # Tests use no testable imports; without them, the build and the tests share their products.
 [[ $configuration != release ]] || options+=(--disable-testable-imports)
 status=0
-scripts/stage.sh tests 'Running the tests' scripts/swift.sh test "$configuration" "${options[@]}" "$@" || status=$?
+
+# Usage: run_tests NAME [more arguments of swift test]
+run_tests() {
+    scripts/stage.sh tests "Running $1" scripts/swift.sh test "$configuration" "${options[@]}" \
+        --event-stream-output-path "$events/$1" "${@:2}" || status=$?
+}
+
+if [[ -n ${I2VBENCH_TEST_TARGET:-} || $(scripts/swift.sh system "$configuration") == native ]]; then
+    run_tests 'the tests' "$@"
+else
+    # Swift Build makes a program of each test target. In one call of Swift 6.3, each would overwrite the events of the last.
+    for target in Tests/*Tests; do run_tests "${target##*/}" --test-product "${target##*/}" "$@"; done
+fi
 
 # Prints the tests with the largest sums of one kind of time.
 # Usage: print_times KIND COUNT TITLE

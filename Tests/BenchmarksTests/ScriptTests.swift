@@ -185,6 +185,7 @@ import Testing
         let (folder, _) = try toolbox([
             "swift": """
             [[ $1 == build ]] || exit 0
+            [[ $* != *--show-bin-path ]] || exec echo "$PWD/.build/machine/release"
             echo call >> "$LOG"
             outcomes=(\(outcomes))
             outcome="${outcomes[$(wc -l < "$LOG") - 1]}"
@@ -195,10 +196,38 @@ import Testing
         ])
         let log = folder.path + "/log"
         let result = try ChildProcess.run(
-            [script("scripts/swift.sh"), "build", "release"],
+            [try copyOfBuildScript(in: folder), "build", "release"],
             environment: ["PATH": folder.path + ":/usr/bin:/bin", "LOG": log])
         #expect(result.status == status, "\(result.errors)")
         #expect(try String(contentsOfFile: log, encoding: .utf8).split(separator: "\n").count == calls)
+    }
+
+    /// Swift Build fails with the flags for incremental compilation, and makes no link to its products.
+    @Test(arguments: [("x86_64-unknown-linux-gnu/release", "1"), ("out/Products/Release-linux", "")])
+    func theBuildFollowsTheBuildSystem(products: String, incremental: String) throws {
+        let (folder, _) = try toolbox([
+            "swift": """
+            [[ $1 == build ]] || exit 0
+            [[ $* != *--show-bin-path ]] || exec echo "$PWD/.build/\(products)"
+            mkdir -p ".build/\(products)"
+            printf %s "${I2VBENCH_INCREMENTAL:-}" > ".build/\(products)/i2vbench"
+            """
+        ])
+        let result = try ChildProcess.run(
+            [try copyOfBuildScript(in: folder), "build", "release"],
+            environment: ["PATH": folder.path + ":/usr/bin:/bin"])
+        #expect(result.status == 0, "\(result.errors)")
+        let program = folder.path + "/checkout/.build/release/i2vbench"
+        #expect(try String(contentsOfFile: program, encoding: .utf8) == incremental)
+    }
+
+    /// The script replaces a link in its checkout, so it must not run in the real one.
+    private func copyOfBuildScript(in folder: TemporaryFolder) throws -> String {
+        let checkout = folder.path + "/checkout"
+        try FileManager.default.createDirectory(
+            atPath: checkout + "/.build", withIntermediateDirectories: true)
+        try FileManager.default.copyItem(atPath: script("scripts"), toPath: checkout + "/scripts")
+        return checkout + "/scripts/swift.sh"
     }
 
     @Test func aTestThatNeverEndsCountsAsFailed() throws {
@@ -210,10 +239,12 @@ import Testing
                 #""kind": "testSkipped", "testID": "skipped", "messages": [{"text": "Test skipped."}]"#,
             ]
         let folder = try TemporaryFolder()
-        let file = try folder.write(events.map { #"{"payload": {\#($0)}}"# + "\n" }.joined(), to: "events")
-        let result = try ChildProcess.run([script("scripts/test-summary.py"), file])
+        let lines = events.map { #"{"payload": {\#($0)}}"# + "\n" }
+        try folder.write(lines.joined(), to: "first program")
+        try folder.write(lines[0].replacing("good", with: "other"), to: "second program")
+        let result = try ChildProcess.run([script("scripts/test-summary.py"), folder.path])
         #expect(result.status == 1)
-        #expect(result.output.hasSuffix("1 passed, 2 failed, 1 skipped\n"))
+        #expect(result.output.hasSuffix("1 passed, 3 failed, 1 skipped\n"))
         withExtendedLifetime(folder) {}
     }
 

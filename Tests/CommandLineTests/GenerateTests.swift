@@ -44,9 +44,7 @@ import Testing
 
     /// One such value is enough, and safetensors has no checksum.
     @Test func anInfiniteWeightFailsByNameOfTheStep() throws {
-        let demo =
-            (Tool.path as NSString).deletingLastPathComponent
-            + "/i2vbench_Generators.resources/Resources/demo"
+        let demo = try Tool.resources(of: "Generators") + "/Resources/demo"
         try FileManager.default.copyItem(atPath: demo, toPath: folder.path("weights"))
         let file = URL(fileURLWithPath: folder.path("weights/unet/diffusion_pytorch_model.safetensors"))
         var bytes = try Data(contentsOf: file)

@@ -16,9 +16,7 @@ struct NamedCheckpointTests {
         project = try Project()
         try project.put("set/box.png", 1)
         try project.write("box", to: "set/box.txt")
-        let demo =
-            URL(fileURLWithPath: Tool.path).deletingLastPathComponent().path
-            + "/i2vbench_Generators.resources/Resources/demo"
+        let demo = try Tool.resources(of: "Generators") + "/Resources/demo"
         for name in ["base", "tuned"] {
             try FileManager.default.copyItem(atPath: demo, toPath: project.path(name))
         }

@@ -27,7 +27,15 @@ compile() {
 
 sed '/let ofWholeVideos: .* = \[$/a \        FirstLastConsistency(), MeanBrightness(),' Metrics/MetricRegistry.swift \
     >"$scratch/MetricRegistry.swift"
-mapfile -t sources < <(find Metrics Tests/Example/{FirstLastConsistency,MeanBrightness} "$build/Metrics.build/DerivedSources" \
+if [[ -d $build/Modules ]]; then
+    derived="$build/Metrics.build/DerivedSources"
+    grep --invert-match -E '/(i2vbench|Metrics|ArgumentParser[A-Za-z]*)\.build/' "$build/i2vbench.product/Objects.LinkFileList"
+else
+    # Swift Build links each module into one object file.
+    derived="$(realpath "$build"/../../Intermediates.noindex/i2vbench.build/"${build##*/}"/Metrics*.build/DerivedSources)"
+    printf '%s\n' "$build"/*.o | grep --invert-match -E '/(Metrics|ArgumentParser[A-Za-z]*|[A-Za-z]*TestSupport|SharedCases|PrivateHome)\.o$'
+fi >"$scratch/objects"
+mapfile -t sources < <(find Metrics Tests/Example/{FirstLastConsistency,MeanBrightness} "$derived" \
     -name '*.swift' ! -name MetricRegistry.swift ! -path '*.docc/*')
 # SwiftPM derives the package's name from that of the checkout's folder.
 package="$(sed -E 's/.*/\L&/; s/\.git$//; s/^[0-9]|[^[:alnum:]]/_/g' <<<"${checkout##*/}")"
@@ -35,8 +43,6 @@ compile -module-name Metrics -package-name "$package" -parse-as-library \
     -enable-upcoming-feature ExistentialAny -enable-upcoming-feature MemberImportVisibility \
     -c "${sources[@]}" "$scratch/MetricRegistry.swift" -o "$scratch/Metrics.o"
 
-grep --invert-match -E '/(i2vbench|Metrics|ArgumentParser[A-Za-z]*)\.build/' "$build/i2vbench.product/Objects.LinkFileList" \
-    >"$scratch/objects"
 read -r -a libraries < <(sed --quiet -E 's/.*pkgConfig: "([^"]+)".*/\1/p' Package.swift | xargs pkg-config --libs)
 mapfile -t -O "${#libraries[@]}" libraries < <(scripts/library-flags.sh | sed /^-Xswiftc$/d)
 for example in Tests/Example/Sources/*; do
@@ -47,5 +53,5 @@ for example in Tests/Example/Sources/*; do
     compile -module-name "$name" "${options[@]}" "$example"/*.swift "$scratch/Metrics.o" "@$scratch/objects" \
         "${libraries[@]}" -o "$folder/$name"
 done
-ln --symbolic --force --target-directory "$folder" "$build"/*.resources
+scripts/resources.sh "$build" | xargs --delimiter='\n' ln --symbolic --force --target-directory "$folder"
 printf '%s\n' "$folder"

@@ -8,13 +8,19 @@ package enum SourceCommit {
         // Beside the program, also where that was started through a link.
         let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
         let folders = [URL(fileURLWithPath: program).deletingLastPathComponent(), Bundle.main.bundleURL]
-        let texts = folders.lazy.compactMap { folder in
-            try? String(
-                contentsOf: folder.appendingPathComponent("i2vbench_SourceCommit.resources/commit.txt"),
-                encoding: .utf8)
+        for folder in folders {
+            for bundle in bundleNames {
+                let file = folder.appendingPathComponent("\(bundle)/commit.txt")
+                guard let text = try? String(contentsOf: file, encoding: .utf8) else { continue }
+                return text.trimmingCharacters(in: .whitespacesAndNewlines)
+            }
         }
-        return texts.first?.trimmingCharacters(in: .whitespacesAndNewlines) ?? unknown
+        return unknown
     }()
+
+    /// The names that the native build system and Swift Build give this module's resources. `Bundle.module` knows the right
+    /// one, but ends the program if the folder is missing.
+    private static let bundleNames = ["i2vbench_SourceCommit.resources", "i2vbench_SourceCommit.bundle"]
 
     /// Stores hold this as part of the version's name, so it cannot be reworded.
     private static let unknown = "unknown commit"

@@ -9,6 +9,16 @@ package enum Tool {
         return bundle.deletingLastPathComponent().appendingPathComponent("i2vbench").path
     }()
 
+    /// The folder of a module's resources. Each build system has its own ending for it.
+    package static func resources(of module: String) throws -> String {
+        let stem = "\(path)_\(module)"
+        let folders = [stem + ".resources", stem + ".bundle"]
+        guard let folder = folders.first(where: { FileManager.default.fileExists(atPath: $0) }) else {
+            throw CocoaError(.fileNoSuchFile, userInfo: [NSFilePathErrorKey: folders[0]])
+        }
+        return folder
+    }
+
     /// Adds `--no-report` to a command that evaluates, unless the test has the trait `.withReports`.
     private static func sparingReports(_ arguments: [String]) -> [String] {
         guard !ReportsTrait.isActive, let command = arguments.first else { return arguments }

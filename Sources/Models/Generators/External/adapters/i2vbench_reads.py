@@ -44,7 +44,7 @@ _HERE = os.path.dirname(os.path.abspath(__file__))
 
 _INSTALLED = re.compile(
     r"/(site|dist)-packages(/|$)|/lib(64)?/python\d|/(__pycache__|\.git)(/|$)|\.(egg|dist)-info/|/pyvenv\.cfg$"
-    r"|_\w+\.resources/|/i2vbench_(worker|reads)\.py$|^/(proc|sys|dev(?!/shm))/"
+    r"|_\w+\.resources/|/i2vbench_\w+\.bundle/|/i2vbench_(worker|reads)\.py$|^/(proc|sys|dev(?!/shm))/"
 )
 _SYSTEM = re.compile(r"/(etc|run|var/cache)/|(/usr(/local)?)?/(lib\w*|s?bin|include|cuda[^/]*)/|/usr/share/")
 _COMPILED = re.compile(r"/(\.triton|\.nv|torchinductor_[^/]*|torch_extensions|(transformers|diffusers)_modules)/")
