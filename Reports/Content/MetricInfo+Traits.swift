@@ -1,6 +1,12 @@
 import Statistics
 
 extension MetricInfo {
+    /// Inside a sentence, without the variant: `ISIM` for `ISIM, first frame`.
+    package var familyName: String { Phrase.name(self).replacing(#/ \(.*/#, with: "") }
+
+    /// 1 if higher values are better or neither is, otherwise −1.
+    var sign: Double { direction == .lower ? -1 : 1 }
+
     package var traits: MetricTraits { declaredTraits ?? ReleasedTraits.traits(of: self) }
 
     /// `fvd` of `fvd@i3d-tats`.

@@ -1,9 +1,6 @@
 import Statistics
 
 extension MetricInfo {
-    /// Inside a sentence, without the variant: `ISIM` for `ISIM, first frame`.
-    package var familyName: String { Phrase.name(self).replacing(#/ \(.*/#, with: "") }
-
     /// `CLIPSIM ↑`
     var titleWithArrow: String { title + direction.arrow }
 
@@ -23,18 +20,6 @@ extension MetricInfo {
 
     /// Its column in a table, whose title links to the note.
     var tableColumn: Table.Column { Table.Column(titleWithUnit, .trailing, link: noteLink) }
-
-    /// 1 if higher values are better or neither is, otherwise −1.
-    var sign: Double { direction == .lower ? -1 : 1 }
-
-    /// A difference in multiples of the automatic margin, which makes differences of all metrics comparable.
-    func size(of difference: Double, from baseline: Double) -> Double {
-        abs(difference) * scale / max(automaticMargin.width(baseline: baseline * scale), 1e-12)
-    }
-
-    func size(of assessment: Assessment) -> Double {
-        size(of: assessment.difference, from: assessment.baselineMean)
-    }
 }
 
 extension Direction {

@@ -57,3 +57,15 @@ extension Report {
 
     var emphasisRule: EmphasisRule { bold == .ties ? .ties : style.isPlain ? .places : .best }
 }
+
+extension Leaders {
+    /// How a system's number stands out in its row or column.
+    ///
+    /// - Parameter printed: the number of a system as it is printed: what reads like the best is marked like it.
+    package func emphasis(
+        _ system: String, _ bold: Report.Bold = .best, printed: (String) -> String? = { $0 }
+    ) -> Table.Emphasis {
+        guard let place = places[system] else { return .none }
+        return place < best || bold == .ties || printed(system) == printed(systems[0]) ? .best : .second
+    }
+}

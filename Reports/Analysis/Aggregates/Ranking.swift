@@ -123,9 +123,9 @@ package struct Leaders: Sendable {
     /// Ids of the systems that are marked, the best one first.
     private(set) var systems: [String] = []
     /// Their positions, by id.
-    private var places: [String: Int] = [:]
+    private(set) var places: [String: Int] = [:]
     /// How many of them have the best mean.
-    private var best = 0
+    private(set) var best = 0
     private(set) var undecided: Undecided?
     fileprivate private(set) var shortfall: Shortfall?
     /// Ids of the systems that could not be tested against the best one.
@@ -172,14 +172,4 @@ package struct Leaders: Sendable {
     }
 
     var isNoise: Bool { if case .noise = undecided { true } else { false } }
-
-    /// How a system's number stands out in its row or column.
-    ///
-    /// - Parameter printed: the number of a system as it is printed: what reads like the best is marked like it.
-    package func emphasis(
-        _ system: String, _ bold: Report.Bold = .best, printed: (String) -> String? = { $0 }
-    ) -> Table.Emphasis {
-        guard let place = places[system] else { return .none }
-        return place < best || bold == .ties || printed(system) == printed(systems[0]) ? .best : .second
-    }
 }

@@ -151,3 +151,14 @@ extension ReportContent {
         return statedBaseline ?? preferred ?? usual
     }
 }
+
+extension MetricInfo {
+    /// A difference in multiples of the automatic margin, which makes differences of all metrics comparable.
+    func size(of difference: Double, from baseline: Double) -> Double {
+        abs(difference) * scale / max(automaticMargin.width(baseline: baseline * scale), 1e-12)
+    }
+
+    func size(of assessment: Assessment) -> Double {
+        size(of: assessment.difference, from: assessment.baselineMean)
+    }
+}

@@ -376,3 +376,18 @@ private struct PairedWork {
             }
     }
 }
+
+extension RunComparison {
+    /// Sentences that say which samples were resampled together.
+    var groupingNotes: [String] {
+        (run.content.groupingNotes + baselineRun.content.groupingNotes).uniqued().map { $0.withCapital + "." }
+    }
+
+    /// Names the models that only one of the runs has.
+    package var unpairedModels: [String] {
+        zip(["Only the baseline has", "The baseline lacks"], [missingModels, newModels])
+            .compactMap { start, models in
+                models.isEmpty ? nil : "\(start) \(Phrase.quoted(models))."
+            }
+    }
+}

@@ -86,51 +86,6 @@ package struct SuiteComparisons: Sendable {
 }
 
 extension SuiteComparisons {
-    /// Short enough for a pull request if there is a gate.
-    package var summary: Document { document { $0.gate?.document.blocks ?? $0.comparison.document.blocks } }
-
-    /// The gate's tables and the whole comparison.
-    package var document: Document {
-        document { part in
-            var blocks = part.comparison.document.blocks
-            blocks.insert(contentsOf: part.gate?.document.blocks ?? [], at: 1)
-            return blocks
-        }
-    }
-
-    private func document(_ body: (Part) -> [Block]) -> Document {
-        func blocks(_ part: Part) -> [Block] {
-            var blocks = body(part)
-            blocks.insert(contentsOf: part.introduction.map { .paragraph([.text($0)]) }, at: 1)
-            return blocks
-        }
-
-        guard parts[0].suite != nil else { return Document(blocks(parts[0])) }
-        let lead = conclusion.map { [Block.paragraph([.strong($0)])] } ?? []
-        let missing = gaps.isEmpty ? [] : [Block.list(gaps.map { [.text("Not compared: \($0.text)")] })]
-        let sections = parts.flatMap { part in
-            [.heading(2, part.suite ?? "")]
-                + blocks(part).compactMap { Self.nested($0, in: part.suite ?? "") }
-        }
-        return Document([.heading(1, "Comparison by test set")] + lead + missing + sections)
-    }
-
-    /// A block of a suite's own document, one level further down.
-    private static func nested(_ block: Block, in suite: String) -> Block? {
-        switch block {
-        case .heading(1, _): nil
-        case .heading(let level, let text): .heading(level + 1, text)
-        case .table(var table):
-            {
-                table.title.insert(.text("\(suite): "), at: 0)
-                return .table(table)
-            }()
-        default: block
-        }
-    }
-}
-
-extension SuiteComparisons {
     /// An entry of a list, with the name of its suite as one more key.
     private struct Entry<Value: Encodable>: Encodable {
         var value: Value

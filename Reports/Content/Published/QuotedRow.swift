@@ -21,8 +21,6 @@ package struct QuotedRow: Sendable, Equatable {
             values[column.id] = NumberFormat.fixed(value, decimals: column.decimals ?? 2)
         }
     }
-
-    func cell(_ column: String) -> Table.Cell { Table.Cell(values[column] ?? NumberFormat.missing) }
 }
 
 extension PublishedResults {

@@ -42,11 +42,6 @@ extension RunComparison {
             + groupingNotes
     }
 
-    /// Sentences that say which samples were resampled together.
-    var groupingNotes: [String] {
-        (run.content.groupingNotes + baselineRun.content.groupingNotes).uniqued().map { $0.withCapital + "." }
-    }
-
     private func section(_ pair: Pair) -> [Block] {
         let own = findings.filter { $0.system == pair.system && $0.baseline == pair.baseline }
         guard !own.isEmpty else { return [] }
@@ -135,14 +130,6 @@ extension RunComparison {
                 NumberFormat.fixed(finding.effect?.superiority, decimals: 0, scale: 100),
                 test.pValueText, "\(finding.pairs)", test.words,
             ].map { Table.Cell($0) }
-    }
-
-    /// Names the models that only one of the runs has.
-    package var unpairedModels: [String] {
-        zip(["Only the baseline has", "The baseline lacks"], [missingModels, newModels])
-            .compactMap { start, models in
-                models.isEmpty ? nil : "\(start) \(Phrase.quoted(models))."
-            }
     }
 
     private var unpaired: [Block] {

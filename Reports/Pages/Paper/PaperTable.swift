@@ -426,3 +426,7 @@ extension Report {
         content.runs.isEmpty ? "run \(content.provenance.run ?? "?")" : content.runs.joined(separator: ", ")
     }
 }
+
+extension QuotedRow {
+    func cell(_ column: String) -> Table.Cell { Table.Cell(values[column] ?? NumberFormat.missing) }
+}

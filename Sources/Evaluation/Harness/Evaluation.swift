@@ -177,12 +177,3 @@ public struct EvaluationReport: Sendable {
         return report.aggregates.group(system: system, metric: id)?.summary.mean
     }
 }
-
-extension WeightLocator {
-    /// Finds weights where this user keeps them.
-    public static var standard: WeightLocator {
-        WeightLocator(
-            environment: ProcessInfo.processInfo.environment,
-            home: FileManager.default.homeDirectoryForCurrentUser, demoFolder: DemoWeights.folder)
-    }
-}

@@ -523,3 +523,29 @@ extension MetricInfo {
         return metric
     }
 }
+
+extension RunRecord {
+    /// - Throws: `RunnerError.damagedPlan`.
+    package func decodedPlan() throws -> RunPlan {
+        do {
+            return try RunPlan(stored: plan)
+        } catch {
+            throw RunnerError.damagedPlan(run: id, found: error.readableDescription)
+        }
+    }
+}
+
+extension RunPlan {
+    package var version: ExperimentRequest.Version {
+        get throws {
+            // The weights count by their contents, in the generators and columns. Their path changes when the project moves.
+            var portable = self
+            portable.weights = ""
+            let columns = metrics.filter { $0.unavailable == nil }.map(\.column)
+            return try ExperimentRequest.Version(
+                key: SHA256.hex(of: ([portable.hash] + columns).joined(separator: "\n").utf8), planHash: hash,
+                columns: columns, generators: systems.map { try $0.generatorHash(arithmetic: arithmetic) },
+                plan: CanonicalJSON.text(self))
+        }
+    }
+}

@@ -264,21 +264,7 @@ package struct NeededWeights: Sendable {
     }
 }
 
-extension WeightLocator {
-    /// The file that `--prompts` stands for.
-    ///
-    /// - Throws: `CheckpointError.unavailable` for a published list that is not on this machine.
-    func path(ofPrompts prompts: String?) throws -> String? {
-        try prompts.flatMap(OfficialFile.prompts).map { try requiredFile($0).path } ?? prompts
-    }
-}
-
 extension OfficialFile {
-    /// The published list of prompts with this name, unless the user has a file of that name.
-    fileprivate static func prompts(_ name: String) -> OfficialFile? {
-        name == VBenchPrompts.keyword && PathKind(at: name) != .file ? .vbenchPrompts : nil
-    }
-
     /// The published files that metrics need, each once.
     ///
     /// - Parameter list: ids with commas; one may stand for all its systems, `all` for every metric.

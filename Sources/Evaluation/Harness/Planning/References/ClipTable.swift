@@ -215,3 +215,12 @@ extension ClipTable {
         }
     }
 }
+
+extension VideoMetadata {
+    init(_ file: VideoFile) {
+        self.init(
+            width: file.width, height: file.height, frames: file.frames,
+            framesPerSecond: file.framesPerSecond, areImages: file.traits.contains(.setOfImages)
+        )
+    }
+}

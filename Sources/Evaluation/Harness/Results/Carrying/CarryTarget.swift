@@ -90,16 +90,3 @@ extension StoredRun {
         return RecordedInputs(values)
     }
 }
-
-extension WatchedFile {
-    /// nil for a file that cannot be read.
-    init?(asItIs path: String) {
-        guard let hash = try? FileHash.of(path) else { return nil }
-        self.init(path: FileStamp.current(path).path, sha256: hash)
-    }
-
-    /// A file that is gone has not changed.
-    func hasChanged(asSeenFrom store: Store) -> Bool {
-        (try? FileHash.of(store.absolute(path))).map { $0 != sha256 } ?? false
-    }
-}

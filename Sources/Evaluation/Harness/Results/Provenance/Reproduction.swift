@@ -265,14 +265,3 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         return both
     }
 }
-
-extension RunRecord {
-    /// - Throws: `RunnerError.damagedPlan`.
-    package func decodedPlan() throws -> RunPlan {
-        do {
-            return try RunPlan(stored: plan)
-        } catch {
-            throw RunnerError.damagedPlan(run: id, found: error.readableDescription)
-        }
-    }
-}

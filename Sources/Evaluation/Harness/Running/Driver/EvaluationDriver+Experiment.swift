@@ -29,21 +29,6 @@ package struct SweepOutline: Sendable {
     }
 }
 
-extension RunPlan {
-    package var version: ExperimentRequest.Version {
-        get throws {
-            // The weights count by their contents, in the generators and columns. Their path changes when the project moves.
-            var portable = self
-            portable.weights = ""
-            let columns = metrics.filter { $0.unavailable == nil }.map(\.column)
-            return try ExperimentRequest.Version(
-                key: SHA256.hex(of: ([portable.hash] + columns).joined(separator: "\n").utf8), planHash: hash,
-                columns: columns, generators: systems.map { try $0.generatorHash(arithmetic: arithmetic) },
-                plan: CanonicalJSON.text(self))
-        }
-    }
-}
-
 // `--suite`, `--table` and `--row` select work. The experiment always has the whole plan.
 extension EvaluationDriver {
     /// The plan with all its variants.

@@ -288,23 +288,6 @@ extension ResolvedPlan {
         let computed = members.count { member in columns.contains { plan.lack(of: $0, on: member) == nil } }
         return Double(computed) / Double(max(1, members.count))
     }
-
-    /// The finished videos that the plan brings, as far as they can be read.
-    fileprivate var files: [ImportedSystem.Video] {
-        sources.flatMap { source -> [ImportedSystem.Video] in
-            guard case .files(let videos) = source.producer else { return [] }
-            return videos.readable(of: members.map(\.sample.id))
-        }
-    }
-
-    /// Their SHA-256.
-    var contents: [String] { files.map(\.sha256) }
-
-    /// SHA-256 of the reference videos that are read as they are.
-    var referenceContents: [String] {
-        guard case .videos(let videos) = reference else { return [] }
-        return videos.filter { $0.clip == nil }.compactMap { try? FileHash.of($0.path) }
-    }
 }
 
 extension Compute {

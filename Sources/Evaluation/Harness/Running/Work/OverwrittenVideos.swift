@@ -2,22 +2,6 @@ import Foundation
 import Media
 import Store
 
-extension Store {
-    /// Whether a video's file now holds another video of this store. Merging shards did that in earlier versions.
-    ///
-    /// Any other change to the file was the user's, and is no reason to generate the video again.
-    package func isOverwritten(_ file: VideoFile) throws -> Bool {
-        guard let found = try? FileHash.of(absolute(file.path)), found != file.sha256 else { return false }
-        return try self.file(sha256: found) != nil
-    }
-
-    /// Whether a video has to be generated. A finished one has to if its file was deleted, or overwritten with another video.
-    func lacksFile(of unit: RunUnit) throws -> Bool {
-        guard unit.status == .finished, let file = unit.file else { return true }
-        return try !FileManager.default.fileExists(atPath: absolute(file.path)) || isOverwritten(file)
-    }
-}
-
 /// The generated videos of a plan whose files hold other videos.
 struct OverwrittenVideos {
     let units: [RunUnit]

@@ -1,0 +1,102 @@
+import Statistics
+
+extension RegressionGate {
+    /// `Failed: significantly worse in PSNR.`
+    package var conclusion: String {
+        func names(_ outcome: Outcome) -> String {
+            Phrase.names(checks.filter { $0.outcome == outcome }.map(\.metric).uniqued())
+        }
+        if let obstacle { return "Undecided: \(obstacle). Run the whole plan to decide." }
+        let margin = comparison.margins.words(for: checks.map(\.metric))
+        guard !checks.isEmpty else { return "Undecided: there is no metric in which a model can be worse." }
+        let flaws = Phrase.list(blockingDefects.map(\.kind.title).uniqued())
+        switch outcome {
+        case .passed:
+            let limit = samples.map { count in
+                let rate = 100 * Self.unseenFailureRate(samples: count)
+                return " \(CountText.text(count, "sample")) cannot rule out failures in "
+                    + "\(NumberFormat.fixed(rate, decimals: rate < 3 ? 1 : 0)) % of videos."
+            }
+            return "Passed: no worse than the margin of \(margin) in \(names(.passed))." + (limit ?? "")
+        case .failed:
+            return
+                "Failed: significantly worse in \(names(.failed)), and not shown to be within the margin of \(margin)."
+        case .undecided where !blockingDefects.isEmpty:
+            return "Undecided: the model cannot pass with \(flaws)."
+        case .undecided:
+            let advice =
+                samplesNeeded.map { "About \($0) samples are needed." }
+                ?? "More samples alone will not decide it."
+            return "Undecided in \(names(.undecided)), with a margin of \(margin). \(advice)"
+        }
+    }
+
+    /// What is wrong with the videos, why checks are undecided, what was not compared, and how the tests are corrected.
+    package var remarks: [String] {
+        let flaws = defects.map {
+            $0.text + ($0.isAllowed ? " This is allowed." : " --allow \($0.kind.rawValue) accepts that.")
+        }
+        let open = checks.filter { $0.reason != obstacle }.grouped {
+            [$0.reason, $0.samplesNeeded.map(String.init)]
+        }.map { alike in
+            let estimate = alike[0].samplesNeeded.map { " (about \($0) samples needed)" } ?? ""
+            return
+                "\(Phrase.names(alike.map(\.metric).uniqued()).withCapital): \(alike[0].reason ?? "")\(estimate)."
+        }
+        let others: [String?] = [
+            unchecked.isEmpty
+                ? nil : "Not checked, because neither direction is better: \(Phrase.names(unchecked)).",
+            unnamed.isEmpty ? nil : "Checked only if --metrics names them: \(Phrase.names(unnamed)).",
+            comparison.newModels.isEmpty
+                ? nil
+                : "Not checked, because the baseline lacks them: \(Phrase.quoted(comparison.newModels)).",
+            uninspected.isEmpty
+                ? nil
+                : "Not checked for blank or frozen videos, because the experiment has no events: \(Phrase.quoted(uninspected)).",
+            extraSamples, marginConflict, correction,
+        ]
+        return flaws + comparison.unlikeScores + open + comparison.groupingNotes + others.compactMap(\.self)
+    }
+
+    /// Says where the gate's default margin gives another answer than the margin of the report.
+    private var marginConflict: String? {
+        let other = outcomeWithPageMargins
+        guard other != outcome else { return nil }
+        let deciding = checks.filter { $0.outcomeWithPageMargin == other && $0.outcome != other }.map(
+            \.metric
+        ).uniqued()
+        let result =
+            switch other {
+            case .passed: "pass"
+            case .undecided: "be undecided"
+            case .failed: "fail"
+            }
+        let place = deciding.isEmpty ? "" : " in \(Phrase.names(deciding))"
+        return
+            "With the report's margins (--margin \(comparison.margins.forPages.text)), the gate would \(result)\(place)."
+    }
+
+    private var extraSamples: String? {
+        let own = comparison.run.content.scoredSamples
+        let theirs = comparison.baselineRun.content.scoredSamples
+        let extra = comparison.pairs.map { pair in
+            let model = comparison.run.content.system(called: pair.system)?.id ?? ""
+            let baseline = comparison.baselineRun.content.system(called: pair.baseline)?.id ?? ""
+            return own[model]?.subtracting(theirs[baseline] ?? []).count ?? 0
+        }
+        guard let most = extra.max(), most > 0, comparison.columns.allSatisfy({ $0.sequence == nil }) else {
+            return nil
+        }
+        return "Not compared, because the baseline lacks them: \(CountText.text(most, "sample"))."
+    }
+
+    private var correction: String? {
+        let assessments = checks.compactMap(\.assessment)
+        guard assessments.contains(where: \.isTested) else { return nil }
+        if assessments.contains(where: { $0.method == .confidenceSequence }) {
+            return "To fail, the whole interval of the confidence sequence has to lie beyond the margin."
+        }
+        let correction = tests > 1 ? " after Holm's correction over all \(tests) checks" : ""
+        return "To fail, a loss needs p < \(NumberFormat.exact(Comparison.level))\(correction)."
+    }
+}

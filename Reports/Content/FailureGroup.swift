@@ -1,0 +1,66 @@
+/// Videos of one system that failed in the same metrics for the same reason.
+package struct FailureGroup: Sendable, Equatable {
+    package var system: String
+    /// Metric ids; `decode` or `generate` for videos without any value.
+    package var stages: [String]
+    /// Why the first of them failed.
+    package var cause: Reason
+    /// The common reason, without names. Lengths of videos that are too short are given as a range.
+    package var reason: String
+    /// None where the value of a set failed.
+    package var videos: [ReportContent.VideoKey]
+
+    /// `a, b, c and 4 more`.
+    package func names(atMost count: Int) -> String {
+        let names = videos.map(\.name)
+        let shown = names.prefix(count).joined(separator: ", ")
+        return names.count > count ? "\(shown) and \(names.count - count) more" : shown
+    }
+
+    /// Grouped by system, stage and reason, in the order of the first failure.
+    package static func all(of failures: [ReportContent.Failure]) -> [FailureGroup] {
+        struct Line: Hashable {
+            var reason: String
+            var videos: [ReportContent.VideoKey]
+        }
+        func cause(_ failure: ReportContent.Failure) -> Reason {
+            failure.cause.without(metric: failure.stage)
+        }
+        let groups = failures.grouped { [$0.video.system, $0.stage] + cause($0).kind.parts }
+        let ofStages = groups.map { members in
+            (
+                first: members[0],
+                line: Line(reason: text(of: members.map(cause)), videos: members.map(\.video))
+            )
+        }
+        return ofStages.grouped(by: \.line).map { stages in
+            let (first, line) = stages[0]
+            let isAlone = stages.count == 1 && line.videos.count == 1
+            return FailureGroup(
+                system: first.video.system, stages: stages.map(\.first.stage), cause: first.cause,
+                reason: isAlone ? first.reason : line.reason, videos: line.videos)
+        }
+    }
+
+    /// - Parameter causes: of one kind.
+    private static func text(of causes: [Reason]) -> String {
+        // A name that all of them have is not that of a video.
+        if Set(causes).count == 1 { return causes[0].description }
+
+        var lengths: [Int] = []
+        for case .tooShort(_, _, let found) in causes.map(\.unnamed) { lengths.append(found) }
+        guard case .tooShort(let reader, let needed, _) = causes[0].unnamed, let shortest = lengths.min(),
+            let longest = lengths.max()
+        else { return causes[0].unnamed.description }
+        return Reason.tooShortText(for: reader, needed: needed, found: shortest...longest)
+    }
+}
+
+extension Reason {
+    /// The reason without the video's name and length. The texts of other programs are compared whole, because a number in
+    /// them may be an error code.
+    fileprivate var kind: Reason {
+        guard case .tooShort(let reader, let needed, _) = unnamed else { return unnamed }
+        return .tooShort(for: reader, needed: needed, found: 0)
+    }
+}

@@ -1,0 +1,27 @@
+/// Makes any text harmless in HTML and XML.
+package enum HTMLText {
+    package static func escaped(_ text: String) -> String {
+        var result = ""
+        for scalar in text.unicodeScalars {
+            switch scalar {
+            case "<": result += "&lt;"
+            case ">": result += "&gt;"
+            case "&": result += "&amp;"
+            case "\"": result += "&quot;"
+            case "'": result += "&#39;"
+            case "\n", "\t": result.unicodeScalars.append(scalar)
+            // XML cannot hold these.
+            case "\u{FFFE}", "\u{FFFF}": result += " "
+            default:
+                result.unicodeScalars.append(scalar.properties.generalCategory == .control ? " " : scalar)
+            }
+        }
+        return result
+    }
+
+    /// A path as a page refers to it: relative ones as they are, absolute ones as `file://` addresses.
+    static func address(_ path: String) -> String {
+        let encoded = MarkdownText.destination(path)
+        return path.hasPrefix("/") ? "file://" + encoded : encoded
+    }
+}

@@ -1,0 +1,33 @@
+import Foundation
+import Hashing
+import Media
+import Store
+
+extension Store {
+    /// Whether a video's file now holds another video of this store. Merging shards did that in earlier versions.
+    ///
+    /// Any other change to the file was the user's, and is no reason to generate the video again.
+    package func isOverwritten(_ file: VideoFile) throws -> Bool {
+        guard let found = try? FileHash.of(absolute(file.path)), found != file.sha256 else { return false }
+        return try self.file(sha256: found) != nil
+    }
+
+    /// Whether a video has to be generated. A finished one has to if its file was deleted, or overwritten with another video.
+    func lacksFile(of unit: RunUnit) throws -> Bool {
+        guard unit.status == .finished, let file = unit.file else { return true }
+        return try !FileManager.default.fileExists(atPath: absolute(file.path)) || isOverwritten(file)
+    }
+}
+
+extension WatchedFile {
+    /// nil for a file that cannot be read.
+    init?(asItIs path: String) {
+        guard let hash = try? FileHash.of(path) else { return nil }
+        self.init(path: FileStamp.current(path).path, sha256: hash)
+    }
+
+    /// A file that is gone has not changed.
+    func hasChanged(asSeenFrom store: Store) -> Bool {
+        (try? FileHash.of(store.absolute(path))).map { $0 != sha256 } ?? false
+    }
+}
