@@ -197,7 +197,7 @@ let package = Package(
         module(
             "Reports", path: "Reports", ["Records", "Statistics", "Files", "Hashing"],
             resources: [
-                .copy("Content/Published/published-results.json"), .copy("Pages/Gallery/gallery.js"),
+                .copy("Analysis/Content/Published/published-results.json"), .copy("Pages/Gallery/gallery.js"),
                 .copy("Pages/Gallery/page.css"), .copy("Pages/Gallery/explain.js"),
                 .copy("Pages/Gallery/timeline.js"),
             ]),
