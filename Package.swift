@@ -29,7 +29,8 @@ let incrementalFlags = quick(
     "-no-whole-module-optimization", "-enable-batch-mode", "-incremental", "-driver-batch-size-limit", "100")
 let incremental = Context.environment["I2VBENCH_INCREMENTAL"] == "1" ? incrementalFlags : []
 let incrementalModules: Set = [
-    "Experiments", "Harness", "Reports", "Samples", "i2vbench", "CommandLineTests",
+    "Analysis", "Planning", "Running", "Reports", "Results", "Experiments", "Samples", "i2vbench",
+    "CommandLineTests",
 ]
 
 func moduleSettings(_ name: String) -> [SwiftSetting] {
@@ -57,9 +58,8 @@ func cards(in folder: String) -> [String] {
 let layers: KeyValuePairs<String, Set<String>> = [
     "Interface": ["i2vbench", "i2vbench-benchmark", "I2VBenchKit"],
     "Evaluation": [
-        "Harness", "Experiments", "Samples", "Store", "Studies", "Server", "Benchmarks", "DemoClips",
-        "Metrics",
-        "Reports",
+        "Analysis", "Planning", "Running", "Reports", "Results", "Harness", "Experiments", "Samples", "Store",
+        "Studies", "Server", "Benchmarks", "DemoClips", "Metrics",
     ],
     "Models": ["Networks", "Generators", "Workers", "Tokenizers", "Checkpoints", "Downloads"],
     "Support": ["Records", "Media", "Files", "Hashing", "SourceCommit"],
@@ -195,21 +195,26 @@ let package = Package(
                 .product(name: "GRDBSQLite", package: "GRDB.swift"),
             ]),
         module(
-            "Reports", path: "Reports", ["Records", "Statistics", "Files", "Hashing"],
-            resources: [
-                .copy("Analysis/Content/Published/published-results.json"), .copy("Pages/Gallery/gallery.js"),
-                .copy("Pages/Gallery/page.css"), .copy("Pages/Gallery/explain.js"),
-                .copy("Pages/Gallery/timeline.js"),
-            ]),
-        module("Studies", ["Records", "Reports", "Statistics", "Store"]),
+            "Analysis", path: "Reports/Analysis", ["Records", "Statistics", "Files"],
+            resources: [.copy("Content/Published/published-results.json")]),
         module(
-            "Harness",
+            "Planning", path: "Sources/Evaluation/Harness/Planning",
             [
-                "Records", "Accelerator", "Benchmarks", "DemoClips", "Generators", "Metrics", "Networks",
-                "Checkpoints", "Downloads", "Media", "Tensor", "Hashing", "Store", "SourceCommit", "Files",
-                "Workers", "Reports", "Statistics", "Studies", "CZlib",
+                "Analysis", "Accelerator", "Benchmarks", "Generators", "Metrics", "SourceCommit", "Store",
                 .product(name: "Yams", package: "Yams"),
             ]),
+        module("Running", path: "Sources/Evaluation/Harness/Running", ["Planning", "Downloads", "CZlib"]),
+        module(
+            "Reports", path: "Reports", ["Analysis", "Hashing"], exclude: ["Analysis"],
+            resources: [
+                .copy("Pages/Gallery/gallery.js"), .copy("Pages/Gallery/page.css"),
+                .copy("Pages/Gallery/explain.js"), .copy("Pages/Gallery/timeline.js"),
+            ]),
+        module("Studies", ["Analysis", "Store"]),
+        module(
+            "Results", path: "Sources/Evaluation/Harness/Results",
+            ["Running", "Reports", "Studies", .product(name: "Yams", package: "Yams")]),
+        module("Harness", ["Results"], exclude: ["Planning", "Results", "Running"]),
         module(
             "Experiments",
             [

@@ -2,8 +2,7 @@
 """Fails if a Swift file imports a module of this package that its target does not depend on.
 
 Package.swift checks that dependencies follow the layers. The compiler, however, finds any module that happens to be built
-already, so an import alone could still point upwards. The stages of Harness and Reports are folders of one module, so they
-are checked by the names of their types.
+already, so an import alone could still point upwards.
 
 It also rejects the one dependency that incremental builds miss: a file that only asks for the `MemoryLayout` of a type is not
 compiled again when a type inside that one grows.
@@ -23,16 +22,7 @@ IMPORT = re.compile(
     r"^\s*(?:@\w+ |public |package |internal |private )*import (?:(?:struct|class|enum|protocol|func|typealias) )?(\w+)",
     re.MULTILINE,
 )
-TYPE = re.compile(r"^(?:(?:public|package|final|indirect) )*(?:struct|class|enum|protocol|typealias) (\w+)", re.MULTILINE)
-# Followed by what follows a type, but not a word in a sentence.
-TYPE_USE = re.compile(r"(?<![.\w\"])([A-Z]\w+)(?=[.(\]?>,):]|$| \{| =)", re.MULTILINE)
 UNTRACKED_LAYOUT = re.compile(r"MemoryLayout<(?!(?:U?Int|Float)\d*>|Double>)[A-Z][\w.]*")
-COMMENT = re.compile(r"//.*")
-# By module. A stage may use those before it, so only the last one calls all. Files beside the stages are the module's interface.
-STAGES = {
-    "Sources/Evaluation/Harness": ["Support", "Planning", "Running", "Weights", "Results", "Running/Driver"],
-    "Reports": ["Support", "Content", "Analysis", "Formats/Renderers", "Pages", "Formats/Files"],
-}
 
 
 @dataclass(frozen=True)
@@ -66,20 +56,6 @@ def targets() -> Iterator[Target]:
         )
 
 
-def backward_uses(module: Path, stages: list[str]) -> Iterator[str]:
-    """The places where a stage names a type of a later one."""
-    # A stage within another's folder comes later, and takes its files from it.
-    positions = {file: index for index, stage in enumerate(stages) for file in sorted((module / stage).rglob("*.swift"))}
-    sources = {file: COMMENT.sub("", file.read_text(encoding="utf-8")) for file in positions}
-    homes = {name: positions[file] for file, code in sources.items() for name in TYPE.findall(code)}
-    for file, code in sources.items():
-        # A nested type of the file's own hides one of the same name.
-        own = set(re.findall(r"(?:struct|class|enum|typealias) (\w+)", code))
-        for name in sorted(set(TYPE_USE.findall(code)) - own):
-            if homes.get(name, 0) > positions[file]:
-                yield f"{file.relative_to(ROOT)}: uses {name} from the later stage {stages[homes[name]]}"
-
-
 def main() -> None:
     modules = {target.name: target for target in targets()}
     problems = [
@@ -96,8 +72,6 @@ def main() -> None:
         for file in target.files()
         for use in UNTRACKED_LAYOUT.findall(file.read_text(encoding="utf-8"))
     ]
-    for module, stages in STAGES.items():
-        problems += backward_uses(ROOT / module, stages)
     if problems:
         sys.exit("\n".join(problems))
     print(f"the imports of {len(modules)} targets follow their dependencies")

@@ -15,9 +15,12 @@ archives=()
 for catalog in Sources/*/*.docc Sources/*/*/*.docc Metrics/*.docc Benchmarks/*.docc Benchmarks/Demo/*.docc Reports/*.docc; do
     module="$(basename "$catalog" .docc)"
     mkdir -p "$scratch/symbols/$module"
-    # `I2VBenchKit` and `Networks` pass on the names of other modules.
+    # `I2VBenchKit`, `Reports` and `Networks` pass on the names of other modules.
+    passed_on=Experiments,Harness,Planning,Running,Results,Tokenizers
+    [[ $module != Reports ]] || passed_on=Analysis
     swift symbolgraph-extract -module-name "$module" "${includes[@]}" -target "$(uname -m)-unknown-linux-gnu" \
-        -experimental-allowed-reexported-modules=Experiments,Harness,Tokenizers -minimum-access-level public -output-dir "$scratch/symbols/$module"
+        -experimental-allowed-reexported-modules="$passed_on" -minimum-access-level public \
+        -output-dir "$scratch/symbols/$module"
     # Comments describe the parameters that need it.
     docc convert "$catalog" --additional-symbol-graph-dir "$scratch/symbols/$module" \
         --fallback-bundle-identifier "i2vbench.$module" --fallback-default-module-kind Module \

@@ -23,7 +23,7 @@ package struct Selection: Sendable, Equatable {
             set { levels[factor, default: [:]][level] = newValue }
         }
 
-        func title(ofLevel level: String, of factor: String) -> String {
+        package func title(ofLevel level: String, of factor: String) -> String {
             self[level: level, of: factor] ?? level
         }
     }
@@ -47,17 +47,17 @@ package struct Selection: Sendable, Equatable {
     }
 
     /// The entries of the selected variants, in their order.
-    func chosen<Entry>(_ entries: [Entry], by variant: (Entry) -> String) -> [Entry] {
+    package func chosen<Entry>(_ entries: [Entry], by variant: (Entry) -> String) -> [Entry] {
         guard let variants else { return entries }
         let byVariant = Dictionary(grouping: entries, by: variant)
         return variants.flatMap { byVariant[$0] ?? [] }
     }
 
-    func title(ofCategory name: String) -> String { names.categories[name] ?? name }
+    package func title(ofCategory name: String) -> String { names.categories[name] ?? name }
 
     package func shows(_ variant: String) -> Bool { variants?.contains(variant) ?? true }
 
-    var withAllVariants: Selection {
+    package var withAllVariants: Selection {
         var selection = self
         selection.variants = nil
         return selection

@@ -20,8 +20,8 @@ public struct Report: Sendable {
     /// nil for a report without videos.
     package var events: EventSummary? { analysis.events }
     package var drifts: [Drift] { selection.chosen(analysis.drifts.value, by: \.variant) }
-    var frameMeasures: [FrameMeasure] { analysis.frameMeasures }
-    var worstCases: WorstCases { analysis.worstCases.value }
+    package var frameMeasures: [FrameMeasure] { analysis.frameMeasures }
+    package var worstCases: WorstCases { analysis.worstCases.value }
     /// The videos and frames to look at first.
     package var worstVideos: [WorstCase] {
         worstCases.cases.filter {
@@ -30,18 +30,18 @@ public struct Report: Sendable {
     }
     /// Their pictures, as paths below the report's folder.
     package var worstCasePictures: [ReportContent.VideoKey: String] = [:]
-    var seedScatter: [SeedScatter] { selection.chosen(analysis.seedScatter, by: \.system) }
-    var correlations: [MetricCorrelation] { analysis.correlations.value }
+    package var seedScatter: [SeedScatter] { selection.chosen(analysis.seedScatter, by: \.system) }
+    package var correlations: [MetricCorrelation] { analysis.correlations.value }
     /// Ids of the systems whose videos are behind the correlations.
-    var pooled: [String] { analysis.pooled }
+    package var pooled: [String] { analysis.pooled }
     /// By metric: the decimals of single videos' scores, which do not depend on the precision of the means.
-    private(set) var videoDecimals: [String: Int] = [:]
+    package private(set) var videoDecimals: [String: Int] = [:]
     /// Whether values have at least the usual decimals of their metric, however wide their intervals are.
     package var keepsUsualDecimals = false
     /// Which numbers are bold.
     public var bold = Bold.best
     package var style = TableStyle.full
-    private(set) var selection = Selection()
+    package private(set) var selection = Selection()
 
     @Boxed private var boxedContent: ReportContent
     /// Before any selection.
@@ -99,7 +99,7 @@ public struct Report: Sendable {
     }
 
     /// The report that findings come from; nil if no metric was carried over, or if the selection asks for one.
-    var withoutCarriedMetrics: Report? {
+    package var withoutCarriedMetrics: Report? {
         guard let requested = analysis.requested,
             wholeContent.carriedMetrics.isDisjoint(with: selection.metrics ?? [])
         else { return nil }
@@ -111,22 +111,22 @@ public struct Report: Sendable {
     }
 
     /// Marks and rounding come from this report, so that they do not depend on the rows that are shown.
-    var withAllVariants: Report { showing(selection.withAllVariants) }
+    package var withAllVariants: Report { showing(selection.withAllVariants) }
 
     /// The report with a part of its content. Its means and tests remain those of the whole.
-    func narrowed(to part: ReportContent) -> Report {
+    package func narrowed(to part: ReportContent) -> Report {
         var report = self
         report.content = part
         return report
     }
 
     /// The test that sentences and marks rest on; nil if the variants cannot be compared.
-    func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
+    package func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
         ranking?.evidence(for: metric).test(contrast, in: metric.withNeutralMotion)
     }
 
     /// Whether a metric's values are mostly noise. They are then neither quoted nor charted.
-    func isNoise(_ metric: MetricInfo) -> Bool {
+    package func isNoise(_ metric: MetricInfo) -> Bool {
         wholeContent.isNoise(metric, analysis.ranking)
     }
 
@@ -155,10 +155,10 @@ public struct Report: Sendable {
     }
 
     /// Ids of the ranked systems.
-    var ranked: [String] { ranking?.systems.ranked ?? [] }
+    package var ranked: [String] { ranking?.systems.ranked ?? [] }
 
     /// The level of the intervals, such as `95 %`.
-    var confidence: String { "\(NumberFormat.short(bootstrap.level * 100)) %" }
+    package var confidence: String { "\(NumberFormat.short(bootstrap.level * 100)) %" }
 
     /// The content under the names that tables and charts show.
     public var shown: ReportContent {
@@ -170,7 +170,7 @@ public struct Report: Sendable {
     }
 
     /// The same with those names, and with the one rounding that all its tables and sentences use for each metric.
-    var titled: Report {
+    package var titled: Report {
         var report = self
         report.content = shown
         let whole = withAllVariants

@@ -1,3 +1,5 @@
+import Analysis
+
 /// A report as a list of blocks, independent of the output format.
 public struct Document: Sendable, Equatable {
     public var blocks: [Block]

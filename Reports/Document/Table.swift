@@ -1,3 +1,5 @@
+import Analysis
+
 /// A table, independent of the output format.
 public struct Table: Sendable, Equatable {
     package enum Alignment: Sendable, Equatable { case leading, centre, trailing }

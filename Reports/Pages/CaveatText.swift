@@ -1,3 +1,5 @@
+import Analysis
+
 /// The words for caveats, in all tables and captions.
 struct CaveatText {
     private let context: ReportContext

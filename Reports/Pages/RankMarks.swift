@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Decides which values of one metric are bold, italic or underlined. All tables of means use it, so that they agree.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// A report with the names, counts and cells that all its pages share. It does not change after it is created.

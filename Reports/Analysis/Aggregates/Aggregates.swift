@@ -120,12 +120,12 @@ public struct Aggregates: Sendable {
     }
 
     /// Whether a metric rewards a defect of a system, which then has no rank and no verdict in it.
-    func isDisqualified(_ system: String, in metric: MetricInfo) -> Bool {
+    package func isDisqualified(_ system: String, in metric: MetricInfo) -> Bool {
         defects.contains { $0.disqualifies && $0.variant == system && $0.isRewarded(by: metric) }
     }
 
     /// Whether most videos of a system are blank, frozen or copied. Beating it is no news.
-    func isDefective(_ system: String) -> Bool {
+    package func isDefective(_ system: String) -> Bool {
         defects.contains { $0.disqualifies && $0.variant == system }
     }
 
@@ -135,19 +135,21 @@ public struct Aggregates: Sendable {
     }
 
     /// The value of a distribution metric, without a search through those of all systems.
-    func set(_ system: String, _ metric: String) -> ReportContent.SetValue? {
+    package func set(_ system: String, _ metric: String) -> ReportContent.SetValue? {
         sets[Place(system: system, metric: metric)]
     }
 
     /// The scores behind a mean.
-    func compared(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent.Score] {
+    package func compared(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent
+        .Score]
+    {
         let all = all(system, metric, category: category)
         guard let common = common[metric], common.limits(system) else { return all }
         return all.filter { common.includes($0.video, category: category) }
     }
 
     /// All scores with a value, sorted by video.
-    func all(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent.Score] {
+    package func all(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent.Score] {
         let place = Place(system: system, metric: metric)
         let all = scores[place] ?? []
         return category.map { (categories[place]?[$0] ?? []).map { all[$0] } } ?? all

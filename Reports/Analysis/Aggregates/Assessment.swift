@@ -47,9 +47,9 @@ package struct Assessment: Sendable, Codable, Equatable {
     /// Corrected over the whole report. Where there is one, it decides about equivalence.
     private(set) var jointInterval: Interval?
     /// A sample that makes most of the difference.
-    var dominantSample: String?
+    package var dominantSample: String?
     /// True if both sides have the same videos, so that nothing was measured.
-    var isIdentical: Bool?
+    package var isIdentical: Bool?
     /// See `forCSV`.
     private var hasReleasedWords: Bool?
 
@@ -60,7 +60,7 @@ package struct Assessment: Sendable, Codable, Equatable {
 
     /// 1 if the model is significantly better, −1 if it is worse, otherwise 0. The margin plays no part. Higher counts as
     /// better where the metric has no direction.
-    var lead: Int {
+    package var lead: Int {
         switch verdict(margin: 0) {
         case .better, .higher: 1
         case .worse, .lower: -1
@@ -78,7 +78,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     }
 
     /// Programs read “not enough data” in CSV files, where pages say “undecided”.
-    var forCSV: Assessment {
+    package var forCSV: Assessment {
         var other = self
         other.hasReleasedWords = true
         return other
@@ -92,7 +92,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     }
 
     /// The test of a page, with what only the released test of the same difference has.
-    func completed(by released: Assessment) -> Assessment {
+    package func completed(by released: Assessment) -> Assessment {
         var test = self
         test.interval = interval ?? released.interval
         test.differences = released.differences
@@ -100,7 +100,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     }
 
     /// Whether its interval, which is not corrected, suggests a difference that the verdict does not confirm.
-    var isUndecidedDespiteInterval: Bool {
+    package var isUndecidedDespiteInterval: Bool {
         guard isTested, verdict == .notEnoughData, let interval else { return false }
         return interval.lower > 0 || interval.upper < 0
     }
@@ -128,7 +128,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     }
 
     /// Whether a rise (1) or a fall (−1) beyond the margin is ruled out.
-    func excludesChange(withSign sign: Double) -> Bool {
+    package func excludesChange(withSign sign: Double) -> Bool {
         guard isTested, let interval = jointInterval ?? interval else { return false }
         return max(sign * interval.lower, sign * interval.upper) <= margin
     }

@@ -11,7 +11,7 @@ public struct Comparisons: Sendable {
     /// Sorted by pair of systems, then by metric. Empty for a run with a stopping rule.
     public private(set) var all: [Comparison] = []
     /// The pairs that are tested in some metric: a row, and one above it.
-    private(set) var pairs: [Pair] = []
+    package private(set) var pairs: [Pair] = []
     /// The planned comparisons between ranked variants, by metric.
     package private(set) var contrasts: [Contrast] = []
     /// The main effects and interactions of factorial ablations, by metric.
@@ -23,9 +23,9 @@ public struct Comparisons: Sendable {
     private var alwaysTested: Set<Pair> = []
 
     /// Ids of two systems.
-    struct Pair: Hashable {
-        var system: String
-        var baseline: String
+    package struct Pair: Hashable {
+        package var system: String
+        package var baseline: String
 
         var reversed: Pair { Pair(system: baseline, baseline: system) }
     }
@@ -155,13 +155,13 @@ public struct Comparisons: Sendable {
     }
 
     /// Whether two systems were tested against each other in every metric that has tests.
-    func hasTested(_ system: String, _ other: String) -> Bool {
+    package func hasTested(_ system: String, _ other: String) -> Bool {
         let pair = Pair(system: system, baseline: other)
         return alwaysTested.contains(pair) || alwaysTested.contains(pair.reversed)
     }
 
     /// A main effect or an interaction; nil unless the design is factorial.
-    func effect(_ components: [String], of design: Factorial, in metric: String)
+    package func effect(_ components: [String], of design: Factorial, in metric: String)
         -> Assessment?
     {
         effects.first { $0.metric == metric && $0.model == design.title && $0.components == components }?
@@ -170,10 +170,10 @@ public struct Comparisons: Sendable {
 }
 
 extension Comparisons.Pair {
-    init(_ step: Design.Step) { self.init(system: step.variant, baseline: step.baseline) }
+    package init(_ step: Design.Step) { self.init(system: step.variant, baseline: step.baseline) }
 
     /// Whether planned comparisons stand for this pair.
-    func isCovered(by design: Design) -> Bool { design.covers([system, baseline]) }
+    package func isCovered(by design: Design) -> Bool { design.covers([system, baseline]) }
 }
 
 /// The pairs of a report's rows that may be compared: each a row and one above it.

@@ -111,7 +111,7 @@ extension System {
             : "converted to the protocol \(protocolNames.joined(separator: ", "))"
     }
 
-    var weightsText: String { weights.map { "made with \($0.words)" } ?? "finished videos" }
+    package var weightsText: String { weights.map { "made with \($0.words)" } ?? "finished videos" }
 }
 
 /// How many of the samples a system has that lacks more than a tenth of them.

@@ -82,7 +82,7 @@ package struct Ranking: Sendable {
     package var hasLeaders: Bool { leaders.values.contains { !$0.systems.isEmpty } }
 
     /// - Parameter category: nil for all videos. Few tables mark categories, so they are tested on demand.
-    func leaders(of metric: MetricInfo, in category: String?) -> Leaders? {
+    package func leaders(of metric: MetricInfo, in category: String?) -> Leaders? {
         guard let category else { return leaders[metric.id] }
         let comparisons = Comparisons([metric], in: category, content, design, aggregates, bootstrap)
         return Leaders(metric, in: category, among: selection, content, aggregates) {
@@ -109,7 +109,7 @@ package struct Leaders: Sendable {
         /// A distribution metric and its kernel distance prefer different systems.
         case disagreement
 
-        var text: String {
+        package var text: String {
             switch self {
             case .fewSamples(let count): "too few samples: \(count)"
             case .noise(let videos): "mostly noise with \(CountText.text(videos, "video"))"
@@ -121,15 +121,15 @@ package struct Leaders: Sendable {
     }
 
     /// Ids of the systems that are marked, the best one first.
-    private(set) var systems: [String] = []
+    package private(set) var systems: [String] = []
     /// Their positions, by id.
-    private(set) var places: [String: Int] = [:]
+    package private(set) var places: [String: Int] = [:]
     /// How many of them have the best mean.
-    private(set) var best = 0
-    private(set) var undecided: Undecided?
+    package private(set) var best = 0
+    package private(set) var undecided: Undecided?
     fileprivate private(set) var shortfall: Shortfall?
     /// Ids of the systems that could not be tested against the best one.
-    private(set) var untested: Set<String> = []
+    package private(set) var untested: Set<String> = []
 
     /// - Parameter category: nil for all videos; the tests are of the same videos.
     fileprivate init(
@@ -171,5 +171,5 @@ package struct Leaders: Sendable {
         untested = Set(zip(order.dropFirst(), leads).filter { !$1.isTested }.map(\.0.system))
     }
 
-    var isNoise: Bool { if case .noise = undecided { true } else { false } }
+    package var isNoise: Bool { if case .noise = undecided { true } else { false } }
 }

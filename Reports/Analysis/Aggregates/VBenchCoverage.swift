@@ -9,15 +9,15 @@ package struct VBenchCoverage: Sendable {
         var text: String { "\(found)/\(expected)" }
     }
 
-    struct Dimension {
-        var name: String
-        var count: Count
+    package struct Dimension {
+        package var name: String
+        package var count: Count
     }
 
-    let system: String
+    package let system: String
     let mode: VBenchDimension.Mode
     /// Those that were asked for, in VBench's order.
-    let dimensions: [Dimension]
+    package let dimensions: [Dimension]
 
     static let videosPerPrompt = 5
     /// The number of prompts of each dimension.
@@ -30,13 +30,13 @@ package struct VBenchCoverage: Sendable {
         "temporal_style": 100, "overall_consistency": 93,
     ]
 
-    static let warning =
+    package static let warning =
         "Videos that VBench expects are missing: do not compare the scores with its leaderboard."
 
     /// nil unless the prompts are VBench's and one of its dimensions was asked for.
     ///
     /// - Parameter isCompared: whether only the videos count that the tables compare, or all of the model.
-    init?(
+    package init?(
         of system: String, _ mode: VBenchDimension.Mode, _ content: ReportContent, _ aggregates: Aggregates,
         isCompared: Bool = true
     ) {
@@ -67,10 +67,10 @@ package struct VBenchCoverage: Sendable {
         guard !dimensions.isEmpty else { return nil }
     }
 
-    var isComplete: Bool { dimensions.allSatisfy { $0.count.found >= $0.count.expected } }
+    package var isComplete: Bool { dimensions.allSatisfy { $0.count.found >= $0.count.expected } }
 
     /// Such as `color 12/425, scene 430/430`.
-    var text: String { dimensions.map { "\($0.name) \($0.count.text)" }.joined(separator: ", ") }
+    package var text: String { dimensions.map { "\($0.name) \($0.count.text)" }.joined(separator: ", ") }
 }
 
 extension Report {
@@ -79,7 +79,7 @@ extension Report {
     }
 
     /// Of every model.
-    func vbenchCoverage(_ mode: VBenchDimension.Mode) -> [VBenchCoverage] {
+    package func vbenchCoverage(_ mode: VBenchDimension.Mode) -> [VBenchCoverage] {
         content.systems.filter(\.competes).compactMap { VBenchCoverage(of: $0.id, mode, content, aggregates) }
     }
 }

@@ -11,7 +11,9 @@ package struct VBenchScores: Sendable, Codable, Equatable {
     package enum Part: String, Sendable, CaseIterable {
         case quality, semantic, total
 
-        var title: String { self == .total ? "Total" : self == .quality ? "Quality score" : "Semantic score" }
+        package var title: String {
+            self == .total ? "Total" : self == .quality ? "Quality score" : "Semantic score"
+        }
     }
 
     /// Id of the system.
@@ -39,7 +41,7 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         }
     }
 
-    static func isAsked(_ mode: VBenchDimension.Mode, by metrics: [MetricInfo]) -> Bool {
+    package static func isAsked(_ mode: VBenchDimension.Mode, by metrics: [MetricInfo]) -> Bool {
         let asked = Set(metrics.map(\.id))
         return [Part.quality, .semantic].contains { part in
             dimensions(of: part).allSatisfy { !asked.isDisjoint(with: $0.metrics(mode)) }
@@ -137,7 +139,7 @@ package struct VBenchScores: Sendable, Codable, Equatable {
 }
 
 extension VBenchDimension.Mode {
-    var title: String { self == .long ? "VBench-Long" : "VBench" }
+    package var title: String { self == .long ? "VBench-Long" : "VBench" }
 }
 
 extension Report {
@@ -148,7 +150,7 @@ extension Report {
     }
 
     /// The weights of the metrics and the generator behind a score.
-    func weights(of part: VBenchScores.Part, in scores: VBenchScores) -> [Provenance?] {
+    package func weights(of part: VBenchScores.Part, in scores: VBenchScores) -> [Provenance?] {
         let ids = VBenchScores.dimensions(of: part).map { content.metric(for: $0, scores.mode, aggregates) }
         return content.metrics.filter { ids.contains($0.id) }.map(\.weights)
             + content.systems.filter { $0.id == scores.system }.map(\.weights)

@@ -13,7 +13,7 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
     public enum Part: String, Sendable, Codable, CaseIterable {
         case i2v, quality, total
 
-        var title: String {
+        package var title: String {
             switch self {
             case .i2v: "I2V score"
             case .quality: "Quality score"
@@ -72,7 +72,7 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
     /// Fewest dimensions from which totals are of interest. Five are computed in most runs.
     private static let fewest = 6
 
-    static func isAsked(by metrics: [MetricInfo]) -> Bool {
+    package static func isAsked(by metrics: [MetricInfo]) -> Bool {
         let asked = Set(metrics.map(\.id))
         return dimensions.count { asked.contains($0.metric) } >= fewest
     }
@@ -100,7 +100,7 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
         dimensions.reduce(0) { $0 + $1.share(of: part) * $1.normalised(score($1.metric)) }
     }
 
-    subscript(part: Part) -> Value? {
+    package subscript(part: Part) -> Value? {
         switch part {
         case .i2v: i2v
         case .quality: quality

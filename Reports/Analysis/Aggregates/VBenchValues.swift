@@ -1,14 +1,14 @@
 /// The values behind one of VBench's dimensions for one model, selected and weighted as VBench does it.
-struct VBenchValues {
-    struct Video {
-        var score: ReportContent.Score
+package struct VBenchValues {
+    package struct Video {
+        package var score: ReportContent.Score
         /// Differs from the score's value where only some of its clips count.
-        var value: Double
+        package var value: Double
         var weight: Double
     }
 
-    let videos: [Video]
-    let mean: Double
+    package let videos: [Video]
+    package let mean: Double
 
     /// Static videos or clips of a prompt that count for flickering.
     private static let staticCount = 5
@@ -20,7 +20,7 @@ struct VBenchValues {
     /// - Parameters:
     ///   - scores: of one metric, with values, sorted by video.
     ///   - hasVBenchPrompts: whether only five videos of a prompt count.
-    init?(_ scores: [ReportContent.Score], hasVBenchPrompts: Bool = false) {
+    package init?(_ scores: [ReportContent.Score], hasVBenchPrompts: Bool = false) {
         guard let metric = scores.first?.metric else { return nil }
         if VBenchDimension.Mode.allCases.map(VBenchDimension.flickering.staticMetric).contains(metric) {
             videos = scores.grouped(by: \.video.sample).flatMap(Self.firstStatic)
@@ -71,12 +71,14 @@ struct VBenchValues {
 
 extension ReportContent {
     /// Whether the videos were matched with VBench's list of prompts.
-    var hasVBenchPrompts: Bool { suite.title == VBenchDimension.suiteTitle }
+    package var hasVBenchPrompts: Bool { suite.title == VBenchDimension.suiteTitle }
 
     /// The metric with values that stands for a dimension; nil if there is none.
     ///
     /// Flickering has two. The filter for static videos is preferred on VBench's prompts, which ask for such videos.
-    func metric(for dimension: VBenchDimension, _ mode: VBenchDimension.Mode, _ aggregates: Aggregates)
+    package func metric(
+        for dimension: VBenchDimension, _ mode: VBenchDimension.Mode, _ aggregates: Aggregates
+    )
         -> String?
     {
         let candidates = dimension.metrics(mode)
@@ -86,7 +88,7 @@ extension ReportContent {
     }
 
     /// Why totals of this report cannot be compared with the leaderboard's, as sentences.
-    func vbenchCaveats(_ mode: VBenchDimension.Mode, _ aggregates: Aggregates) -> [String] {
+    package func vbenchCaveats(_ mode: VBenchDimension.Mode, _ aggregates: Aggregates) -> [String] {
         var sentences: [String] = []
         if !hasVBenchPrompts {
             sentences.append("The samples are not VBench's: do not compare the scores with its leaderboard.")

@@ -35,6 +35,16 @@ package struct Claim: Sendable, Codable, Hashable {
         /// Of “no difference”, corrected over the whole page.
         package var pValue: Double
         package var margin: Double?
+
+        package init(
+            method: String, mean: Double, baselineMean: Double, pValue: Double, margin: Double? = nil
+        ) {
+            self.method = method
+            self.mean = mean
+            self.baselineMean = baselineMean
+            self.pValue = pValue
+            self.margin = margin
+        }
     }
 
     package var kind: Kind
@@ -53,13 +63,31 @@ package struct Claim: Sendable, Codable, Hashable {
     /// The number of the finding that states it, from 1; nil if only a mark does.
     package var finding: Int?
 
+    package init(
+        kind: Kind, metrics: [String] = [], variants: [String], baselines: [String] = [],
+        category: String? = nil, samples: Int? = nil, test: Test? = nil, bound: Double? = nil,
+        samplesNeeded: Int? = nil, text: String? = nil, finding: Int? = nil
+    ) {
+        self.kind = kind
+        self.metrics = metrics
+        self.variants = variants
+        self.baselines = baselines
+        self.category = category
+        self.samples = samples
+        self.test = test
+        self.bound = bound
+        self.samplesNeeded = samplesNeeded
+        self.text = text
+        self.finding = finding
+    }
+
     /// Whether it would be false if all variants were equally good in all categories.
     package var assertsDifference: Bool { test != nil && kind != .equivalent && kind != .noWorse }
 }
 
 extension Claim {
     /// - Parameter tests: all that the claim rests on; at least one.
-    init(_ kind: Kind, _ contrast: VariantContrast, in metric: MetricInfo, tests: [Assessment]) {
+    package init(_ kind: Kind, _ contrast: VariantContrast, in metric: MetricInfo, tests: [Assessment]) {
         func doubt(_ test: Assessment) -> Double {
             kind == .equivalent ? abs(test.difference) : test.adjustedPValue ?? 1
         }
@@ -74,7 +102,7 @@ extension Claim {
     }
 
     /// What one test shows; nil if it is undecided.
-    init?(_ contrast: VariantContrast, in metric: MetricInfo, test: Assessment) {
+    package init?(_ contrast: VariantContrast, in metric: MetricInfo, test: Assessment) {
         if test.isIdentical == true {
             self.init(kind: .identical, variants: contrast.variants, baselines: contrast.baselines)
         } else if test.verdict == .equivalent {
@@ -88,14 +116,14 @@ extension Claim {
 }
 
 /// A difference that has passed its test, seen from the better side. Sentences about differences are made of these alone.
-struct Lead {
-    @Boxed private(set) var metric: MetricInfo
-    let contrast: VariantContrast
-    @Boxed private(set) var test: Assessment
+package struct Lead {
+    @Boxed package private(set) var metric: MetricInfo
+    package let contrast: VariantContrast
+    @Boxed package private(set) var test: Assessment
     /// In multiples of the metric's automatic margin.
-    let size: Double
+    package let size: Double
 
-    init?(_ contrast: VariantContrast, in metric: MetricInfo, test: Assessment?) {
+    package init?(_ contrast: VariantContrast, in metric: MetricInfo, test: Assessment?) {
         guard let test, test.verdict.isDifference else { return nil }
         self.contrast = test.lead > 0 ? contrast : contrast.reversed
         size = metric.size(of: test)
@@ -103,16 +131,16 @@ struct Lead {
         self.test = test.lead > 0 ? test : test.reversed
     }
 
-    var winner: String { contrast.variants[0] }
-    var loser: String { contrast.baselines[0] }
-    var claim: Claim {
+    package var winner: String { contrast.variants[0] }
+    package var loser: String { contrast.baselines[0] }
+    package var claim: Claim {
         Claim(test.verdict == .better ? .better : .higher, contrast, in: metric, tests: [test])
     }
 }
 
 extension Aggregates {
     /// The means of the ranked systems, the best first; empty if neither direction is better.
-    func bestFirst(in metric: MetricInfo, category: String? = nil) -> [Aggregate] {
+    package func bestFirst(in metric: MetricInfo, category: String? = nil) -> [Aggregate] {
         guard metric.direction != .neither, !hasSeveralCuts(in: metric) else { return [] }
         let sign = metric.sign
         let groups = (common[metric.id]?.systems ?? []).filter { !isDisqualified($0, in: metric) }.compactMap
@@ -123,12 +151,12 @@ extension Aggregates {
     }
 
     /// Whether the ranked systems were compared with differently cut reference clips. None of them is then the best.
-    func hasSeveralCuts(in metric: MetricInfo) -> Bool {
+    package func hasSeveralCuts(in metric: MetricInfo) -> Bool {
         cuts(of: common[metric.id]?.systems ?? [], in: metric).count > 1
     }
 
     /// The ways in which the reference clips of some systems were cut.
-    func cuts(of systems: [String], in metric: MetricInfo) -> Set<ClipCut> {
+    package func cuts(of systems: [String], in metric: MetricInfo) -> Set<ClipCut> {
         let bases = systems.compactMap { self.set($0, metric.id)?.basis ?? all($0, metric.id).first?.basis }
         return Set(bases.compactMap(\.cut))
     }
@@ -136,7 +164,7 @@ extension Aggregates {
 
 extension ReportContent {
     /// The id of the baseline that the user has named, or that was guessed and announced to the user.
-    var statedBaseline: String? {
+    package var statedBaseline: String? {
         (systems.first { $0.isBaseline == true } ?? systems.first { $0.isGuessedBaseline == true })?.id
     }
 
@@ -144,7 +172,7 @@ extension ReportContent {
     /// rule names, the full model, or the first.
     ///
     /// - Parameter preferred: takes the place of all but the first two of these.
-    func baseline(preferring preferred: String? = nil) -> String? {
+    package func baseline(preferring preferred: String? = nil) -> String? {
         let systems = systems.filter(\.competes)
         let full = systems.first?.hasComponents == true ? systems.first(where: \.isFullModel) : nil
         let usual = stopping?.pairs.first?.baseline ?? (full ?? systems.first)?.id
@@ -154,11 +182,11 @@ extension ReportContent {
 
 extension MetricInfo {
     /// A difference in multiples of the automatic margin, which makes differences of all metrics comparable.
-    func size(of difference: Double, from baseline: Double) -> Double {
+    package func size(of difference: Double, from baseline: Double) -> Double {
         abs(difference) * scale / max(automaticMargin.width(baseline: baseline * scale), 1e-12)
     }
 
-    func size(of assessment: Assessment) -> Double {
+    package func size(of assessment: Assessment) -> Double {
         size(of: assessment.difference, from: assessment.baselineMean)
     }
 }

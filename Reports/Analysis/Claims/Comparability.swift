@@ -20,7 +20,7 @@ package struct Comparability {
 
     package private(set) var obstacles: [Obstacle] = []
     /// Whether some weights are under an official name, but have no known hash.
-    var hasUnverifiedWeights = false
+    package var hasUnverifiedWeights = false
 
     /// By the id of the test set.
     private static let publishedSamples = [
@@ -42,16 +42,16 @@ package struct Comparability {
     package var isComparable: Bool { obstacles.isEmpty }
 
     /// Demo and random weights say nothing about the published model, not even roughly.
-    var hasStandInWeights: Bool { Provenance.warnings.contains { obstacles.contains(.weights($0)) } }
+    package var hasStandInWeights: Bool { Provenance.warnings.contains { obstacles.contains(.weights($0)) } }
 
     /// Of all values of a table.
-    init(all parts: [Comparability]) {
+    package init(all parts: [Comparability]) {
         obstacles = parts.flatMap(\.obstacles).uniqued()
         hasUnverifiedWeights = parts.contains(where: \.hasUnverifiedWeights)
     }
 
     /// With a value in the ConsistI2V paper.
-    init(withPaper system: System, in metric: MetricInfo, _ report: Report) {
+    package init(withPaper system: System, in metric: MetricInfo, _ report: Report) {
         let content = report.content
         add(weights: [system.weights, metric.weights])
         addSamples(of: content)
@@ -71,7 +71,7 @@ package struct Comparability {
     /// With a total on one of VBench's leaderboards, where every model has its own weights and settings.
     ///
     /// - Parameter mode: nil for VBench-I2V.
-    init(withLeaderboard mode: VBenchDimension.Mode?, of system: System, _ report: Report) {
+    package init(withLeaderboard mode: VBenchDimension.Mode?, of system: System, _ report: Report) {
         let content = report.content
         var ids = VBenchTotals.dimensions.map(\.metric)
         if let mode {
@@ -140,7 +140,7 @@ package struct Comparability {
     }
 
     /// The size first, then what the user has chosen.
-    static func changedSettings(of system: System) -> [Obstacle] {
+    package static func changedSettings(of system: System) -> [Obstacle] {
         let settings = system.settings ?? []
         var found: [Obstacle] = []
         let sides = ["width", "height"]

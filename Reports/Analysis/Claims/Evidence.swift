@@ -7,7 +7,7 @@ import Synchronization
 /// ``Comparisons`` has the tests of the JSON and CSV files, which are corrected within each metric.
 package final class Evidence: Sendable {
     /// The kinds of test. Those that a report has divide its error rate by their weights.
-    enum Part {
+    package enum Part {
         /// Those of single videos, and the `SampleScores` of distribution metrics.
         case scores
         /// Distribution metrics that have none.
@@ -41,7 +41,7 @@ package final class Evidence: Sendable {
     private let tables: [String]
     private let awaited: Set<Question>
     /// The part of the error rate for one test of each kind. All scores are one test, and so are all categories.
-    let shares: [Part: Double]
+    package let shares: [Part: Double]
     private let samplesNeeded: Int
     private let answers = Mutex<[Question: Assessment?]>([:])
 
@@ -277,16 +277,16 @@ extension MaxTTest.Contrast {
 
 extension ReportContent {
     /// The number of suites that share the error rate.
-    var suiteCount: Int { provenance.suiteCount ?? 1 }
+    package var suiteCount: Int { provenance.suiteCount ?? 1 }
 
     /// Whether a distribution metric has so few samples that its values are mostly noise.
-    func hasSmallSets(in metric: MetricInfo) -> Bool {
+    package func hasSmallSets(in metric: MetricInfo) -> Bool {
         guard let largest = largestSet(in: metric) else { return false }
         return Shortfall(sets: [largest], samples: suite.samples)?.reason == .smallSet
     }
 
     /// nil for a metric of single videos.
-    func largestSet(in metric: MetricInfo) -> SetValue? {
+    package func largestSet(in metric: MetricInfo) -> SetValue? {
         setValues.filter { $0.metric == metric.id }.max { $0.videos < $1.videos }
     }
 }

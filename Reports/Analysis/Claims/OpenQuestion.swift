@@ -2,23 +2,23 @@ import Foundation
 import Statistics
 
 /// What the comparisons of one metric have shown although some are undecided, and what would decide them.
-struct OpenQuestion {
-    let metric: MetricInfo
+package struct OpenQuestion {
+    package let metric: MetricInfo
     /// Unscaled. No comparison has a larger difference in either direction; nil if some have no interval.
-    private(set) var bound: Double?
+    package private(set) var bound: Double?
     /// The fewest samples behind an undecided comparison.
-    let samples: Int?
+    package let samples: Int?
     /// An upper limit that only JSON and CSV files have, because readers take it for a forecast. nil if it cannot be estimated, or if no test set could be that large.
-    private(set) var samplesNeeded: Int?
+    package private(set) var samplesNeeded: Int?
     /// For a distribution metric: the samples that would show the clearest of the undecided differences, if it is the true one.
-    private(set) var samplesToConfirm: Int?
+    package private(set) var samplesToConfirm: Int?
 
     /// - Parameters:
     ///   - tests: nil for a comparison that was not made.
     ///   - printed: the intervals of the same comparisons in the details. They are not corrected, but follow a long tail further.
     ///   - isOfMeans: false for a distribution metric, whose value and margin change with the number of samples.
     /// - Returns: nil if none is undecided.
-    init?(_ tests: [Assessment?], printed: [Interval], in metric: MetricInfo, isOfMeans: Bool) {
+    package init?(_ tests: [Assessment?], printed: [Interval], in metric: MetricInfo, isOfMeans: Bool) {
         let tested = tests.compactMap(\.self).filter(\.isTested)
         let undecided = tested.filter { $0.verdict == .notEnoughData }
         guard !undecided.isEmpty else { return nil }
@@ -35,7 +35,7 @@ struct OpenQuestion {
     }
 
     /// In the units of the tables. Rounding down would rule out more than the interval does.
-    var boundText: String? {
+    package var boundText: String? {
         guard let bound, bound > 0 else { return nil }
         let shown = bound * metric.scale
         return NumberFormat.fixed(shown.roundedUpToTwoDigits, decimals: 1 - Int(log10(shown).rounded(.down)))
@@ -44,10 +44,10 @@ struct OpenQuestion {
 
 extension Assessment {
     /// The interval that holds together with all others of the report.
-    var correctedInterval: Interval? { method == .confidenceSequence ? interval : jointInterval }
+    package var correctedInterval: Interval? { method == .confidenceSequence ? interval : jointInterval }
 
     /// The difference in multiples of half its corrected interval. It is significant from about 1 on.
-    var clarity: Double {
+    package var clarity: Double {
         guard let interval = correctedInterval, interval.upper > interval.lower else { return 0 }
         return abs(difference) / ((interval.upper - interval.lower) / 2)
     }

@@ -101,10 +101,10 @@ package struct ColumnPair {
 
 extension ColumnPair {
     /// What keeps two systems from being ranked or tested with each other in any metric.
-    struct Obstacle {
-        enum Kind { case weights, protocols, format }
+    package struct Obstacle {
+        package enum Kind { case weights, protocols, format }
 
-        var kind: Kind
+        package var kind: Kind
         /// What each of the two has, in words.
         var value: String
         var baselineValue: String
@@ -113,7 +113,7 @@ extension ColumnPair {
     static func canCompare(_ model: System, _ baseline: System) -> Bool { obstacles(model, baseline).isEmpty }
 
     /// - Parameter changes: the settings of the test set that differ, if the systems are from two runs.
-    static func obstacles(
+    package static func obstacles(
         _ model: System, _ baseline: System, changes: [ProtocolChange] = [],
         allowed: Allowances = Allowances()
     ) -> [Obstacle] {
@@ -170,7 +170,7 @@ extension ColumnPair {
 }
 
 /// A setting of the test set in which two runs differ.
-struct ProtocolChange {
+package struct ProtocolChange {
     var name: String
     /// nil if the run does not have the setting.
     var value: String?
@@ -188,18 +188,18 @@ struct ProtocolChange {
 }
 
 /// The scores of two models that belong together.
-struct PairedScores {
+package struct PairedScores {
     /// Of one source sample: the system's value and the baseline's, for each pair.
-    struct Cluster {
-        var sample = ""
-        var category: String
+    package struct Cluster {
+        package var sample = ""
+        package var category: String
         var pairs: [(value: Double, baseline: Double)]
         /// nil for a sample that is independent of all others.
         var group: String?
 
-        var differences: [Double] { pairs.map { $0.value - $0.baseline } }
+        package var differences: [Double] { pairs.map { $0.value - $0.baseline } }
 
-        var means: SequentialTest.Pair {
+        package var means: SequentialTest.Pair {
             let count = Double(pairs.count)
             return SequentialTest.Pair(
                 value: pairs.reduce(0) { $0 + $1.value } / count,
@@ -209,9 +209,11 @@ struct PairedScores {
 
     private(set) var matches: [Match<ReportContent.Score>] = []
     /// By sample. Random draws depend on the order, so it is that of the names in the scores' own runs.
-    private(set) var clusters: [Cluster] = []
+    package private(set) var clusters: [Cluster] = []
 
-    init(_ scores: [ReportContent.Score], _ others: [ReportContent.Score], groups: [String: String] = [:]) {
+    package init(
+        _ scores: [ReportContent.Score], _ others: [ReportContent.Score], groups: [String: String] = [:]
+    ) {
         let baseline = Dictionary(grouping: others, by: Sample.init)
         var ownNames: [String] = []
         for score in scores.sorted(by: { $0.video < $1.video }) {

@@ -56,7 +56,7 @@ package struct KernelTest: Sendable, Codable, Equatable {
     var isSignificant: Bool { pValue < Comparison.level }
 
     /// Such as `the energy distance`.
-    var name: String {
+    package var name: String {
         switch statistic {
         case .energyDistance: "the energy distance"
         case .logInceptionScore: "the logarithm of IS with one split"

@@ -55,7 +55,7 @@ extension ReportContent {
     }
 
     /// Whether some model stopped early in a metric. Its means are then over different samples, and are not ranked.
-    func isSequential(_ metric: String) -> Bool {
+    package func isSequential(_ metric: String) -> Bool {
         sequences.isEmpty ? stopping != nil : sequences.keys.contains { $0.metric == metric }
     }
 

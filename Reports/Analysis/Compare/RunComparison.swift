@@ -44,13 +44,13 @@ package final class RunComparison: Sendable {
     /// One for each pair.
     private let pageTests: [PageTests]
     /// By pair and metric, also where they were not tested.
-    let columns: [PairedColumns]
+    package let columns: [PairedColumns]
 
-    struct PairedColumns: Sendable {
+    package struct PairedColumns: Sendable {
         var pair: Pair
         var metric: MetricInfo
         var differences: [BasisDifference]
-        var sequence: SampleSequence?
+        package var sequence: SampleSequence?
     }
 
     /// Says in which ways the scores were not computed alike.
@@ -379,7 +379,7 @@ private struct PairedWork {
 
 extension RunComparison {
     /// Sentences that say which samples were resampled together.
-    var groupingNotes: [String] {
+    package var groupingNotes: [String] {
         (run.content.groupingNotes + baselineRun.content.groupingNotes).uniqued().map { $0.withCapital + "." }
     }
 

@@ -57,7 +57,7 @@ package struct VideoDefect: Sendable, Encodable {
     }
 
     /// A system's share of another one's pixel change; nil unless it is so small that the gate would object.
-    static func pixelChangeRatio(of system: String, against other: String, in content: ReportContent)
+    package static func pixelChangeRatio(of system: String, against other: String, in content: ReportContent)
         -> Double?
     {
         let loss = lossOfMotion(

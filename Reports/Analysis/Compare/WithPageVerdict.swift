@@ -45,16 +45,16 @@ extension WithPageVerdict: Encodable where Value: Encodable {
 }
 
 extension Report {
-    func withPageVerdict(_ comparison: Comparison) -> WithPageVerdict<Comparison> {
+    package func withPageVerdict(_ comparison: Comparison) -> WithPageVerdict<Comparison> {
         let pair = VariantContrast(comparison.system, against: comparison.baseline)
         return WithPageVerdict(comparison, test(pair, inMetric: comparison.metric))
     }
 
-    func withPageVerdict(_ contrast: Contrast) -> WithPageVerdict<Contrast> {
+    package func withPageVerdict(_ contrast: Contrast) -> WithPageVerdict<Contrast> {
         WithPageVerdict(contrast, test(VariantContrast([contrast.step]), inMetric: contrast.metric))
     }
 
-    func withPageVerdict(_ effect: FactorialEffect) -> WithPageVerdict<FactorialEffect> {
+    package func withPageVerdict(_ effect: FactorialEffect) -> WithPageVerdict<FactorialEffect> {
         guard let factorial = design.factorials.first(where: { $0.title == effect.model }) else {
             return WithPageVerdict(effect, nil)
         }

@@ -10,6 +10,16 @@ package struct FailureGroup: Sendable, Equatable {
     /// None where the value of a set failed.
     package var videos: [ReportContent.VideoKey]
 
+    package init(
+        system: String, stages: [String], cause: Reason, reason: String, videos: [ReportContent.VideoKey]
+    ) {
+        self.system = system
+        self.stages = stages
+        self.cause = cause
+        self.reason = reason
+        self.videos = videos
+    }
+
     /// `a, b, c and 4 more`.
     package func names(atMost count: Int) -> String {
         let names = videos.map(\.name)

@@ -60,7 +60,7 @@ package struct Margins: Sendable, Hashable {
     }
 
     /// With the automatic margin in place of the released default.
-    var forPages: Margins {
+    package var forPages: Margins {
         var chosen = self
         if !hasGeneral { chosen.general = .automatic }
         return chosen
@@ -77,13 +77,13 @@ package struct Margins: Sendable, Hashable {
     }
 
     /// The margin of a metric's unscaled values.
-    func margin(of metric: MetricInfo) -> EquivalenceMargin {
+    package func margin(of metric: MetricInfo) -> EquivalenceMargin {
         let margin = shownMargin(of: metric)
         guard case .absolute(let width) = margin else { return margin }
         return .absolute(width / metric.scale)
     }
 
-    func isShared(by metrics: [MetricInfo]) -> Bool {
+    package func isShared(by metrics: [MetricInfo]) -> Bool {
         Set(metrics.uniqued(by: \.id).map(shownMargin)).count <= 1
     }
 
@@ -121,5 +121,5 @@ extension Margins: Codable {
 
 extension ReportContent {
     /// The margins of sentences and marks: each metric's own, unless the user chose one for it or for all.
-    var pageMargins: Margins { (margins ?? Margins()).forPages }
+    package var pageMargins: Margins { (margins ?? Margins()).forPages }
 }

@@ -5,7 +5,7 @@ extension MetricInfo {
     package var familyName: String { Phrase.name(self).replacing(#/ \(.*/#, with: "") }
 
     /// 1 if higher values are better or neither is, otherwise −1.
-    var sign: Double { direction == .lower ? -1 : 1 }
+    package var sign: Double { direction == .lower ? -1 : 1 }
 
     package var traits: MetricTraits { declaredTraits ?? ReleasedTraits.traits(of: self) }
 
@@ -25,17 +25,17 @@ extension MetricInfo {
     package var shortTitle: String { traits.shortTitle ?? title }
 
     /// Such a metric names no winner by itself.
-    var favoursStaticVideos: Bool { direction != .neither && traits.rewards.contains(.staticVideos) }
+    package var favoursStaticVideos: Bool { direction != .neither && traits.rewards.contains(.staticVideos) }
 
     var readsOnlyFirstFrame: Bool { traits.reads == .firstFrame }
 
-    var isFrechetDistance: Bool { traits.quantity == .frechetDistance }
+    package var isFrechetDistance: Bool { traits.quantity == .frechetDistance }
 
     /// Dynamic degree and flow magnitude. Both come from optical flow, which noise and blur hardly change.
-    var measuresMotion: Bool { traits.quantity == .motion }
+    package var measuresMotion: Bool { traits.quantity == .motion }
 
     /// Whether a report may call one value better than another. VBench prefers more motion, but a broken model has more, too.
-    var measuresQuality: Bool { direction != .neither && !measuresMotion }
+    package var measuresQuality: Bool { direction != .neither && !measuresMotion }
 
     /// For the tests of the pages, whose verdicts on motion are “higher” and “lower”. Tables, files and the gate keep the direction.
     var withNeutralMotion: MetricInfo {

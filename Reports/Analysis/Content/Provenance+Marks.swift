@@ -1,7 +1,7 @@
 /// How weights are told apart whose numbers say nothing about a published model.
 extension Provenance {
     /// The most misleading first.
-    static let warnings: [Provenance] = [.synthetic, .demo]
+    package static let warnings: [Provenance] = [.synthetic, .demo]
 
     package static func warning(_ weights: [Provenance?]) -> Provenance? {
         warnings.first(where: weights.contains)
@@ -15,5 +15,5 @@ extension Provenance {
         }
     }
 
-    var words: String { "\(rawValue) weights" }
+    package var words: String { "\(rawValue) weights" }
 }

@@ -2,7 +2,7 @@
 /// decoded report, or of a program that builds its own.
 ///
 /// This table is frozen. A new metric declares its traits in its descriptor.
-enum ReleasedTraits {
+package enum ReleasedTraits {
     static func traits(of metric: MetricInfo) -> MetricTraits {
         let name = metric.name
         var traits = MetricTraits(family: metric.family, inputs: metric.inputs ?? [])
@@ -28,7 +28,7 @@ enum ReleasedTraits {
     }
 
     /// In the order in which charts prefer them, which decides the names of their files.
-    static let consistencyMetrics = [
+    package static let consistencyMetrics = [
         "subject_consistency", "background_consistency", "i2v_subject", "isim_average", "motion_smoothness",
         "temporal_flickering",
     ]

@@ -1,8 +1,8 @@
 extension ReportContent {
     /// The part of a video file that was scored.
     package struct StoredVideo: Sendable, Equatable {
-        var sample: String
-        var seed: UInt64?
+        package var sample: String
+        package var seed: UInt64?
         /// The hash of the file, with the options that select a part of it.
         var contents: String
         /// Its frame size, bars and frame rate, as far as they are known.

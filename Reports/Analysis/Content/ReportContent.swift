@@ -59,7 +59,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
     /// Ids of the distribution metrics that have values only for more categories than those.
     var metricsOutsideSubset: [String] = []
     /// Whether the costs were measured on more categories than those.
-    var hasTimesOfWholeSet = false
+    package var hasTimesOfWholeSet = false
     /// The lengths and sizes of the stored videos, such as `16 frames of 256×256`; empty if none was generated.
     package var videoForms: [String] = []
     /// How the samples' own videos were cut to reference clips; empty for other references.
@@ -161,9 +161,14 @@ extension ReportContent {
         }
     }
 
-    struct Place: Hashable {
-        var video: VideoKey
-        var metric: String
+    package struct Place: Hashable {
+        package var video: VideoKey
+        package var metric: String
+
+        package init(video: VideoKey, metric: String) {
+            self.video = video
+            self.metric = metric
+        }
     }
 
     /// The value of one metric for one video, or why it is missing.
@@ -190,7 +195,7 @@ extension ReportContent {
         /// What it was computed from. Files do not have it.
         package var basis = ScoreBasis()
 
-        var place: Place { Place(video: video, metric: metric) }
+        package var place: Place { Place(video: video, metric: metric) }
 
         private enum CodingKeys: String, CodingKey {
             case video, metric, status, value, cause = "reason", terms, movements, clips
@@ -292,7 +297,7 @@ extension ReportContent.SetValue: Codable {
 }
 
 extension ReportContent {
-    func title(of system: String) -> String { systems.first { $0.id == system }?.title ?? system }
+    package func title(of system: String) -> String { systems.first { $0.id == system }?.title ?? system }
 
     package func set(_ system: String, _ metric: String) -> SetValue? {
         setValues.first { $0.system == system && $0.metric == metric }
@@ -306,7 +311,7 @@ extension ReportContent {
     }
 
     /// The run that has a system's values of a metric; nil where no single run has them.
-    func source(of system: System, _ metric: MetricInfo) -> Source? {
+    package func source(of system: System, _ metric: MetricInfo) -> Source? {
         guard let sources else {
             return provenance.reference.map {
                 Source(run: $0, title: system.title, system: system.id, metrics: [metric.id])
@@ -316,7 +321,7 @@ extension ReportContent {
     }
 
     /// The runs behind the report, as commands name them.
-    var runs: [String] {
+    package var runs: [String] {
         (sources?.map(\.run) ?? [provenance.reference].compactMap(\.self)).uniqued()
     }
 

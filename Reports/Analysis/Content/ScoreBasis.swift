@@ -87,7 +87,7 @@ package struct BasisDifference: Sendable, Hashable, Codable {
         /// Whether it concerns which real videos were compared with, or how they were cut.
         var isOfReferences: Bool { self == .reference || self == .cut }
 
-        var title: String {
+        package var title: String {
             switch self {
             case .version: "the metric's version"
             case .weights: "the metric's weights"
@@ -132,7 +132,7 @@ package struct BasisDifference: Sendable, Hashable, Codable {
     }
 
     /// `6, 8 and 24 fps` for differences of one kind; nil if the values are hashes of files.
-    static func values(of differences: [BasisDifference]) -> String? {
+    package static func values(of differences: [BasisDifference]) -> String? {
         guard let first = differences.first else { return nil }
         let units: [Kind: String] = [.rate: " fps", .length: " frames", .size: ""]
         guard let unit = units[first.kind] else {

@@ -57,7 +57,7 @@ extension ScoreFact.Kind {
     }
 
     /// Whether its note adds nothing that the reader of the first page needs.
-    var isSaidByCaveat: Bool {
+    package var isSaidByCaveat: Bool {
         switch self {
         case .assumedStride, .assumedCut, .subset: true
         default: false
@@ -65,7 +65,7 @@ extension ScoreFact.Kind {
     }
 
     /// Whether a page that compares with the paper says it among the reasons against that comparison.
-    var isSaidByComparability: Bool {
+    package var isSaidByComparability: Bool {
         switch self {
         case .alteredDataset, .otherReferenceSize, .subset: true
         default: false

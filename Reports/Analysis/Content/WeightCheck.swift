@@ -67,7 +67,7 @@ package struct WeightCheck: Sendable, Codable, Hashable {
 
 extension [WeightCheck] {
     /// One short line; empty without checks. A network counts with its worst result.
-    var summary: String {
+    package var summary: String {
         let order: [WeightCheck.Verdict] = [.failed, .warning, .passed, .notChecked]
         let networks = grouped(by: \.network)
         return order.compactMap { verdict -> String? in

@@ -13,6 +13,12 @@ package struct Factor: Sendable, Hashable {
     /// In numeric order if the factor is ordered, otherwise in the order of the variants. A component is on, then off.
     package var levels: [Level]
 
+    package init(name: String, kind: Kind, levels: [Level]) {
+        self.name = name
+        self.kind = kind
+        self.levels = levels
+    }
+
     package var isOrdered: Bool { levels.allSatisfy { $0.number != nil } }
 
     package static let modelName = "model"
@@ -31,7 +37,7 @@ package struct Design: Sendable {
         /// Its values of the settings that only other models vary.
         package var fixed: [String: String] = [:]
 
-        func lacks(_ component: String) -> Bool { ComponentLevel.isOff(levels[component]) }
+        package func lacks(_ component: String) -> Bool { ComponentLevel.isOff(levels[component]) }
     }
 
     /// The systems that compete, in the order of the tables.
@@ -43,11 +49,11 @@ package struct Design: Sendable {
     /// The same, divided into the groups that are corrected together in each metric.
     package private(set) var families: [[Step]] = []
     /// Every set of variants that has all combinations of two to five components.
-    private(set) var factorials: [Factorial] = []
+    package private(set) var factorials: [Factorial] = []
     /// The names that a selection gives to factors.
-    private(set) var titles: [String: String] = [:]
+    package private(set) var titles: [String: String] = [:]
     /// The names of the factors that a selection gives no column.
-    private(set) var hiddenFactors: Set<String> = []
+    package private(set) var hiddenFactors: Set<String> = []
     private var places: [String: Int]
     /// Ids of the variants that take part in a planned comparison.
     private var compared: Set<String> = []
@@ -67,7 +73,7 @@ package struct Design: Sendable {
     }
 
     /// The selected variants with their levels, and the comparisons that the whole design plans among them.
-    func showing(_ selection: Selection) -> Design {
+    package func showing(_ selection: Selection) -> Design {
         var design = self
         design.titles = selection.names.factors
         design.hiddenFactors.formUnion(selection.hiddenFactors)
@@ -106,7 +112,7 @@ package struct Design: Sendable {
     }
 
     /// The planned comparison of two variants in this direction, if there is one.
-    func step(from baseline: String, to variant: String) -> Step? {
+    package func step(from baseline: String, to variant: String) -> Step? {
         stepsByPair[Comparisons.Pair(system: variant, baseline: baseline)]
     }
 
@@ -118,7 +124,7 @@ package struct Design: Sendable {
     }
 
     /// The level, or the value at which the system's model holds the factor fixed.
-    func printedLevel(of id: String, in factor: Factor) -> String? {
+    package func printedLevel(of id: String, in factor: Factor) -> String? {
         level(of: id, in: factor) ?? variant(id)?.fixed[factor.name]
     }
 
@@ -128,7 +134,7 @@ package struct Design: Sendable {
     }
 
     /// Whether each of these systems takes part in a planned comparison.
-    func covers(_ systems: [String]) -> Bool { systems.allSatisfy(compared.contains) }
+    package func covers(_ systems: [String]) -> Bool { systems.allSatisfy(compared.contains) }
 
     /// Whether reports test all pairs of variants, besides the planned ones. Otherwise they test the best against the rest.
     ///
@@ -141,20 +147,20 @@ package struct Design: Sendable {
 
 extension [Factor] {
     /// The names of those that are components.
-    var components: [String] { filter { $0.kind == .component }.map(\.name) }
+    package var components: [String] { filter { $0.kind == .component }.map(\.name) }
 }
 
 /// The variants of a full factorial design.
-struct Factorial: Sendable {
+package struct Factorial: Sendable {
     /// Name of the variant that has all components.
-    var title: String
+    package var title: String
     var model: String
     /// The ways to choose at least one component: single ones, then pairs, and so on.
-    var combinations: [[String]]
+    package var combinations: [[String]]
     /// Ids of the variants, by the components that they lack.
-    var variants: [[String]: String]
+    package var variants: [[String]: String]
 
-    var components: [String] { combinations.last ?? [] }
+    package var components: [String] { combinations.last ?? [] }
 
     fileprivate static func all(of variants: [Design.Variant], systems: [System], components: [String])
         -> [Factorial]

@@ -1,19 +1,19 @@
 /// What was varied and what was held fixed, over the systems that compete.
 package struct SettingsSummary {
     /// One setting, with the variants that have each of its values.
-    struct Row {
-        struct Value {
-            var text: String
-            var origins: [VariantSetting.Origin]
+    package struct Row {
+        package struct Value {
+            package var text: String
+            package var origins: [VariantSetting.Origin]
             var models: [String]
         }
 
-        var name: String
-        var values: [Value]
+        package var name: String
+        package var values: [Value]
         var isFactor: Bool
     }
 
-    let rows: [Row]
+    package let rows: [Row]
     private let factors: [Factor]
 
     /// More levels are shortened to the first and the last ones.
@@ -55,7 +55,7 @@ package struct SettingsSummary {
     /// `steps 50` for each setting with one value, or `steps 50 (Wan)` if other models lack it.
     package var fixed: [String] { fixed { _ in true } }
 
-    func fixed(where isIncluded: (Row) -> Bool) -> [String] {
+    package func fixed(where isIncluded: (Row) -> Bool) -> [String] {
         let models = Set(rows.flatMap(\.values).flatMap(\.models))
         return rows.filter { !$0.isFactor && $0.values.count == 1 && isIncluded($0) }.map { row in
             let value = row.values[0]
@@ -64,7 +64,7 @@ package struct SettingsSummary {
         }
     }
 
-    static func list(_ texts: [String]) -> String {
+    package static func list(_ texts: [String]) -> String {
         guard texts.count > longestList else { return texts.joined(separator: ", ") }
         return (texts.prefix(3) + ["…"] + texts.suffix(2)).joined(separator: ", ") + "; \(texts.count) values"
     }

@@ -17,7 +17,7 @@ extension System {
     }
 
     /// What an ablation can switch on and off. A grid is not shown as an ablation, so its points have none.
-    var components: [VariantSetting] {
+    package var components: [VariantSetting] {
         (toggles?.settings ?? []) + (settings ?? []).filter { $0.kind == .component }
     }
 
@@ -31,9 +31,11 @@ extension System {
 
     var isCheckpoint: Bool { settings?.contains { $0.kind == .checkpoint } == true }
 
-    var hasComponents: Bool { !components.isEmpty }
+    package var hasComponents: Bool { !components.isEmpty }
 
-    var removedComponents: [String] { components.filter { ComponentLevel.isOff($0.value) }.map(\.name) }
+    package var removedComponents: [String] {
+        components.filter { ComponentLevel.isOff($0.value) }.map(\.name)
+    }
 
     var isFullModel: Bool { hasComponents && removedComponents.isEmpty }
 
@@ -41,7 +43,7 @@ extension System {
     package var trainedWithout: [String] { (settings ?? []).filter { $0.origin == .checkpoint }.map(\.name) }
 
     /// The kinds of conditioning that ConsistI2V ran without, in weights that were trained with them.
-    var removedAtInference: [String] {
+    package var removedAtInference: [String] {
         // Nothing says how a script's weights were trained. Earlier versions recorded no settings.
         let hasKnownWeights = settings?.contains { $0.name == VariantSetting.weights } ?? true
         guard let paperRow, hasKnownWeights else { return [] }
@@ -58,15 +60,15 @@ extension System {
 }
 
 extension [System] {
-    var variesPaperRows: Bool { Set(compactMap(\.paperRow)).count > 1 }
+    package var variesPaperRows: Bool { Set(compactMap(\.paperRow)).count > 1 }
 
     /// The components that tables show. As in the paper, ConsistI2V's three are shown if any of them varies.
-    var variedComponents: [String] {
+    package var variedComponents: [String] {
         let ofPaper = variesPaperRows ? Ablation.Component.allCases.map(\.rawValue) : []
         return (ofPaper + flatMap(\.components).filter { $0.level != nil }.map(\.name)).uniqued()
     }
 
-    var isAblation: Bool { allSatisfy(\.hasComponents) && !variedComponents.isEmpty }
+    package var isAblation: Bool { allSatisfy(\.hasComponents) && !variedComponents.isEmpty }
 }
 
 extension Ablation {

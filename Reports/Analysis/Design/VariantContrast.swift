@@ -1,12 +1,17 @@
 /// The mean of some variants minus the mean of as many baselines. A pair, an average effect, an interaction and a difference
 /// of two effects all have this form.
-struct VariantContrast: Hashable, Sendable {
+package struct VariantContrast: Hashable, Sendable {
     /// Ids of systems.
-    var variants: [String]
-    var baselines: [String]
+    package var variants: [String]
+    package var baselines: [String]
 
-    var reversed: VariantContrast { VariantContrast(variants: baselines, baselines: variants) }
-    var isPair: Bool { variants.count == 1 }
+    package init(variants: [String], baselines: [String]) {
+        self.variants = variants
+        self.baselines = baselines
+    }
+
+    package var reversed: VariantContrast { VariantContrast(variants: baselines, baselines: variants) }
+    package var isPair: Bool { variants.count == 1 }
 
     /// Half the difference of two contrasts of the same length.
     func minus(_ other: VariantContrast) -> VariantContrast {
@@ -14,7 +19,7 @@ struct VariantContrast: Hashable, Sendable {
     }
 
     /// The contrasts that all have the sign of this one exactly if it is the larger effect, whatever the sign of the other.
-    func excesses(over other: VariantContrast) -> [VariantContrast] {
+    package func excesses(over other: VariantContrast) -> [VariantContrast] {
         // Effects that average over different numbers of pairs are compared on their first ones.
         let count = min(variants.count, other.variants.count)
         return [other, other.reversed].map { prefix(count).minus($0.prefix(count)) }
@@ -26,24 +31,24 @@ struct VariantContrast: Hashable, Sendable {
 }
 
 extension VariantContrast {
-    init(_ variant: String, against baseline: String) {
+    package init(_ variant: String, against baseline: String) {
         self.init(variants: [variant], baselines: [baseline])
     }
 
-    init(_ steps: [Design.Step]) {
+    package init(_ steps: [Design.Step]) {
         self.init(variants: steps.map(\.variant), baselines: steps.map(\.baseline))
     }
 }
 
 /// The effect of one factor at two levels of another. Each factor is taken at its first and its last level, and the effect is
 /// averaged over the remaining factors.
-struct Interaction {
-    var factor: Factor
-    var condition: Factor
+package struct Interaction {
+    package var factor: Factor
+    package var condition: Factor
     /// At the first and at the last level of the condition.
-    var effects: [VariantContrast]
+    package var effects: [VariantContrast]
 
-    var contrast: VariantContrast { effects[1].minus(effects[0]) }
+    package var contrast: VariantContrast { effects[1].minus(effects[0]) }
 
     /// nil unless some four variants differ only in the two factors.
     fileprivate init?(of factor: Factor, with condition: Factor, in design: Design) {
@@ -64,21 +69,21 @@ struct Interaction {
 
 extension Design {
     /// The groups of variants that differ only in some factors.
-    func slices(along varied: [Factor]) -> [[String]] {
+    package func slices(along varied: [Factor]) -> [[String]] {
         let others = factors.filter { !varied.contains($0) }
         let members = variants.map(\.id).filter { id in varied.allSatisfy { level(of: id, in: $0) != nil } }
         return members.grouped { id in others.map { level(of: id, in: $0) } }
     }
 
     /// For each pair of factors, read in both directions.
-    var interactions: [[Interaction]] {
+    package var interactions: [[Interaction]] {
         factors.filter { $0.levels.count > 1 }.allPairs.map { pair in
             [pair, pair.reversed()].compactMap { Interaction(of: $0[0], with: $0[1], in: self) }
         }.filter { !$0.isEmpty }
     }
 
     /// For each component, the average effect of removing it.
-    var removals: [VariantContrast] {
+    package var removals: [VariantContrast] {
         steps.filter { $0.component != nil }.grouped(by: \.factor).map(VariantContrast.init)
     }
 
@@ -94,7 +99,7 @@ extension Design {
 
 extension Factorial {
     /// That of a ``FactorialEffect``.
-    func contrast(of components: [String]) -> VariantContrast {
+    package func contrast(of components: [String]) -> VariantContrast {
         func side(_ parity: Int) -> [String] {
             let rows = ([[]] + combinations).filter { absent in
                 components.count(where: absent.contains) % 2 == parity
@@ -107,10 +112,12 @@ extension Factorial {
 
 extension Factor {
     /// The names of its first and its last level.
-    var ends: [String] { [levels.first, levels.last].compactMap { $0?.name } }
+    package var ends: [String] { [levels.first, levels.last].compactMap { $0?.name } }
 }
 
 extension Array {
     /// Each element with each later one.
-    var allPairs: [[Element]] { indices.flatMap { second in self[..<second].map { [$0, self[second]] } } }
+    package var allPairs: [[Element]] {
+        indices.flatMap { second in self[..<second].map { [$0, self[second]] } }
+    }
 }

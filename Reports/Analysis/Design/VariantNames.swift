@@ -114,19 +114,19 @@ struct RemovalName {
 }
 
 /// The words for the two levels of a component.
-enum ComponentLevel {
+package enum ComponentLevel {
     private static let on = Set(["on", "true", "yes", "with", "w", "enabled"].map(Spelling.init))
     private static let off = Set(["off", "false", "no", "without", "wo", "disabled"].map(Spelling.init))
 
     /// nil for any other level.
-    static func isOn(_ level: String) -> Bool? {
+    package static func isOn(_ level: String) -> Bool? {
         if level == Ablation.level(isOn: true) { return true }
         if level == Ablation.level(isOn: false) { return false }
         let spelling = Spelling(level)
         return on.contains(spelling) ? true : off.contains(spelling) ? false : nil
     }
 
-    static func isOff(_ level: String?) -> Bool { level.flatMap(isOn) == false }
+    package static func isOff(_ level: String?) -> Bool { level.flatMap(isOn) == false }
 }
 
 extension [String] {

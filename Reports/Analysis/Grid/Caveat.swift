@@ -41,6 +41,13 @@ package struct Caveat: Sendable, Hashable {
     /// Its id; nil for all metrics.
     package var metric: String?
 
+    package init(kind: Kind, variants: [String] = [], others: [String] = [], metric: String? = nil) {
+        self.kind = kind
+        self.variants = variants
+        self.others = others
+        self.metric = metric
+    }
+
     /// Whether a reader has to know it before any result.
     package var invalidates: Bool {
         switch kind {
@@ -233,10 +240,10 @@ struct CaveatSearch {
 
 extension ReportContent {
     /// Below this, the bias of FVD and FID can put models in the wrong order.
-    static let samplesForStableDistances = 400
+    package static let samplesForStableDistances = 400
 
     /// False for a metric of single videos.
-    func hasFewSamples(for metric: MetricInfo) -> Bool {
+    package func hasFewSamples(for metric: MetricInfo) -> Bool {
         guard let videos = largestSet(in: metric)?.videos else { return false }
         return min(videos, suite.samples) < Self.samplesForStableDistances
     }

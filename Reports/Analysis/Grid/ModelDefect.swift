@@ -6,16 +6,16 @@ package struct ModelDefect: Sendable, Hashable {
     package enum Kind: Sendable, CaseIterable { case blank, frozen, copy }
 
     package var kind: Kind
-    var variant: String
+    package var variant: String
     /// Numbers of videos.
-    var affected: Int
-    var inspected: Int
+    package var affected: Int
+    package var inspected: Int
     /// Whether the variant has no rank in the metrics that reward the defect.
-    var disqualifies = false
+    package var disqualifies = false
     /// Ids of the metrics to which it does not apply, because only a carried metric has revealed it.
     private(set) var sparedMetrics: Set<String> = []
 
-    func isRewarded(by metric: MetricInfo) -> Bool {
+    package func isRewarded(by metric: MetricInfo) -> Bool {
         guard !sparedMetrics.contains(metric.id) else { return false }
         return metric.traits.rewards.contains(kind == .copy ? .copies : .staticVideos)
     }

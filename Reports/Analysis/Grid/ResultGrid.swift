@@ -15,9 +15,9 @@ package struct ResultCell {
 package struct ResultGrid: Sendable {
 
     /// By system: the N of captions.
-    private(set) var videoCounts: [String: Int] = [:]
+    package private(set) var videoCounts: [String: Int] = [:]
     /// By system: the seconds to generate one video.
-    private(set) var seconds: [String: Double] = [:]
+    package private(set) var seconds: [String: Double] = [:]
     /// What “all” stands for under a selection.
     var selected = ResultScope()
     @Boxed private var aggregates: Aggregates
@@ -65,14 +65,14 @@ package struct ResultGrid: Sendable {
     /// Whether the means of a variant leave out samples that others lack.
     ///
     /// - Parameter metric: nil for any.
-    func usesSharedSamples(_ variant: String, in metric: MetricInfo? = nil) -> Bool {
+    package func usesSharedSamples(_ variant: String, in metric: MetricInfo? = nil) -> Bool {
         aggregates.common.contains { id, common in
             (metric == nil || metric?.id == id) && common.limits(variant)
         }
     }
 
     /// - Parameter category: nil for all videos.
-    subscript(variant: String, metric: MetricInfo, category: String? = nil) -> ResultCell? {
+    package subscript(variant: String, metric: MetricInfo, category: String? = nil) -> ResultCell? {
         guard let group = aggregates.group(system: variant, metric: metric.id, category: category) else {
             return nil
         }
@@ -91,7 +91,7 @@ package struct ResultGrid: Sendable {
     /// The standard deviation (n − 1) of the means that the single seeds give; nil without several.
     ///
     /// Only samples with all seeds count. Otherwise, differences between samples would pass for those between seeds.
-    func seedDeviation(of variant: String, _ metric: MetricInfo, category: String?) -> Double? {
+    package func seedDeviation(of variant: String, _ metric: MetricInfo, category: String?) -> Double? {
         let samples = scoresBySample(variant, metric, category: category)
         let seeds = samples.map(\.count).max() ?? 0
         let complete = samples.filter { $0.count == seeds }
@@ -100,7 +100,7 @@ package struct ResultGrid: Sendable {
     }
 
     /// Whether the samples of a variant differ in their numbers of scored seeds.
-    func lacksSomeSeeds(_ variant: String, in metric: MetricInfo) -> Bool {
+    package func lacksSomeSeeds(_ variant: String, in metric: MetricInfo) -> Bool {
         Set(scoresBySample(variant, metric, category: nil).map(\.count)).count > 1
     }
 

@@ -1,8 +1,8 @@
 import Files
 import Foundation
 
-enum CSVText {
-    static func lines(_ rows: [[String]]) -> String {
+package enum CSVText {
+    package static func lines(_ rows: [[String]]) -> String {
         rows.map { $0.map(field).joined(separator: ",") + "\r\n" }.joined()
     }
 

@@ -3,7 +3,7 @@ import Foundation
 
 /// Long arrays of a JSON text, encoded some elements at a time: an encoder's own tree of ten thousand scores takes many
 /// times the memory of their text.
-enum JSONPieces {
+package enum JSONPieces {
     private static let together = 128
 
     /// Puts elements into the empty array of a key. The text is then as if they had been encoded with the rest.
@@ -11,7 +11,7 @@ enum JSONPieces {
     /// - Parameters:
     ///   - text: was made by the same encoder, with keys in order and the array empty. The key stands there once.
     ///   - depth: how deep the key is nested, from 1; nil for text in one line.
-    static func filling(
+    package static func filling(
         _ key: String, with elements: [some Encodable], in text: String, depth: Int?, by encoder: JSONEncoder
     ) throws -> String {
         guard !elements.isEmpty else { return text }

@@ -31,7 +31,7 @@ package enum NumberFormat {
         return fixed(value, decimals: min(12, max(0, 2 - exponent)))
     }
 
-    static func gibibytes(_ bytes: (some BinaryInteger)?) -> String {
+    package static func gibibytes(_ bytes: (some BinaryInteger)?) -> String {
         significant(bytes.map { Double($0) / 1_073_741_824 })
     }
 
@@ -46,7 +46,7 @@ package enum NumberFormat {
     }
 
     /// A difference as the column prints its values, with its sign: `+0.12`, `-0.12`, `0.00`.
-    static func signed(_ value: Double?, of metric: MetricInfo) -> String {
+    package static func signed(_ value: Double?, of metric: MetricInfo) -> String {
         let text = cell(value, of: metric)
         return text.hasPrefix("-") || !text.contains { "123456789".contains($0) } ? text : "+" + text
     }
@@ -60,7 +60,7 @@ package enum NumberFormat {
     package static func pValue(_ p: Double) -> String { p < 0.001 ? "< 0.001" : fixed(p, decimals: 3) }
 
     /// The same within a sentence: `p = 0.012`, `p < 0.001`.
-    static func chance(_ p: Double) -> String { (p < 0.001 ? "p " : "p = ") + pValue(p) }
+    package static func chance(_ p: Double) -> String { (p < 0.001 ? "p " : "p = ") + pValue(p) }
 
     /// The shortest text that parses to the same number: `0.1`, `1e-05`.
     package static func exact(_ value: Double) -> String { value.description }

@@ -1,10 +1,10 @@
 /// Parts of sentences.
-enum Phrase {
+package enum Phrase {
     /// The most metrics that one list names.
     private static let longestList = 5
 
     /// A title inside a sentence: `Subject consistency` → `subject consistency`, `CLIPSIM` as it is.
-    static func name(_ metric: MetricInfo) -> String {
+    package static func name(_ metric: MetricInfo) -> String {
         let words = metric.title.split(separator: " ")
         let isName = words.count > 1 && words[1].first?.isUppercase == true
         let isWord = metric.title.dropFirst().first?.isLowercase == true && !isName
@@ -14,23 +14,25 @@ enum Phrase {
     }
 
     /// `a, b, c, d and 3 more metrics`
-    static func names(_ metrics: [MetricInfo], last: String = "and") -> String {
+    package static func names(_ metrics: [MetricInfo], last: String = "and") -> String {
         guard metrics.count > longestList else { return list(metrics.map(name), last: last) }
         let named = metrics.prefix(longestList - 1).map(name)
         return list(named + ["\(metrics.count - named.count) more metrics"], last: last)
     }
 
     /// `“a”, “b”`
-    static func quoted(_ titles: [String]) -> String { titles.map { "“\($0)”" }.joined(separator: ", ") }
+    package static func quoted(_ titles: [String]) -> String {
+        titles.map { "“\($0)”" }.joined(separator: ", ")
+    }
 
     /// `a, b and c`
-    static func list(_ texts: [String], last word: String = "and") -> String {
+    package static func list(_ texts: [String], last word: String = "and") -> String {
         guard let last = texts.last, texts.count > 1 else { return texts.first ?? "" }
         return texts.dropLast().joined(separator: ", ") + " \(word) " + last
     }
 
     /// `a, b and three more metrics`. The count is a word, because digits in a finding are values of a table.
-    static func list(_ texts: [String], atMost limit: Int, of noun: String) -> String {
+    package static func list(_ texts: [String], atMost limit: Int, of noun: String) -> String {
         guard texts.count > limit else { return list(texts) }
         let rest = texts.count - limit
         let words = ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"]
@@ -39,23 +41,23 @@ enum Phrase {
     }
 
     /// A long name without its middle. Names of files and checkpoints differ mostly at their ends.
-    static func abridged(_ text: String, to length: Int = 32) -> String {
+    package static func abridged(_ text: String, to length: Int = 32) -> String {
         guard text.count > length else { return text }
         return text.prefix(length / 3) + "…" + text.suffix(length - length / 3 - 1)
     }
 
     /// The first words of a long text.
-    static func start(of text: String, words limit: Int) -> String {
+    package static func start(of text: String, words limit: Int) -> String {
         let words = text.split(whereSeparator: \.isWhitespace)
         return words.count > limit ? words.prefix(limit).joined(separator: " ") + "…" : text
     }
 
-    static func wordCount(_ text: String) -> Int { text.split(whereSeparator: \.isWhitespace).count }
+    package static func wordCount(_ text: String) -> Int { text.split(whereSeparator: \.isWhitespace).count }
 }
 
 extension String {
     /// A sentence may end with a name that has a full stop of its own, such as `w/o S.Cond.`
-    var withSingleFullStops: String { replacing(#/([A-Za-z])\.\.(\s|$)/#) { "\($0.1).\($0.2)" } }
+    package var withSingleFullStops: String { replacing(#/([A-Za-z])\.\.(\s|$)/#) { "\($0.1).\($0.2)" } }
 
-    var withCapital: String { prefix(1).uppercased() + dropFirst() }
+    package var withCapital: String { prefix(1).uppercased() + dropFirst() }
 }

@@ -2,9 +2,9 @@
 package struct EventSummary: Sendable, Codable, Equatable {
     /// A row of `events.csv`.
     package struct Row: Sendable, Codable, Equatable {
-        var video: ReportContent.VideoKey
-        var kind: VideoEvent.Kind
-        var frame: Int
+        package var video: ReportContent.VideoKey
+        package var kind: VideoEvent.Kind
+        package var frame: Int
         var lastFrame: Int
         /// The time of `frame`.
         var seconds: Double
@@ -12,17 +12,17 @@ package struct EventSummary: Sendable, Codable, Equatable {
     }
 
     package struct Count: Sendable, Codable, Equatable {
-        var variant: String
+        package var variant: String
         /// Videos in which events were looked for.
-        var inspected: Int
+        package var inspected: Int
         var notInspected: Int
         /// Videos with at least one event; nil if none was inspected.
-        var affected: Int?
+        package var affected: Int?
     }
 
     /// In the order of the models, then by video and frame.
-    private(set) var found: [Row] = []
-    private(set) var counts: [Count] = []
+    package private(set) var found: [Row] = []
+    package private(set) var counts: [Count] = []
 
     /// nil for a report without videos, such as one of imported scores.
     init?(_ content: ReportContent) {
@@ -109,7 +109,7 @@ extension Report {
 
 extension [VideoEvent] {
     /// The first two in words, and the number of the others.
-    var text: String {
+    package var text: String {
         prefix(2).map(\.text).joined(separator: ", ") + (count > 2 ? ", \(count - 2) more" : "")
     }
 }

@@ -20,18 +20,18 @@ extension ReportContent {
             self.series = series
         }
 
-        var seconds: Double { Double(frames) / framesPerSecond }
-        var motion: FrameSeries? { series[FrameSeries.motionMetric] }
+        package var seconds: Double { Double(frames) / framesPerSecond }
+        package var motion: FrameSeries? { series[FrameSeries.motionMetric] }
     }
 
     /// Without those of real videos and controls.
-    var timelinesOfModels: [Timeline] {
+    package var timelinesOfModels: [Timeline] {
         let models = Set(systems.filter(\.competes).map(\.id))
         return timelines.filter { models.contains($0.video.system) }
     }
 
     /// The sample of a video, with its seed if the model has several.
-    func name(of video: VideoKey) -> String {
+    package func name(of video: VideoKey) -> String {
         systems.first { $0.id == video.system }?.name(of: video) ?? video.sample
     }
 
@@ -67,18 +67,18 @@ extension System {
 }
 
 /// The one series of a metric that curves and timelines show, and how to read it.
-struct FrameMeasure: Sendable {
+package struct FrameMeasure: Sendable {
     /// With the title, direction and scale of the series.
-    private(set) var metric: MetricInfo
+    package private(set) var metric: MetricInfo
     let curve: FrameCurve
 
-    static let motion = FrameMeasure(
+    package static let motion = FrameMeasure(
         MetricInfo(
             id: FrameSeries.motionMetric, version: 1, title: "Motion", unit: "1", direction: .neither,
             scale: 1, source: ""),
         .motion)
 
-    init(_ metric: MetricInfo, _ curve: FrameCurve) {
+    package init(_ metric: MetricInfo, _ curve: FrameCurve) {
         self.metric = metric
         self.curve = curve
         if let quantity = curve.quantity {
@@ -101,10 +101,10 @@ struct FrameMeasure: Sendable {
     }
 
     /// The same for metrics that summarise one series in different ways.
-    var id: String { curve.quantity?.id ?? metric.id }
+    package var id: String { curve.quantity?.id ?? metric.id }
 
     /// A stored value, or a mean of some, in the metric's own unit.
-    func converted(_ value: Double) -> Double { curve.isPixelError ? (255 - value) / 255 : value }
+    package func converted(_ value: Double) -> Double { curve.isPixelError ? (255 - value) / 255 : value }
 
     /// The mean over a window of frames; nil if it has no value. A pair of frames belongs to the window of the later one.
     func mean(of series: FrameSeries, in window: Range<Int>) -> Double? {

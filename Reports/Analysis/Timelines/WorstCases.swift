@@ -4,19 +4,19 @@ import Statistics
 package struct WorstCase: Sendable, Codable, Equatable {
     /// How a video does in one metric, against the same sample of another model.
     package struct Loss: Sendable, Codable, Equatable {
-        var metric: String
+        package var metric: String
         /// Id of the other model.
-        var baseline: String
-        var value: Double
-        var baselineValue: Double
+        package var baseline: String
+        package var value: Double
+        package var baselineValue: Double
         /// The difference in standard deviations of the metric over all videos; positive if the video is worse.
-        var deviations: Double
+        package var deviations: Double
     }
 
     package var video: ReportContent.VideoKey
     /// nil for a video that is only listed for its events.
-    var loss: Loss?
-    var events: [VideoEvent]
+    package var loss: Loss?
+    package var events: [VideoEvent]
     /// nil if the metric has no values for single frames.
     package var frame: Int?
     /// The frame that it is shown with: the one before it, or the one before a colour drift began. nil for frame 0,
@@ -25,14 +25,14 @@ package struct WorstCase: Sendable, Codable, Equatable {
 }
 
 /// Finds the videos that lost most against a baseline, and those with events.
-struct WorstCases: Sendable {
+package struct WorstCases: Sendable {
     private typealias VideoKey = ReportContent.VideoKey
 
     private(set) var cases: [WorstCase] = []
     /// By model: the id of the one that it is compared with.
-    let baselines: [String: String]
+    package let baselines: [String: String]
     /// For each video that has a counterpart, the metric in which it does worst.
-    private(set) var losses: [ReportContent.VideoKey: WorstCase.Loss] = [:]
+    package private(set) var losses: [ReportContent.VideoKey: WorstCase.Loss] = [:]
 
     private var timelines: [VideoKey: ReportContent.Timeline] = [:]
     private let measures: [FrameMeasure]
@@ -150,7 +150,7 @@ struct WorstCases: Sendable {
     }
 
     /// nil if the metric has no values for single frames.
-    func worstFrame(of video: ReportContent.VideoKey, in metric: String) -> Int? {
+    package func worstFrame(of video: ReportContent.VideoKey, in metric: String) -> Int? {
         guard let timeline = timelines[video], let measure = measures.first(where: { $0.metric.id == metric })
         else { return nil }
         return worstFrame(of: timeline, against: nil, measure)

@@ -1,3 +1,4 @@
+import Analysis
 import Foundation
 
 /// The first page and the details of a report. Each is built once, for all formats.

@@ -1,3 +1,4 @@
+import Analysis
 import Foundation
 
 /// The report of a sweep over all its suites: a first page, and the means of all suites in its details.

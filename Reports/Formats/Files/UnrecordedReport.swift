@@ -1,3 +1,4 @@
+import Analysis
 import Foundation
 
 /// Recognises the files of a report in a folder without a record: one of an earlier version, or a copy without hidden files.

@@ -1,3 +1,5 @@
+import Analysis
+
 /// How to read a chart: a line below its title, or sentences in a paper's caption.
 struct ChartSubtitle {
     let line: String

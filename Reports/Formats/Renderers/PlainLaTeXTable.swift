@@ -1,3 +1,5 @@
+import Analysis
+
 /// A table as papers print it: one `tabular` with `booktabs` rules, in the largest type that fits.
 struct PlainLaTeXTable {
     private struct Layout {

@@ -1,3 +1,5 @@
+import Analysis
+
 extension ReportContent {
     /// The kinds of weights behind the videos and scores.
     var usedWeights: [Records.Provenance?] {

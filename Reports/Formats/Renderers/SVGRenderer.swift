@@ -1,3 +1,5 @@
+import Analysis
+
 /// A chart as a self-contained SVG file, for light and dark pages.
 enum SVGRenderer {
     static func render(_ drawing: any Drawing, width: Double = Canvas.pageWidth, hasTitle: Bool = true)

@@ -1,3 +1,4 @@
+import Analysis
 import Foundation
 
 /// A linear axis with round ends and round ticks.

@@ -1,3 +1,5 @@
+import Analysis
+
 /// A chart as a TikZ picture. It is set in the fonts of the paper, at 7 and 8 points whatever its width.
 enum TikZRenderer {
     /// A text of 8 points is then about as wide as the layouts expect of one of 13 pixels.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Quality against the cost of a video, for variants that differ in cost.

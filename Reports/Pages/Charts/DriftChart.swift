@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Curves along the video: a measure over seconds with its confidence band, and the motion of the same models beside it.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// A distance against 1/N, with the line that extrapolates it to infinitely many videos.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// The variants that differ only in the factors of a chart's axes.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// A grid of values with their confidence intervals. Differences are better to the right; means have a numeric axis.

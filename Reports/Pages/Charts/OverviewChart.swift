@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// All systems over all metrics at a glance: a row for each metric, better to the right.

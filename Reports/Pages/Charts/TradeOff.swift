@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Motion against consistency, for the variants of a sweep of settings. Many settings gain one by losing the other.

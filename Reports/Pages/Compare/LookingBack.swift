@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// What a co-author needs to know about two experiments whose shared videos are identical: a paired comparison of these would

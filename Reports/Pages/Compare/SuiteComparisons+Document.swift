@@ -1,3 +1,5 @@
+import Analysis
+
 extension SuiteComparisons {
     /// Short enough for a pull request if there is a gate.
     package var summary: Document { document { $0.gate?.document.blocks ?? $0.comparison.document.blocks } }

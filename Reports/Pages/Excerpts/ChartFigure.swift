@@ -1,3 +1,5 @@
+import Analysis
+
 /// A chart for a paper. Its title is in the caption.
 package struct ChartFigure: Excerpt {
     private let drawing: any Drawing

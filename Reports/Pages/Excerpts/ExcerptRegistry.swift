@@ -1,3 +1,5 @@
+import Analysis
+
 /// What is known of a test set before it has results.
 package struct ResultOutline {
     /// What only a plan tells. The defaults rule nothing out.

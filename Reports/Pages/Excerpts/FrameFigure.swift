@@ -1,3 +1,5 @@
+import Analysis
+
 /// The qualitative figure of a paper: for each sample its prompt, and a row for each variant with the input image and frames.
 ///
 /// The images are files of their own, and the texts are set by the document.

@@ -1,3 +1,5 @@
+import Analysis
+
 /// The means as a paper prints them: a row for each variant, its levels, and a group of columns for each test set.
 struct PlainResultsTable {
     /// A column of numbers.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// The samples of a frame figure, and how they were chosen.

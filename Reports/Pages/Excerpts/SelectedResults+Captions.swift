@@ -1,3 +1,5 @@
+import Analysis
+
 // The captions and notes of plain tables.
 extension SelectedResults {
     /// Completes the caption of a plain table, and gives it the caveats of its scope.

@@ -1,3 +1,5 @@
+import Analysis
+
 /// The reports of some test sets under one selection. Single tables and figures are taken from them.
 package struct SelectedResults {
     package struct Suite {

@@ -1,3 +1,4 @@
+import Analysis
 import Files
 
 /// The tables of one name, with what a reader needs to know about their data.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Where a variant gains or loses most, or where a single model is weakest.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// What each factor does. A variant's gains and losses are one finding.

@@ -1,3 +1,5 @@
+import Analysis
+
 /// One statement about a run: a line of the first page.
 package struct Finding {
     package enum Kind: String {

@@ -1,3 +1,5 @@
+import Analysis
+
 // MARK: - Pictures
 
 extension FirstPage {

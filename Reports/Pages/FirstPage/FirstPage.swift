@@ -1,3 +1,5 @@
+import Analysis
+
 /// The first page of a report, for one suite or all suites of a sweep.
 ///
 /// The kind of experiment decides its outline, and the tests decide only its words. After any problem that invalidates the numbers:

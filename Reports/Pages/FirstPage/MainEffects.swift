@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// The main effects of a factorial ablation, with the signs of `--table effects`: what each component adds.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 // What the marks, arrows and caveats below the table say.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// The table of a page: its main metrics and variants, with a verdict in each cell.

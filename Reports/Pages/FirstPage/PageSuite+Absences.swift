@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 // Findings about factors that were not shown to make a difference.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 // Findings that qualify the numbers: what failed, what was not scored alike, and leads that static videos may explain.

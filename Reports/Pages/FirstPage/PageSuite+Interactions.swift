@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 // Where the effect of one factor depends on another. Only a significant interaction counts: an effect that is significant at

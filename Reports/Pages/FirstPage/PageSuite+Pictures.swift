@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 // MARK: - The chart

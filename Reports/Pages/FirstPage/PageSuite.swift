@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// The part of one suite's report that a page shows. Marks, findings, categories and the chart all read it, so they agree.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// The answer to “did I reproduce the paper?”: each table of ConsistI2V's paper with our values beside the published ones.

@@ -1,3 +1,5 @@
+import Analysis
+
 /// The end of the first page: what was varied, what failed, and how to repeat the run.
 struct SetUp {
     let suites: [PageSuite]

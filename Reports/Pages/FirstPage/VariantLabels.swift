@@ -1,3 +1,5 @@
+import Analysis
+
 /// The names of variants, and the levels in which they differ. A variant has the same name on every page and in every table.
 package struct VariantLabels {
     /// A row or column of the main table that shows the level of each variant in a factor.

@@ -1,3 +1,5 @@
+import Analysis
+
 /// What the gallery draws under a video. It stays small for thousands of videos, and for long ones.
 struct GalleryTimeline: Encodable {
     struct Event: Encodable {

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Tables in the layout of a paper, filled from one or several runs.

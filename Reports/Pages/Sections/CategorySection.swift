@@ -1,3 +1,5 @@
+import Analysis
+
 /// Category × metric for each model, then category × model and a chart for each metric.
 struct CategorySection: ReportSection {
     let context: ReportContext

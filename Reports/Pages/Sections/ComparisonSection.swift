@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Whether systems differ: one column for each pair, one row for each metric.

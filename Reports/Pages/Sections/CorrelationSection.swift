@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Whether metrics say the same about videos: a matrix of all pairs.

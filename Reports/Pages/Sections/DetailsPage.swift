@@ -1,3 +1,5 @@
+import Analysis
+
 /// A part of the details. Its blocks are empty if the report has nothing to show there.
 protocol ReportSection {
     var context: ReportContext { get }

@@ -1,3 +1,5 @@
+import Analysis
+
 /// What was found in the pixels. It follows the summary table.
 struct EventSection: ReportSection {
     let context: ReportContext

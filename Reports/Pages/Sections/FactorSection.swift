@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// What the section about the factors and its files are called. Ablations, grids and checkpoints keep the names that papers and

@@ -1,3 +1,4 @@
+import Analysis
 import Foundation
 
 /// Metrics and scores that are absent on purpose or for want of a file. Metrics that lack the same share a row.

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// What people said in a blind study: the paper's table, agreement, and which metrics agree with them.

@@ -1,3 +1,5 @@
+import Analysis
+
 struct ProvenanceSection: ReportSection {
     let context: ReportContext
 

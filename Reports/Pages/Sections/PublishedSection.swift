@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Tables of papers with our values above theirs.

@@ -1,3 +1,5 @@
+import Analysis
+
 extension SettingsSummary {
     /// Empty for finished videos without factors.
     var paragraph: [Block] {

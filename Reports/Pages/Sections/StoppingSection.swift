@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// The comparisons that the run waited for, and its rule.

@@ -1,3 +1,5 @@
+import Analysis
+
 /// For each factor and metric with an undecided comparison: what is ruled out.
 struct UndecidedSection: ReportSection {
     let context: ReportContext

@@ -1,3 +1,4 @@
+import Analysis
 import Statistics
 
 /// Explains the verdicts and p values that a table has.

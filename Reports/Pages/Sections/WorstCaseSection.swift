@@ -1,3 +1,4 @@
+import Analysis
 import Files
 import Records
 import Statistics

@@ -3,8 +3,10 @@ import Checkpoints
 import Downloads
 import Foundation
 import Hashing
-@_exported import Metrics
-@_exported import Reports
+import Metrics
+import Planning
+import Reports
+import Running
 import Statistics
 import Store
 import Tensor

@@ -3,6 +3,10 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Planning
+import Reports
+import Results
+import Running
 import Store
 import Tensor
 

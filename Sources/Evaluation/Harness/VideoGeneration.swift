@@ -2,6 +2,8 @@ import Checkpoints
 import Foundation
 import Generators
 import Media
+import Planning
+import Running
 
 /// Makes one video from an image and a prompt.
 ///

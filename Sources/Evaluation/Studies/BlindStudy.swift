@@ -1,4 +1,4 @@
-import Reports
+import Analysis
 import Store
 
 /// A blind study: what is shown to whom. It is stored with the answers and never shown to raters.

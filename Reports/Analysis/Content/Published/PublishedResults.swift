@@ -149,9 +149,11 @@ public struct PublishedTable: Sendable, Codable, Equatable {
     public var suites: Set<String> { Set(columns.compactMap(\.suite) + [suite].compactMap { $0 }) }
 
     /// What `--table` calls it.
-    var fileName: String { FileSlug.text("\(source == "consisti2v" ? "paper" : source)-table-\(number)") }
+    package var fileName: String {
+        FileSlug.text("\(source == "consisti2v" ? "paper" : source)-table-\(number)")
+    }
 
-    var isAblation: Bool { rows.contains { $0.toggles != nil } }
+    package var isAblation: Bool { rows.contains { $0.toggles != nil } }
 
     /// The name of the row over all categories.
     public static let allCategories = "All"

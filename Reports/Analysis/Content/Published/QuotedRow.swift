@@ -6,14 +6,14 @@ package struct QuotedRow: Sendable, Equatable {
     /// With the digits that the paper prints, by the id of the column.
     package var values: [String: String] = [:]
     /// Where it is printed; nil for a row that the user has copied.
-    var source: String?
+    package var source: String?
 
     /// The id of the column of seconds per video.
     package static let seconds = "seconds"
 
     package init(_ name: String) { self.name = name }
 
-    init(_ row: PublishedTable.Row, of table: PublishedTable) {
+    package init(_ row: PublishedTable.Row, of table: PublishedTable) {
         name = row.name
         values = row.facts ?? [:]
         for column in table.columns {

@@ -1,6 +1,9 @@
 import Foundation
 import Metrics
+import Planning
 import Reports
+import Results
+import Running
 import Store
 import Tensor
 

@@ -3,6 +3,8 @@ import Checkpoints
 import Downloads
 import Hashing
 import Metrics
+import Planning
+import Running
 import Store
 import Tensor
 

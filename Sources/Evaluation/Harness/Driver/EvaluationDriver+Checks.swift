@@ -1,6 +1,9 @@
 import Checkpoints
 import Foundation
+import Metrics
+import Planning
 import Reports
+import Running
 import Store
 import Tensor
 

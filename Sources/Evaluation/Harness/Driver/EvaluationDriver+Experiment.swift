@@ -1,5 +1,7 @@
 import Foundation
 import Hashing
+import Planning
+import Running
 import Store
 
 /// A sweep with all suites of its plan, also those that the command has not selected.

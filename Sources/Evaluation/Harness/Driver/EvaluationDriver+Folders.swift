@@ -1,6 +1,9 @@
 import Files
 import Foundation
+import Planning
 import Reports
+import Results
+import Running
 import Store
 
 extension EvaluationDriver {

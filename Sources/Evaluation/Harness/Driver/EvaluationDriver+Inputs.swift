@@ -1,4 +1,7 @@
+import Planning
 import Reports
+import Results
+import Running
 import Store
 import Tensor
 

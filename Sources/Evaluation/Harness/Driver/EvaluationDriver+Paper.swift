@@ -1,4 +1,5 @@
 import Reports
+import Results
 import Store
 
 extension EvaluationDriver {

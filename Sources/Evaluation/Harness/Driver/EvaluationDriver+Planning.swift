@@ -5,6 +5,9 @@ import Files
 import Foundation
 import Generators
 import Media
+import Planning
+import Results
+import Running
 import Store
 import Tensor
 

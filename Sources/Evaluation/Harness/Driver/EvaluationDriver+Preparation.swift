@@ -3,6 +3,9 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Planning
+import Results
+import Running
 import Store
 import Tensor
 import Workers

@@ -1,7 +1,10 @@
 import Checkpoints
 import Foundation
 import Hashing
+import Planning
 import Reports
+import Results
+import Running
 import Store
 import Tensor
 

@@ -1,5 +1,7 @@
 import Foundation
+import Planning
 import Reports
+import Results
 import Statistics
 import Store
 

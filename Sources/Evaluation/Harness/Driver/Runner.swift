@@ -4,7 +4,10 @@ import Generators
 import Hashing
 import Media
 import Metrics
+import Planning
 import Reports
+import Results
+import Running
 import Statistics
 import Store
 import Tensor

@@ -6,14 +6,14 @@ import Media
 
 /// Stands in for a public dataset that is not on this machine, so that `--dry-run` can count and estimate its work. It has as
 /// many samples as the release, with made-up inputs, and is never run.
-struct DatasetOutline: Suite {
-    let definition: SuiteDefinition
-    let samples: [Sample]
+package struct DatasetOutline: Suite {
+    package let definition: SuiteDefinition
+    package let samples: [Sample]
     /// Where the dataset was looked for; nil if no place was given.
     private let path: String?
 
     /// nil unless the task needs a dataset that is missing and whose size is known.
-    init?(insteadOf task: RunConfiguration.Task, suites: SuiteRegistry) throws {
+    package init?(insteadOf task: RunConfiguration.Task, suites: SuiteRegistry) throws {
         guard case .generate(let id, let path) = task, suites.ids.contains(id),
             path.flatMap(PathKind.init(at:)) == nil
         else { return nil }
@@ -39,16 +39,16 @@ struct DatasetOutline: Suite {
         }
     }
 
-    var hash: String { SHA256.hex(of: "outline of \(id) \(version)".utf8) }
+    package var hash: String { SHA256.hex(of: "outline of \(id) \(version)".utf8) }
 
-    func firstFrame(of sample: Sample) throws -> RGBImage { Self.image }
+    package func firstFrame(of sample: Sample) throws -> RGBImage { Self.image }
 
-    func start(inClipOf sample: Sample) throws -> Int { 0 }
+    package func start(inClipOf sample: Sample) throws -> Int { 0 }
 
     private static let image = RGBImage(
         width: 64, height: 64, pixels: .init(repeating: 0, count: 64 * 64 * 3))
 
-    var warning: String {
+    package var warning: String {
         let place = path.map { "is not at \($0)" } ?? "was not given with --data"
         return "the dataset \(title) \(place), so the counts are those of its release; "
             + "see `i2vbench suite fetch \(id)`"

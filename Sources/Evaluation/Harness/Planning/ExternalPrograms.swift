@@ -31,10 +31,15 @@ public final class ExternalPrograms: Sendable {
     public init() {}
 
     /// The databases that tell which code has made the stored results.
-    struct Sources: Sendable {
+    package struct Sources: Sendable {
         /// Paths. The first is the command's own. Others are passed over if they are damaged, and so are their results.
-        var stores: [String]
-        var declaresEdits = false
+        package var stores: [String]
+        package var declaresEdits = false
+
+        package init(stores: [String], declaresEdits: Bool = false) {
+            self.stores = stores
+            self.declaresEdits = declaresEdits
+        }
 
         fileprivate func read() throws -> ProgramHistory {
             var records: [ProgramRecord] = []
@@ -87,7 +92,7 @@ public final class ExternalPrograms: Sendable {
     }
 
     /// - Parameter key: `ProgramRecord.key`
-    func codes(withKey key: String) -> [ProgramCode] {
+    package func codes(withKey key: String) -> [ProgramCode] {
         let codes = generators.withLock { $0.values.map(\.code) } + judges.withLock { $0.values.map(\.code) }
         return codes.filter { $0.key == key }
     }

@@ -5,12 +5,12 @@ import Media
 import Store
 
 /// What the generators of a plan will be given, and what is wrong with it.
-struct GeneratorInputs {
+package struct GeneratorInputs {
     private let resolved: ResolvedPlan
     /// Reads input images; nil where no store may record a crash.
     private let decoder: GuardedDecoder?
 
-    init(_ resolved: ResolvedPlan, decoder: GuardedDecoder?) {
+    package init(_ resolved: ResolvedPlan, decoder: GuardedDecoder?) {
         self.resolved = resolved
         self.decoder = decoder
     }
@@ -25,7 +25,7 @@ struct GeneratorInputs {
     }
 
     /// The first videos of the first generator.
-    var firstRequests: [RequestPreview] {
+    package var firstRequests: [RequestPreview] {
         let models = generating.filter { $0.system.isControl != true }
         guard let source = models.first ?? generating.first, let seed = resolved.plan.seeds.first else {
             return []

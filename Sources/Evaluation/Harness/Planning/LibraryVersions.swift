@@ -1,8 +1,8 @@
+import Analysis
 import Foundation
 import Generators
 import Hashing
 import Media
-import Reports
 import Statistics
 import Store
 import Tensor
@@ -36,7 +36,7 @@ package struct LibraryVersions: Sendable, Hashable, Codable {
     }
 
     /// Such as `FFmpeg 6.1.1, x264 164 r3108, FFTW 3.3.10, OpenBLAS 0.3.26`.
-    var text: String {
+    package var text: String {
         Self.libraries.map { "\($0.key) \(self[keyPath: $0.value].joined(separator: " and "))" }
             .joined(separator: ", ")
     }
@@ -69,7 +69,7 @@ extension RunRecord {
 
 extension ResolvedPlan {
     /// Records the plan with this machine's libraries. A run that is resumed also keeps those of its earlier results.
-    func register(in store: Store, _ environment: RunEnvironment) throws -> Int64 {
+    package func register(in store: Store, _ environment: RunEnvironment) throws -> Int64 {
         var request = try request(environment)
         let earlier = try store.run(of: request).map(store.run)
         if earlier?.state != .finished {
@@ -83,7 +83,7 @@ extension ResolvedPlan {
     }
 
     /// The checks of earlier runs with the same weights and device, whose results may be reused without running a network.
-    func deviceChecks(in store: Store) throws -> [DeviceComparison] {
+    package func deviceChecks(in store: Store) throws -> [DeviceComparison] {
         let device = Compute.current.device
         guard device != .cpu else { return [] }
         func networks(of plan: RunPlan) -> [NetworkWeights] { plan.metrics.flatMap { $0.components ?? [] } }

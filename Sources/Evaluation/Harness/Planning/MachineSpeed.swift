@@ -4,9 +4,11 @@ import Synchronization
 import Tensor
 
 /// Finds out how fast this machine is now, by trying small pieces of work.
-final class MachineSpeed {
+package final class MachineSpeed {
     /// Operations a second of every round so far, and what all rounds took.
     private var trials: [Compute: (rates: [Double], seconds: Double)] = [:]
+
+    package init() {}
     /// A device's trial builds sessions, so all test sets of a command share it. Threads and CPU kernels play no part in it.
     private static let deviceRates = Mutex<[Device: [Precision: Double]]>([:])
 
@@ -18,7 +20,7 @@ final class MachineSpeed {
     /// of that time, and half a second at most.
     ///
     /// - Throws: `AcceleratorError` of a device that does not answer.
-    func seconds(for operations: Double, _ compute: Compute) throws -> Double {
+    package func seconds(for operations: Double, _ compute: Compute) throws -> Double {
         guard operations > 0 else { return 0 }
         guard compute.device == .cpu else { return try operations / Self.deviceRate(compute) }
         guard operations >= Self.fewestOperations else { return operations / Self.typicalRate }
@@ -69,7 +71,7 @@ final class MachineSpeed {
     }
 
     /// Of videos of so many frames, from the first frames of a file that is decoded so many times at once. Throws: `MediaError`.
-    static func secondsPerPixel(decoding path: String, frames: Int, lanes: Int) throws -> Double {
+    package static func secondsPerPixel(decoding path: String, frames: Int, lanes: Int) throws -> Double {
         // The first reader of a process loads the codecs.
         _ = try MediaDecoder().head(of: path)
         let each = try Parallel.map(lanes, lanes: lanes) { _ in

@@ -1,7 +1,7 @@
+import Analysis
 import Benchmarks
 import Generators
 import Media
-import Reports
 import Tensor
 
 extension PlanOption {

@@ -1,9 +1,9 @@
+import Analysis
 import Benchmarks
 import Files
 import Generators
 import Hashing
 import Media
-import Reports
 
 // What is known about the scores before the first video.
 extension PlanResolver {
@@ -80,7 +80,7 @@ extension PlanResolver {
 
 extension PixelStorage {
     /// nil for a kind of file that can hold several.
-    init?(nameOf path: String) {
+    package init?(nameOf path: String) {
         switch path.split(separator: ".").last?.lowercased() {
         case "mp4", "m4v", "webm", "webp": self = .compressed
         case "npy", "npz", "png", "apng": self = .lossless
@@ -96,14 +96,14 @@ extension PixelStorage {
 }
 
 extension RunPlan {
-    func metricIDs(reading input: MetricInput) -> [String] {
+    package func metricIDs(reading input: MetricInput) -> [String] {
         metrics.filter { $0.neededInputs.contains(input) }.map(\.id)
     }
 
-    var encodesLosslessly: Bool { [VideoEncoding.ffv1, .pngFolder].map(\.label).contains(encoding) }
+    package var encodesLosslessly: Bool { [VideoEncoding.ffv1, .pngFolder].map(\.label).contains(encoding) }
 
     /// nil unless generated videos are compressed, and compared with finished ones that are not.
-    var storageAdvice: String? {
+    package var storageAdvice: String? {
         let lossless = systems.indices.filter { pixelStorage?[$0] == .lossless }.map { systems[$0].title }
         guard !lossless.isEmpty, !encodesLosslessly,
             systems.contains(where: { $0.kind == .generated && $0.competes })
@@ -127,5 +127,5 @@ extension RunPlan {
 
 extension String {
     /// Reports add the full stop of a note themselves.
-    var withoutFullStop: String { hasSuffix(".") ? String(dropLast()) : self }
+    package var withoutFullStop: String { hasSuffix(".") ? String(dropLast()) : self }
 }

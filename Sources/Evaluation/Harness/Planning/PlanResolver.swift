@@ -1,3 +1,4 @@
+import Analysis
 import Benchmarks
 import Checkpoints
 import Files
@@ -6,7 +7,6 @@ import Generators
 import Hashing
 import Media
 import Metrics
-import Reports
 import Store
 import Tensor
 
@@ -16,15 +16,15 @@ public struct PlanResolver: Sendable {
     let locator: WeightLocator
     let programs: ExternalPrograms
     let store: String?
-    var programSources: ExternalPrograms.Sources
+    package var programSources: ExternalPrograms.Sources
     /// Networks of an earlier plan with the same weights, which may be loaded.
-    var networks: FeatureExtractors?
+    package var networks: FeatureExtractors?
     /// Takes the place of a missing dataset in a dry run.
-    var outline: DatasetOutline?
+    package var outline: DatasetOutline?
     /// The results folder that `store` belongs to.
-    var folder: ResultFolder?
+    package var folder: ResultFolder?
     /// Whether random weights take the place of the generators' official ones, which are still to be downloaded.
-    var hasStandInGenerators = false
+    package var hasStandInGenerators = false
 
     /// - Parameters:
     ///   - programs: those of the user's that have been asked already what they are.
@@ -195,7 +195,7 @@ public struct PlanResolver: Sendable {
 
 extension RunConfiguration {
     /// Datasets keep the metrics of their protocols, and a run that stops early has no distribution metrics.
-    var addsMainMetrics: Bool { metrics == nil && untilDecided.isEmpty && task.suite == "folder" }
+    package var addsMainMetrics: Bool { metrics == nil && untilDecided.isEmpty && task.suite == "folder" }
 }
 
 extension Collection {
@@ -211,17 +211,17 @@ extension Compute {
     }
 
     /// The settings of the metrics' networks, which compute in Float32 on a device unless `TensorCores` lists them.
-    var scoring: Compute {
+    package var scoring: Compute {
         var compute = self
         if device != .cpu { compute.precision = .float32 }
         return compute
     }
 
     /// What the kernels of new results are recorded as.
-    var kernels: String { device == .cpu ? "\(tier)" : device.kind }
+    package var kernels: String { device == .cpu ? "\(tier)" : device.kind }
 }
 
 extension Device {
     /// The name without the number: all GPUs of a machine compute alike.
-    var kind: String { String(name.prefix { $0 != ":" }) }
+    package var kind: String { String(name.prefix { $0 != ":" }) }
 }

@@ -1,12 +1,12 @@
+import Analysis
 import Benchmarks
 import Foundation
 import Media
 import Metrics
-import Reports
 import Store
 
 /// Everything that a plan would skip or fail on, as far as that is known before the first video.
-struct PlanWarnings {
+package struct PlanWarnings {
     private let resolved: ResolvedPlan
     /// Ids of the metrics whose weights are about to be downloaded.
     private let awaited: [String]
@@ -15,13 +15,13 @@ struct PlanWarnings {
 
     private var plan: RunPlan { resolved.plan }
 
-    init(_ resolved: ResolvedPlan, awaiting awaited: [String] = [], decoder: GuardedDecoder?) {
+    package init(_ resolved: ResolvedPlan, awaiting awaited: [String] = [], decoder: GuardedDecoder?) {
         self.resolved = resolved
         self.awaited = awaited
         self.decoder = decoder
     }
 
-    var notices: [Notice] {
+    package var notices: [Notice] {
         get throws {
             let inputs =
                 try GeneratorInputs(resolved, decoder: decoder).warnings + missingVideos
@@ -59,7 +59,7 @@ struct PlanWarnings {
     }
 
     /// `a, b, c and 3 more`
-    static func listed(_ names: [String]) -> String {
+    package static func listed(_ names: [String]) -> String {
         names.prefix(3).joined(separator: ", ") + (names.count > 3 ? " and \(names.count - 3) more" : "")
     }
 
@@ -206,7 +206,7 @@ struct PlanWarnings {
     }
 
     /// Reference videos that cannot be opened or are too short, by their headers. Only a dry run takes the time for this.
-    static func ofReferenceVideos(_ resolved: ResolvedPlan) -> [String] {
+    package static func ofReferenceVideos(_ resolved: ResolvedPlan) -> [String] {
         let rate = resolved.plan.suite.settings.framesPerSecond
         let compared = resolved.plan.metrics.filter { $0.neededInputs.contains(.referenceSet) }
         let frames = compared.compactMap {

@@ -1,9 +1,9 @@
+import Analysis
 import Benchmarks
 import Files
-import Reports
 
 /// The systems of a plan with all that reports need to know of their design: models, factors and the baseline.
-struct PlannedDesign {
+package struct PlannedDesign {
     /// In the order of their levels.
     private(set) var systems: [PlannedSystem]
     /// What was guessed, and a baseline that takes no effect.
@@ -41,7 +41,7 @@ struct PlannedDesign {
     }
 
     /// By its name, by levels such as `cfg=7.5,steps=25`, by the value of its only factor, or by its folder.
-    static func variants(called name: String, among all: [System]) -> [System] {
+    package static func variants(called name: String, among all: [System]) -> [System] {
         let titles = all.withShortTitles.map(\.title)
         let assignments = name.split(separator: ",").map {
             $0.split(separator: "=", maxSplits: 1).map(String.init)

@@ -9,14 +9,14 @@ import Store
 ///
 /// A generated video has the inputs of its sample. A finished one may have its own: two systems' folders can hold other prompts
 /// or reference videos for the same sample.
-struct PlannedInputs {
+package struct PlannedInputs {
     private let resolved: ResolvedPlan
     private let members: [String: SampleRecord]
     private let own: [VideoPlace: Sample]
     private let clips: VideoPairs?
 
     /// - Parameter clips: takes the place of the plan's, which has them only if one of its metrics reads them.
-    init(_ resolved: ResolvedPlan, clips: VideoPairs? = nil) {
+    package init(_ resolved: ResolvedPlan, clips: VideoPairs? = nil) {
         self.resolved = resolved
         self.clips = clips ?? resolved.pairs
         members = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0) })
@@ -24,7 +24,7 @@ struct PlannedInputs {
     }
 
     /// The sample that all systems share.
-    func member(_ id: String) -> SampleRecord {
+    package func member(_ id: String) -> SampleRecord {
         guard let member = members[id] else {
             preconditionFailure("the run holds only samples of its plan, found \(id)")
         }
@@ -32,17 +32,17 @@ struct PlannedInputs {
     }
 
     /// The sample as this video has it.
-    func sample(of unit: RunUnit) -> Sample {
+    package func sample(of unit: RunUnit) -> Sample {
         own[resolved.plan.place(of: unit)] ?? member(unit.sample).sample
     }
 
-    func video(_ unit: RunUnit) -> VideoPairs.Video {
+    package func video(_ unit: RunUnit) -> VideoPairs.Video {
         VideoPairs.Video(
             sample: sample(of: unit), place: resolved.plan.place(of: unit), address: .init(unit),
             frames: unit.file?.frames)
     }
 
-    func inputs(of unit: RunUnit) -> RecordedInputs {
+    package func inputs(of unit: RunUnit) -> RecordedInputs {
         let shared = member(unit.sample)
         let sample = sample(of: unit)
         let place = resolved.plan.place(of: unit)
@@ -66,7 +66,7 @@ struct PlannedInputs {
     /// A video with all that its scores depend on.
     ///
     /// - Parameter content: SHA-256 of its file.
-    func scored(_ unit: RunUnit, at path: String, content: String) -> ScoredFile {
+    package func scored(_ unit: RunUnit, at path: String, content: String) -> ScoredFile {
         let isFound = resolved.plan.systems[unit.system].kind == .imported
         // A custom generator tells the rate of its arrays; other people's have the suite's.
         let rate = isFound ? nil : unit.file?.framesPerSecond
@@ -127,19 +127,19 @@ extension Suite {
 }
 
 /// One video with all that its scores can depend on.
-struct ScoredFile {
+package struct ScoredFile {
     /// SHA-256 of the file.
-    var content: String
+    package var content: String
     var assumedRate: Double?
-    var inputs: VideoInputs
+    package var inputs: VideoInputs
     /// Without folders and ending.
     var name: String
     /// The id of its sample.
     var sample: String
-    var frames: FrameSelection
-    var imageWindow: ImageWindow?
+    package var frames: FrameSelection
+    package var imageWindow: ImageWindow?
 
-    func key(for metric: MetricInfo) -> ScoreKey {
+    package func key(for metric: MetricInfo) -> ScoreKey {
         var read = inputs.restricted(to: metric.readInputs)
         if let imageWindow, metric.readsImageWindow { read.image? += " \(imageWindow.id)" }
         var key = ScoreKey(
@@ -150,7 +150,7 @@ struct ScoredFile {
     }
 
     /// The key of the reason why a metric skips it.
-    func keyOfSkip(for metric: MetricInfo) -> ScoreKey {
+    package func keyOfSkip(for metric: MetricInfo) -> ScoreKey {
         var key = key(for: metric)
         key.sample = sample
         return key

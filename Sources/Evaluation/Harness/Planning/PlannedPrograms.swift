@@ -3,20 +3,20 @@ import Metrics
 import Store
 
 /// A variant of a custom model, or a custom metric, as a stored plan has it.
-struct PlannedProgram: Sendable, Hashable, Codable {
+package struct PlannedProgram: Sendable, Hashable, Codable {
     /// The id of the variant or metric.
-    var user: String
+    package var user: String
     /// `ProgramRecord.key`
-    var key: String
+    package var key: String
     /// For the report.
-    var notes: [String]
+    package var notes: [String]
 }
 
 extension ResolvedPlan {
-    struct Program {
+    package struct Program {
         /// The id of the variant or metric.
-        var user: String
-        var code: ProgramCode
+        package var user: String
+        package var code: ProgramCode
         /// `videos` or `scores`
         var results: String
         var warnings: [String]
@@ -40,7 +40,7 @@ extension ResolvedPlan {
         }
     }
 
-    var programs: [Program] {
+    package var programs: [Program] {
         let models = sources.compactMap { source in
             source.custom.map {
                 Program(user: source.system.id, code: $0.code, results: "videos", warnings: $0.warnings)
@@ -52,18 +52,18 @@ extension ResolvedPlan {
         return models + metrics
     }
 
-    var plannedPrograms: [PlannedProgram]? {
+    package var plannedPrograms: [PlannedProgram]? {
         let planned = programs.map { PlannedProgram(user: $0.user, key: $0.code.key, notes: $0.notes) }
         return planned.isEmpty ? nil : planned
     }
 
     /// What to say before the first video.
-    var programWarnings: [String] {
+    package var programWarnings: [String] {
         programs.flatMap(\.notes).uniqued()
     }
 
     /// Names the files that were edited while processes went on with the old ones.
-    var editsSincePlanning: [String] {
+    package var editsSincePlanning: [String] {
         let edits = programs.compactMap { program -> String? in
             let files = program.code.changedFiles
             guard !files.isEmpty else { return nil }
@@ -74,7 +74,7 @@ extension ResolvedPlan {
     }
 
     /// Whether the scores of custom metrics in another database were made by the code that this plan runs.
-    func hasSameJudges(asStoreAt path: String) -> Bool {
+    package func hasSameJudges(asStoreAt path: String) -> Bool {
         guard !judges.isEmpty else { return true }
         guard let records = try? Store(path: path, access: .readOnly).programs() else { return false }
         return judges.allSatisfy { $0.code.adopt(records) }
@@ -83,12 +83,12 @@ extension ResolvedPlan {
 
 extension Store {
     /// Records what a program has loaded. This comes before any of its results.
-    func save(_ code: ProgramCode) throws {
+    package func save(_ code: ProgramCode) throws {
         try code.save { try save($0.record, packages: $0.packages) }
     }
 
     /// Records which stored results a plan's programs go on with.
-    func saveCode(of resolved: ResolvedPlan) throws {
+    package func saveCode(of resolved: ResolvedPlan) throws {
         let codes = resolved.programs.map(\.code)
         guard let edits = codes.first?.harmlessEdits else { return }
         try together {

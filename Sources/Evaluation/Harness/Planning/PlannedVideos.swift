@@ -1,12 +1,14 @@
 import Store
 
 /// The videos that the plans of one command generate, so that estimates count a shared video once.
-struct PlannedVideos {
+package struct PlannedVideos {
     /// The videos of a plan that earlier plans generate, and the scores that those compute for them.
-    struct Shared {
-        var units: [RunUnit] = []
+    package struct Shared {
+        package var units: [RunUnit] = []
         /// Metric columns by `RunUnit.video`.
-        var scores: [Int64: Set<String>] = [:]
+        package var scores: [Int64: Set<String>] = [:]
+
+        package init() {}
     }
 
     private struct Video {
@@ -17,12 +19,14 @@ struct PlannedVideos {
 
     private var scores: [GenerationKey: Set<String>] = [:]
 
-    mutating func add(_ resolved: ResolvedPlan) throws {
+    package init() {}
+
+    package mutating func add(_ resolved: ResolvedPlan) throws {
         let columns = Set(resolved.metrics.map { resolved.planned($0).column })
         for video in try Self.videos(of: resolved) { scores[video.key, default: []].formUnion(columns) }
     }
 
-    func units(sharedWith resolved: ResolvedPlan) throws -> Shared {
+    package func units(sharedWith resolved: ResolvedPlan) throws -> Shared {
         var shared = Shared()
         guard !scores.isEmpty else { return shared }
         for video in try Self.videos(of: resolved) {

@@ -19,7 +19,7 @@ extension FeatureExtractors {
     }
 
     /// The networks and weights that a metric needs; none for metrics of pixels alone.
-    func weights(of metric: MetricDescriptor) throws -> [NetworkWeights] {
+    package func weights(of metric: MetricDescriptor) throws -> [NetworkWeights] {
         try metric.allFeatures.reduce(into: []) { found, key in
             guard let weights = try weightIdentity(for: key) else { return }
             let network = NetworkWeights(extractor: key.extractor, version: Self.version, weights: weights)

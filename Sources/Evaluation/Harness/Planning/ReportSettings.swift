@@ -1,5 +1,5 @@
+import Analysis
 import Metrics
-import Reports
 
 /// The options of a run that change its report, but none of its videos or scores.
 package struct ReportSettings: Sendable, Hashable, Codable {

@@ -1,10 +1,10 @@
+import Analysis
 import Benchmarks
 import Foundation
 import Generators
 import Hashing
 import Media
 import Metrics
-import Reports
 import Store
 import Tensor
 import Workers
@@ -25,13 +25,13 @@ public struct PlannedSystem: Sendable {
     package var negativePrompt = ""
     package var cost: GenerationCost?
     /// Equal for the variants of one generator, which share their loaded networks; nil for a system that shares none.
-    var model: Int?
+    package var model: Int?
     /// nil unless a program of the user's generates its videos.
-    private(set) var custom: ExternalGenerator?
+    package private(set) var custom: ExternalGenerator?
     /// nil unless it generates its videos.
-    private(set) var abilities: GeneratorAbilities?
+    package private(set) var abilities: GeneratorAbilities?
     /// The frame rate of real clips that are cut for a model; nil for the test set's.
-    var realClipRate: Double?
+    package var realClipRate: Double?
     private var format: VideoFormat?
     private var firstFrameCheck: FirstFrameCheck?
     /// What the first frames of its finished videos have shown to be wrong.
@@ -65,13 +65,13 @@ public struct PlannedSystem: Sendable {
     }
 
     /// Whether networks in this process generate its videos. A control has none.
-    var isBundledModel: Bool {
+    package var isBundledModel: Bool {
         guard case .generator = producer else { return false }
         return custom == nil && system.isControl != true
     }
 
     /// Frames, width and height of its videos, where they are known before they are made.
-    var size: (frames: Int, width: Int, height: Int)? {
+    package var size: (frames: Int, width: Int, height: Int)? {
         cost.map { ($0.frames, $0.width, $0.height) } ?? format.map { ($0.frames, $0.width, $0.height) }
     }
 
@@ -121,7 +121,7 @@ package struct SystemVideos: Sendable {
         (self.name, self.videos) = (name, Dictionary(grouping: videos, by: \.sample))
     }
 
-    func readable(of samples: [String]) -> [ImportedSystem.Video] {
+    package func readable(of samples: [String]) -> [ImportedSystem.Video] {
         samples.flatMap { videos[$0] ?? [] }.filter { !$0.sha256.isEmpty }
     }
 
@@ -144,7 +144,7 @@ extension System {
     static let nameSetting = "system"
 
     /// Under which names its videos may be compared. Generated ones meet a named protocol if they have its form.
-    func comparisonProtocols(_ form: SuiteProtocol?) -> [String]? {
+    package func comparisonProtocols(_ form: SuiteProtocol?) -> [String]? {
         switch kind {
         case .reference: return nil
         case .imported:
@@ -187,34 +187,34 @@ public struct ResolvedPlan: Sendable {
     public var encoding: VideoEncoding
     package var reference = ReferenceSource.none
     /// nil unless a metric compares each video with its real clip.
-    var pairs: VideoPairs?
+    package var pairs: VideoPairs?
     /// Matches the real clips when only a row of an earlier command needs them.
-    var matchPairs: (@Sendable () throws -> VideoPairs)?
+    package var matchPairs: (@Sendable () throws -> VideoPairs)?
     /// Likewise for `RunPlan.imageWindows`.
-    var findImageWindows: (@Sendable () throws -> [ImageWindow?])?
+    package var findImageWindows: (@Sendable () throws -> [ImageWindow?])?
     /// What is known about the reference clips before the first video.
     var clipWarnings: [String] = []
     /// The finished videos of folders and manifests.
     package var videoTable = VideoTable([])
     /// Names the settings that do not take effect.
-    var settingWarnings: [String] = []
+    package var settingWarnings: [String] = []
     /// Whether the user chose the metrics, instead of taking the suite's.
-    var areMetricsChosen = false
+    package var areMetricsChosen = false
     /// Whether no real video is long enough for the reference clips of some variant.
     var hasOnlyShortReferences = false
     /// Whether the user said that there are no input images.
-    var excludesImages = false
+    package var excludesImages = false
     /// Paths of the stores of other results folders that have some of the same systems.
-    var relatedStores: [String] = []
+    package var relatedStores: [String] = []
     /// The device checks of the other stores that it takes scores or features from.
-    var borrowedChecks: [DeviceComparison] = []
+    package var borrowedChecks: [DeviceComparison] = []
     /// By the hash of a generator: its name in the first suite of the command that has it. Its videos' folder has that name.
-    var firstNames: [String: String] = [:]
+    package var firstNames: [String: String] = [:]
     /// Other folders of the same results, from which the command restores deleted videos.
-    var spareFolders: [String] = []
+    package var spareFolders: [String] = []
     package var role = ExperimentRole.alone
     /// Positions of the systems that the command works on and answers for; nil for all.
-    var selectedSystems: Set<Int>?
+    package var selectedSystems: Set<Int>?
 
     package init(
         plan: RunPlan, suite: any Suite, members: [SampleRecord], sources: [PlannedSystem],
@@ -231,20 +231,20 @@ public struct ResolvedPlan: Sendable {
 
 extension ResolvedPlan {
     /// A metric as the plan lists it.
-    func planned(_ metric: any Metric) -> MetricInfo {
+    package func planned(_ metric: any Metric) -> MetricInfo {
         guard let found = plan.metrics.first(where: { $0.id == metric.descriptor.id }) else {
             preconditionFailure("the plan lists every metric, found \(metric.descriptor.id)")
         }
         return found
     }
 
-    func selects(system: Int) -> Bool { selectedSystems?.contains(system) ?? true }
+    package func selects(system: Int) -> Bool { selectedSystems?.contains(system) ?? true }
 
     /// Whether any videos are made, not found.
-    var makesVideos: Bool { plan.systems.contains { $0.kind != .imported } }
+    package var makesVideos: Bool { plan.systems.contains { $0.kind != .imported } }
 
     /// Where the file of a video is. Throws: `Reason.noVideo`.
-    func path(of unit: RunUnit, in store: Store) throws -> String {
+    package func path(of unit: RunUnit, in store: Store) throws -> String {
         guard case .files(let videos) = sources[unit.system].producer else {
             return unit.file.map { store.absolute($0.path) } ?? ""
         }
@@ -252,7 +252,7 @@ extension ResolvedPlan {
     }
 
     /// Whether a video was generated, and has to be generated again.
-    func hasLost(_ unit: RunUnit, in store: Store?) throws -> Bool {
+    package func hasLost(_ unit: RunUnit, in store: Store?) throws -> Bool {
         guard plan.systems[unit.system].kind != .imported, let file = unit.file,
             try store?.lacksFile(of: unit) == true
         else { return false }
@@ -260,7 +260,7 @@ extension ResolvedPlan {
     }
 
     /// SHA-256 of a video's file, as far as it is known without reading it.
-    func content(of unit: RunUnit) -> String? {
+    package func content(of unit: RunUnit) -> String? {
         guard case .files(let videos) = sources[unit.system].producer else { return unit.file?.sha256 }
         return videos.video(of: unit.sample, number: unit.seed)?.sha256
     }
@@ -268,19 +268,19 @@ extension ResolvedPlan {
     /// How many videos are scored at once.
     ///
     /// - Parameter jobs: what the user says; nil for as many as are good for this machine.
-    func lanes(_ jobs: Int?) -> Int {
+    package func lanes(_ jobs: Int?) -> Int {
         // Judges are asked one question at a time.
         judges.isEmpty ? Lanes.count(jobs: jobs, hasNetworks: hasNetworks) : 1
     }
 
     /// Whether any metric needs a network.
-    var hasNetworks: Bool { plan.metrics.contains { $0.components?.isEmpty == false } }
+    package var hasNetworks: Bool { plan.metrics.contains { $0.components?.isEmpty == false } }
 
-    var judges: [ExternalJudge] { metrics.compactMap { $0 as? ExternalJudge } }
+    package var judges: [ExternalJudge] { metrics.compactMap { $0 as? ExternalJudge } }
 
-    var customModels: [ExternalGenerator] { sources.compactMap(\.custom) }
+    package var customModels: [ExternalGenerator] { sources.compactMap(\.custom) }
 
-    func request(_ environment: RunEnvironment) throws -> RunRequest {
+    package func request(_ environment: RunEnvironment) throws -> RunRequest {
         var machine = environment.machine
         machine.accelerator = Compute.current.device.runner?.details
         var request = RunRequest(
@@ -314,7 +314,7 @@ extension VideoEncoding {
     }
 
     /// What file names of this encoding end in; empty for folders.
-    var fileExtension: String {
+    package var fileExtension: String {
         switch self {
         case .h264: "mp4"
         case .ffv1: "mkv"

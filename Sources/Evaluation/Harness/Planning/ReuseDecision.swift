@@ -4,11 +4,16 @@ import Store
 import Workers
 
 /// Says before the first video why the stored results of custom models and metrics are reused, or are not.
-struct ReuseDecision {
-    struct Work {
-        var plan: ResolvedPlan
+package struct ReuseDecision {
+    package struct Work {
+        package var plan: ResolvedPlan
         /// The videos that the command works on; nil for all.
-        var shard: [RunUnit]?
+        package var shard: [RunUnit]?
+
+        package init(plan: ResolvedPlan, shard: [RunUnit]? = nil) {
+            self.plan = plan
+            self.shard = shard
+        }
     }
 
     private struct Variant {
@@ -28,7 +33,7 @@ struct ReuseDecision {
 
     /// - Parameter paths: the databases whose videos the command would use. One that cannot be read is named elsewhere.
     /// - Throws: `WorkerError.rejected` if videos disprove `--keep-videos`, and others would be generated in spite of it.
-    init(_ work: [Work], stores paths: [String], keepsVideos: Bool) throws {
+    package init(_ work: [Work], stores paths: [String], keepsVideos: Bool) throws {
         self.keepsVideos = keepsVideos
         let hasModels = work.flatMap(\.plan.sources).contains { $0.custom?.code.hasResults == true }
         let stores = hasModels ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
@@ -73,7 +78,7 @@ struct ReuseDecision {
         return variant
     }
 
-    var warnings: [String] {
+    package var warnings: [String] {
         let changed = variants.filter { !$0.changes.isEmpty }
         var warnings = changed.grouped { [$0.program.name, "\($0.code.hasResults)"] + $0.changes }.map(
             warning)
@@ -119,7 +124,7 @@ struct ReuseDecision {
     }
 
     /// One for each model with stored videos.
-    var notes: [String] {
+    package var notes: [String] {
         variants.filter { $0.stored > 0 }.grouped(by: \.program.name).map { alike in
             let videos = CountText.text(alike.map(\.stored).reduce(0, +), "stored video")
             let paths = Set(alike.flatMap(\.code.files).map(\.path)).subtracting(

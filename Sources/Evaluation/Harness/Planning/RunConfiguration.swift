@@ -3,7 +3,6 @@ import Foundation
 import Generators
 import Media
 import Metrics
-import Reports
 import Store
 import Tensor
 import Workers
@@ -118,7 +117,7 @@ public struct RunConfiguration: Sendable {
     /// The same run with other systems, also in its command line.
     ///
     /// - Parameter names: empty for all.
-    func selecting(systems names: [String]) -> RunConfiguration {
+    package func selecting(systems names: [String]) -> RunConfiguration {
         var other = self
         other.onlySystems = names
         guard let words else { return other }
@@ -315,10 +314,10 @@ package enum SeedList {
 
 extension UInt64 {
     /// A seed as the store keeps it. SQLite's integers are signed, so seeds from 2⁶³ on become negative.
-    var stored: Int { Int(truncatingIfNeeded: self) }
+    package var stored: Int { Int(truncatingIfNeeded: self) }
 }
 
 extension RunUnit {
     /// The seed as the user wrote it.
-    var planSeed: UInt64 { UInt64(truncatingIfNeeded: seed) }
+    package var planSeed: UInt64 { UInt64(truncatingIfNeeded: seed) }
 }

@@ -1,7 +1,7 @@
+import Analysis
 import Checkpoints
 import Foundation
 import Media
-import Reports
 import Store
 
 /// What a run needs from its environment.
@@ -13,7 +13,7 @@ public struct RunEnvironment: Sendable {
     public var uptime: @Sendable () -> Double
     public var codeVersion: String
     /// Remembers which networks a device computes correctly.
-    var cache = WeightLocator.standard.cache
+    package var cache = WeightLocator.standard.cache
 
     public init(
         decoder: MediaDecoder = MediaDecoder(),

@@ -1,10 +1,10 @@
+import Analysis
 import Benchmarks
 import Checkpoints
 import Foundation
 import Generators
 import Hashing
 import Metrics
-import Reports
 import Store
 @_exported import Records
 
@@ -23,14 +23,14 @@ public struct RunPlan: Sendable, Hashable, Codable {
         /// Ids of metrics for which the samples of a category are not meant, by category.
         package var omits: [String: [String]]?
         /// The stride of the samples' reference clips; nil if the suite's protocol has none.
-        var clipStride: Int?
+        package var clipStride: Int?
         /// The name of a custom test set's folder or manifest, for the titles of reports.
         package var dataName: String?
         /// Those of `--categories`, for captions; nil for all. Not part of the plan's hash.
-        var chosenCategories: [String]?
+        package var chosenCategories: [String]?
 
         /// Whether the samples come from a manifest or folder of the user.
-        var areUserFiles: Bool { ["folder", "videos"].contains(id) }
+        package var areUserFiles: Bool { ["folder", "videos"].contains(id) }
     }
 
     public var suite: SuiteReference
@@ -60,13 +60,13 @@ public struct RunPlan: Sendable, Hashable, Codable {
     /// Why samples have no prompt although there is a file of prompts. Not part of the plan's hash.
     package var promptIssues: [String: String]?
     /// The manifest's column `group`, by sample; nil without one. Not part of the plan's hash.
-    var declaredGroups: [String: String]?
+    package var declaredGroups: [String: String]?
     /// Camera movements that only the path of one of a sample's videos asks for: the store keeps samples without paths.
     var movementsInPaths: [String: CameraMovement]?
     /// Hash of the inputs that single videos have instead of their sample's; nil if none does.
-    var ownInputsHash: String?
+    package var ownInputsHash: String?
     /// The file that `--prompts` names. Not part of the plan's hash.
-    var promptsFile: WatchedFile?
+    package var promptsFile: WatchedFile?
     /// The command line that repeats this run.
     public var command: String
     /// The same as words, which `reproduce` starts from; nil in plans of earlier versions.
@@ -88,9 +88,9 @@ public struct RunPlan: Sendable, Hashable, Codable {
     /// The reference set for set metrics, if any.
     public var reference: PlannedReference?
     /// nil unless the references are the samples' own videos, and in plans of earlier versions.
-    var cuts: CutRules?
+    package var cuts: CutRules?
     /// By the position of the system; nil if all metrics read whole input images.
-    var imageWindows: [ImageWindow?]?
+    package var imageWindows: [ImageWindow?]?
     /// Numbers of files found, used and left out. Not part of the plan's hash.
     public var files: FileCounts?
     /// What identifies the real clip of each sample, for metrics of pairs. Not part of the plan's hash.
@@ -98,26 +98,26 @@ public struct RunPlan: Sendable, Hashable, Codable {
     /// Why videos have no real clip; see `VideoPairs.gaps`.
     var clipGaps: [String: [String: [String]]]?
     /// How the copy of a dataset differs from its release. Not part of the plan's hash.
-    var datasetWarnings: [String]?
+    package var datasetWarnings: [String]?
     /// Positions of the systems with videos that do not start from their input images. Not part of the plan's hash.
     package var wrongStarts: [Int]?
     /// What planning has found about the scores; nil in plans of earlier versions. Not part of the plan's hash.
-    var facts: [ScoreFact]?
+    package var facts: [ScoreFact]?
     /// Of finished videos, by the position of their system. Not part of the plan's hash.
-    var pixelStorage: [Int: PixelStorage]?
+    package var pixelStorage: [Int: PixelStorage]?
     /// Which frames are scored; nil for the defaults.
-    var frames: PlannedFrames?
+    package var frames: PlannedFrames?
     /// What the files' headers have shown about frame rates and sizes. Not part of the plan's hash.
-    var frameNotes: [String]?
+    package var frameNotes: [String]?
     /// True if some videos of the reference set state no frame rate. Not part of the plan's hash.
-    var isReferenceRateUnknown: Bool?
+    package var isReferenceRateUnknown: Bool?
     /// What was guessed about the models and their factors; nil in plans of earlier versions, which recorded no guesses. Not part of
     /// the plan's hash.
-    var designNotes: [String]?
+    package var designNotes: [String]?
     /// The custom models and metrics; nil without any, and in plans of earlier versions. Not part of the plan's hash.
-    var programs: [PlannedProgram]?
+    package var programs: [PlannedProgram]?
     /// nil if the user or a dataset has chosen the metrics, and in plans of earlier versions. Not part of the plan's hash.
-    var defaultMetrics: DefaultMetrics?
+    package var defaultMetrics: DefaultMetrics?
     /// What to tell the user before the run starts, but not the readers of its report. Not stored.
     package var notices: [String] = []
 
@@ -194,7 +194,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
     }
 
     /// Identities that a metric's scores may have been stored under when the same weights counted as others.
-    func formerIdentities(of metric: MetricInfo) -> [String] {
+    package func formerIdentities(of metric: MetricInfo) -> [String] {
         if let former = metric.formerComponent {
             var earlier = metric
             earlier.components = [former.component]
@@ -221,10 +221,10 @@ extension RunPlan.SuiteReference {
     private var isDatasetOfPaper: Bool { SuiteDefinition.datasetsOfPaper.contains(id) }
 
     /// Whether this is UCF-101 or MSR-VTT before they had reference clips. Stored runs and sample lists keep that protocol.
-    var isSuperseded: Bool { isDatasetOfPaper && clipStride == nil }
+    package var isSuperseded: Bool { isDatasetOfPaper && clipStride == nil }
 
     /// Which frames of the samples' videos are the reference, for suites whose versions differ in that.
-    var referenceClips: String? {
+    package var referenceClips: String? {
         guard let clipStride else {
             return isSuperseded ? "from frame 0 at stride 1 (superseded protocol)" : nil
         }
@@ -275,7 +275,7 @@ extension RunPlan {
     public var videoCount: Int { systems.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
 
     /// Whether the networks of another plan's metrics have the same weights and arithmetic.
-    func scoresAlike(_ other: RunPlan) -> Bool {
+    package func scoresAlike(_ other: RunPlan) -> Bool {
         let differsInArithmetic = networks.contains { own in
             other.networks.contains { $0.extractor == own.extractor && $0.arithmetic != own.arithmetic }
         }
@@ -286,7 +286,7 @@ extension RunPlan {
     private var networks: [NetworkWeights] { metrics.flatMap { $0.components ?? [] } }
 
     /// The exceptions from `scoringArithmetic`, such as `dino_vitb16 in tf32-cuda`; nil without any.
-    var networkArithmetic: String? {
+    package var networkArithmetic: String? {
         let exceptions = Self.ownArithmetic(of: networks)
         return exceptions.isEmpty ? nil : exceptions.joined(separator: ", ")
     }
@@ -302,7 +302,7 @@ extension RunPlan {
     }
 
     /// The camera movement that a sample asks for.
-    func movement(of sample: Sample) -> CameraMovement? {
+    package func movement(of sample: Sample) -> CameraMovement? {
         movementsInPaths?[sample.id] ?? sample.requestedMovement
     }
 
@@ -364,10 +364,12 @@ extension RunPlan {
 
 extension MetricInfo {
     /// What the metric reads beside the video. Plans of earlier versions do not say.
-    var neededInputs: [MetricInput] { inputs ?? (try? MetricRegistry.metric(id).descriptor.inputs) ?? [] }
+    package var neededInputs: [MetricInput] {
+        inputs ?? (try? MetricRegistry.metric(id).descriptor.inputs) ?? []
+    }
 
     /// What its scores depend on beside the video. A custom metric gets prompt and image whether it asks for them or not.
-    var readInputs: [MetricInput] { program == nil ? neededInputs : [.prompt, .firstFrame] }
+    package var readInputs: [MetricInput] { program == nil ? neededInputs : [.prompt, .firstFrame] }
 }
 
 extension Sample {
@@ -426,7 +428,7 @@ extension RunPlan {
     }
 
     /// A dataset without a published cut gets the numbers that its folder would get.
-    var isDatasetLikeFolder: Bool { !suite.areUserFiles && cuts != nil && files == nil }
+    package var isDatasetLikeFolder: Bool { !suite.areUserFiles && cuts != nil && files == nil }
 
     /// SHA-256 that identifies the plan.
     public var hash: String {
@@ -517,7 +519,7 @@ public struct PlannedReference: Sendable, Hashable, Codable {
 
 extension MetricInfo {
     /// Traits are not stored, so that earlier runs are judged like new ones.
-    var withRegisteredTraits: MetricInfo {
+    package var withRegisteredTraits: MetricInfo {
         var metric = self
         metric.declaredTraits = (try? MetricRegistry.metric(id))?.descriptor.traits
         return metric

@@ -1,9 +1,8 @@
 import Benchmarks
-import Reports
 import Statistics
 
 /// Decides which samples of a run are resampled together.
-struct SampleGrouping {
+package struct SampleGrouping {
     /// Something that samples can share.
     private struct Source {
         var name: String
@@ -20,14 +19,15 @@ struct SampleGrouping {
     }
 
     /// The group of each sample that is not alone.
-    private(set) var groups: [String: String] = [:]
+    package private(set) var groups: [String: String] = [:]
     /// What was decided, without full stops.
-    var notes: [String] = []
+    package var notes: [String] = []
 
-    static let stoppingNote = "early stopping ignores the groups, so its verdicts hold for this test set only"
+    package static let stoppingNote =
+        "early stopping ignores the groups, so its verdicts hold for this test set only"
 
     /// - Parameter declared: returns the group that a sample has from its manifest, or from the names of its videos.
-    init(_ samples: [SampleRecord], declared: (String) -> String?) {
+    package init(_ samples: [SampleRecord], declared: (String) -> String?) {
         let needed = PairedPermutationTest.minimumClusters()
         guard samples.count >= needed else { return }
         func count(_ groups: [String: String]) -> Int {

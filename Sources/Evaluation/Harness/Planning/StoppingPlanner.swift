@@ -1,5 +1,5 @@
+import Analysis
 import Metrics
-import Reports
 
 /// Turns `--until-decided` into the stopping rule of a plan, and rejects what the rule cannot do soundly.
 struct StoppingPlanner {
@@ -94,7 +94,7 @@ struct StoppingPlanner {
 
 extension RunPlan {
     /// - Throws: `RunnerError.option` if the stopping rule waits for a metric without weights.
-    func checkStoppingWeights() throws {
+    package func checkStoppingWeights() throws {
         for metric in metrics where stopping?.metrics.contains(metric.id) == true {
             guard let gap = metric.unavailable else { continue }
             throw StoppingPlanner.rejection(

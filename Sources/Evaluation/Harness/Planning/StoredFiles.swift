@@ -13,7 +13,7 @@ extension Store {
     }
 
     /// Whether a video has to be generated. A finished one has to if its file was deleted, or overwritten with another video.
-    func lacksFile(of unit: RunUnit) throws -> Bool {
+    package func lacksFile(of unit: RunUnit) throws -> Bool {
         guard unit.status == .finished, let file = unit.file else { return true }
         return try !FileManager.default.fileExists(atPath: absolute(file.path)) || isOverwritten(file)
     }
@@ -27,7 +27,7 @@ extension WatchedFile {
     }
 
     /// A file that is gone has not changed.
-    func hasChanged(asSeenFrom store: Store) -> Bool {
+    package func hasChanged(asSeenFrom store: Store) -> Bool {
         (try? FileHash.of(store.absolute(path))).map { $0 != sha256 } ?? false
     }
 }

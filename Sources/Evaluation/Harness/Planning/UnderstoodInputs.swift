@@ -28,12 +28,12 @@ package struct UnderstoodInputs: Sendable {
     /// The frame sizes of the reference videos, such as `256×256`, the most frequent first.
     package private(set) var referenceSizes: [String] = []
     /// What is wrong with the reference videos.
-    private(set) var warnings: [String] = []
+    package private(set) var warnings: [String] = []
 
     /// Headers that are read for `referenceSizes`. A dataset can have thousands of videos.
     private static let inspectedReferences = 200
 
-    init(_ resolved: ResolvedPlan, _ configuration: RunConfiguration) throws {
+    package init(_ resolved: ResolvedPlan, _ configuration: RunConfiguration) throws {
         let plan = resolved.plan
         for (system, source) in zip(plan.systems, resolved.sources) {
             guard case .files(let files) = source.producer else { continue }
@@ -96,10 +96,11 @@ package struct UnderstoodInputs: Sendable {
 }
 
 extension ResolvedPlan {
-    static let unusedReferenceNote = "none of these metrics uses the reference videos; add --metrics fvd,fid"
+    package static let unusedReferenceNote =
+        "none of these metrics uses the reference videos; add --metrics fvd,fid"
 
     /// A test set's own reference videos do not count if its videos are generated: nobody has asked for them.
-    func hasUnusedReference(_ configuration: RunConfiguration) -> Bool {
+    package func hasUnusedReference(_ configuration: RunConfiguration) -> Bool {
         plan.reference != nil
             && !plan.metrics.contains(where: \.readsReferences)
             && (!makesVideos || !configuration.reference.isEmpty)

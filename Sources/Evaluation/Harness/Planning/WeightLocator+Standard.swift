@@ -22,7 +22,7 @@ extension WeightLocator {
 
 extension OfficialFile {
     /// The published list of prompts with this name, unless the user has a file of that name.
-    static func prompts(_ name: String) -> OfficialFile? {
+    package static func prompts(_ name: String) -> OfficialFile? {
         name == VBenchPrompts.keyword && PathKind(at: name) != .file ? .vbenchPrompts : nil
     }
 }

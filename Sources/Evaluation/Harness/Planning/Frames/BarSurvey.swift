@@ -6,10 +6,10 @@ import Store
 import Tensor
 
 /// Looks for bars in the first frames of some finished videos of each model, for a dry run. A real run looks at all of them.
-struct BarSurvey {
+package struct BarSurvey {
     /// What to tell the user: bars that would be scored, and what `--crop auto` would do.
-    private(set) var warnings: [String] = []
-    private(set) var notes: [String] = []
+    package private(set) var warnings: [String] = []
+    package private(set) var notes: [String] = []
 
     /// Limits that keep a dry run short.
     private static let videosInAll = 48
@@ -23,7 +23,7 @@ struct BarSurvey {
     }
 
     /// - Parameter store: remembers the files that crash the decoder; nil if there is none yet.
-    init(_ resolved: ResolvedPlan, store: Store?) throws {
+    package init(_ resolved: ResolvedPlan, store: Store?) throws {
         let decoder = try store.map { try GuardedDecoder($0) }
         let members = Dictionary(resolved.members.map { ($0.id, $0) }) { first, _ in first }
         notes = [resolved.plan.frames?.noteOnInputBars].compactMap(\.self)

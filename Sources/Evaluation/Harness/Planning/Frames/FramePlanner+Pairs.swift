@@ -1,3 +1,4 @@
+import Analysis
 import Benchmarks
 import Files
 import Foundation
@@ -173,7 +174,7 @@ extension FramePlanner {
 }
 
 extension VideoHeader {
-    var size: ReferenceWindow.Size { .init(width: width, height: height) }
+    package var size: ReferenceWindow.Size { .init(width: width, height: height) }
 
     mutating func apply(rate given: Double?, crop: FrameCrop?) {
         rate = given ?? rate
@@ -185,24 +186,24 @@ extension VideoHeader {
 
 extension ReferenceWindow.Size {
     /// Whether the aspect ratios differ by more than rounding a side explains.
-    func hasOtherShape(than other: Self) -> Bool {
+    package func hasOtherShape(than other: Self) -> Bool {
         let products = [width * other.height, height * other.width].sorted()
         return 100 * products[1] > 102 * products[0]
     }
 }
 
 /// Phrases that the notes on frames share.
-enum FrameNoteText {
+package enum FrameNoteText {
     /// `5 videos (a.mp4, b.mp4, c.mp4 and 2 more)`
-    static func videos(_ names: [String]) -> String {
+    package static func videos(_ names: [String]) -> String {
         let more = names.count > 3 ? " and \(names.count - 3) more" : ""
         return "\(CountText.text(names.count, "video")) (\(names.prefix(3).joined(separator: ", "))\(more))"
     }
 
     /// `16 fps`, or `24 to 30 fps`
-    static func rates(_ rates: [Double]) -> String {
+    package static func rates(_ rates: [Double]) -> String {
         [rates.min(), rates.max()].compactMap(\.self).map(number).uniqued().joined(separator: " to ") + " fps"
     }
 
-    static func number(_ value: Double) -> String { String(format: "%.4g", value) }
+    package static func number(_ value: Double) -> String { String(format: "%.4g", value) }
 }

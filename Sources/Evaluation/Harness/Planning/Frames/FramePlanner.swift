@@ -169,12 +169,19 @@ struct FramePlanner: Sendable {
 }
 
 /// What a file says about its video, without decoding it.
-struct VideoHeader: Sendable, Hashable, Codable {
-    var width: Int
-    var height: Int
-    var frames: Int?
+package struct VideoHeader: Sendable, Hashable, Codable {
+    package var width: Int
+    package var height: Int
+    package var frames: Int?
     /// nil for arrays and folders of frames.
     var rate: Double?
+
+    package init(width: Int, height: Int, frames: Int? = nil, rate: Double? = nil) {
+        self.width = width
+        self.height = height
+        self.frames = frames
+        self.rate = rate
+    }
 
     /// Reads each file once; later commands find the answer in the store.
     struct Reader {

@@ -4,22 +4,22 @@ import Media
 import Metrics
 
 /// The part of a `FrameSelection` that concerns one file: what its features are computed from.
-struct FrameView: Sendable, Equatable {
+package struct FrameView: Sendable, Equatable {
     private var rate: Double?
     private var crop: FrameCrop?
     /// Takes every n-th frame; nil for all frames.
     private var thinning: FramePairing?
     /// What `FrameCrop.auto` keeps of this file; nil for all of it, and until the file has been looked at.
-    var foundPicture: FrameCrop.Window?
+    package var foundPicture: FrameCrop.Window?
 
-    var removesBars: Bool { crop == .auto }
+    package var removesBars: Bool { crop == .auto }
 
     private var appliedCrop: FrameCrop? { removesBars ? foundPicture.map(FrameCrop.window) : crop }
 
     /// The whole file.
     init() {}
 
-    init(ofVideo selection: FrameSelection) {
+    package init(ofVideo selection: FrameSelection) {
         rate = selection.rate
         crop = selection.crop
     }
@@ -34,13 +34,13 @@ struct FrameView: Sendable, Equatable {
     /// Identifies the pixels in the feature cache. Features that depend on the rate have it in their address.
     ///
     /// - Parameter hash: identifies the file's frames.
-    func content(_ hash: String) -> String {
+    package func content(_ hash: String) -> String {
         let changes = (crop.map { " crop \($0)" } ?? "") + (thinning?.id ?? "")
         return changes.isEmpty ? hash : SHA256.hex(of: (hash + changes).utf8)
     }
 
     /// The size, length and rate that metrics see of a file.
-    func metadata(of file: VideoMetadata) -> VideoMetadata {
+    package func metadata(of file: VideoMetadata) -> VideoMetadata {
         var result = file
         if let window = window(in: file) {
             result.width = window.width
@@ -52,13 +52,13 @@ struct FrameView: Sendable, Equatable {
     }
 
     /// nil without a crop, and for one that does not fit.
-    func window(in file: VideoMetadata) -> FrameCrop.Window? {
+    package func window(in file: VideoMetadata) -> FrameCrop.Window? {
         appliedCrop?.window(width: file.width, height: file.height)
     }
 
     /// - Parameter start: the number of the first of these frames in the file.
     /// - Throws: `MediaError.unsupported` if the crop does not fit.
-    func frames(_ frames: [RGBImage], from start: Int, of path: String) throws -> [RGBImage] {
+    package func frames(_ frames: [RGBImage], from start: Int, of path: String) throws -> [RGBImage] {
         try zip(start..., frames).filter { takes($0.0) }.map { try $0.1.cropped(to: appliedCrop, of: path) }
     }
 
@@ -70,7 +70,9 @@ struct FrameView: Sendable, Equatable {
 
 extension FrameView {
     /// How a video's first frame shows frame `number` of a real video; nil for a set of images.
-    func match(of video: String, to real: String, at number: Int, crop: FrameCrop?) throws -> WindowMatch? {
+    package func match(of video: String, to real: String, at number: Int, crop: FrameCrop?) throws
+        -> WindowMatch?
+    {
         let reader = try VideoReader(path: video)
         guard !reader.properties.traits.contains(.setOfImages) else { return nil }
         let first = try reader.frame(max(0, -number)).cropped(to: appliedCrop, of: video)

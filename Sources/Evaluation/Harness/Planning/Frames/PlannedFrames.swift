@@ -1,11 +1,11 @@
 import Store
 
 /// The `FrameSelection` of every video of a plan. Plans in which all videos have the default have none.
-struct PlannedFrames: Sendable, Hashable, Codable {
+package struct PlannedFrames: Sendable, Hashable, Codable {
     /// By the position of the system.
-    var systems: [FrameSelection] = []
+    package var systems: [FrameSelection] = []
     /// What applies to the reference set.
-    var shared = FrameSelection()
+    package var shared = FrameSelection()
     /// Frame rates from the column `fps` of a manifest, by `Address.key`.
     var rates: [String: Double] = [:]
     /// The same for reference videos, by SHA-256 of the file.
@@ -28,7 +28,7 @@ struct PlannedFrames: Sendable, Hashable, Codable {
         shared.isDefault && systems.allSatisfy(\.isDefault) && rates.isEmpty && referenceRates.isEmpty
     }
 
-    var removesBars: Bool { systems.contains { $0.crop == .auto } }
+    package var removesBars: Bool { systems.contains { $0.crop == .auto } }
 
     var noteOnInputBars: String? {
         inputPictures.map { pictures in
@@ -59,15 +59,15 @@ extension PlannedFrames.Address {
 }
 
 extension RunPlan {
-    func frameSelection(of unit: RunUnit) -> FrameSelection {
+    package func frameSelection(of unit: RunUnit) -> FrameSelection {
         frames?.selection(of: .init(unit)) ?? FrameSelection()
     }
 
     /// What the scores of a metric depend on.
-    func frameSelection(of unit: RunUnit, for metric: MetricInfo) -> FrameSelection {
+    package func frameSelection(of unit: RunUnit, for metric: MetricInfo) -> FrameSelection {
         frames?.selection(of: .init(unit)).restricted(to: metric, reading: metric.readInputs)
             ?? FrameSelection()
     }
 
-    func view(of unit: RunUnit) -> FrameView { FrameView(ofVideo: frameSelection(of: unit)) }
+    package func view(of unit: RunUnit) -> FrameView { FrameView(ofVideo: frameSelection(of: unit)) }
 }

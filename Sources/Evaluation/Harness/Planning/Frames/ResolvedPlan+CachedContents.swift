@@ -3,7 +3,7 @@ import Media
 
 extension ResolvedPlan {
     /// The finished videos that the plan brings, as far as they can be read.
-    var files: [ImportedSystem.Video] {
+    package var files: [ImportedSystem.Video] {
         sources.flatMap { source -> [ImportedSystem.Video] in
             guard case .files(let videos) = source.producer else { return [] }
             return videos.readable(of: members.map(\.sample.id))
@@ -11,7 +11,7 @@ extension ResolvedPlan {
     }
 
     /// Their SHA-256.
-    var contents: [String] { files.map(\.sha256) }
+    package var contents: [String] { files.map(\.sha256) }
 
     /// SHA-256 of the reference videos that are read as they are.
     var referenceContents: [String] {
@@ -21,7 +21,7 @@ extension ResolvedPlan {
 
     /// What the features of finished videos, of their pairs and of the reference videos are cached under, each with the key of
     /// what was found in its frames. A video with features is not decoded again, so its findings have to come along.
-    var cachedContents: [String: String] {
+    package var cachedContents: [String: String] {
         var found: [String: String] = [:]
         for content in contents + referenceContents {
             found[content] = StoredFindings.key(ofPicture: content)

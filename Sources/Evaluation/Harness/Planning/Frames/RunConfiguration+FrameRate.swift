@@ -48,5 +48,5 @@ extension RunConfiguration {
 
 extension System {
     /// What `NAME=VALUE` may call it. The name of a model stands for all its variants.
-    var optionNames: [String] { [id, title, model].compactMap(\.self) }
+    package var optionNames: [String] { [id, title, model].compactMap(\.self) }
 }

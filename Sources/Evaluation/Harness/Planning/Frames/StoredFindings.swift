@@ -4,11 +4,15 @@ import Store
 
 /// What was found in a video's pixels while it was decoded. It is kept by content, next to the traits of files, so a report
 /// has the same notes when its scores are reused. Ordinary videos have only their timeline.
-struct StoredFindings {
-    let store: Store
+package struct StoredFindings {
+    package let store: Store
+
+    package init(store: Store) {
+        self.store = store
+    }
 
     /// - Parameter content: `FrameView.content` of the video, or the hash of an input image.
-    static func key(ofPicture content: String) -> String { "picture \(content)" }
+    package static func key(ofPicture content: String) -> String { "picture \(content)" }
 
     /// - Parameter clip: `VideoInputs.clip`.
     static func key(ofPair content: String, clip: String, _ metric: MetricInfo) -> String {
@@ -16,7 +20,7 @@ struct StoredFindings {
     }
 
     /// nil for a video whose first frame is not checked against its real video.
-    static func key(ofFits unit: RunUnit, in plan: RunPlan) -> String? {
+    package static func key(ofFits unit: RunUnit, in plan: RunPlan) -> String? {
         guard let cuts = plan.cuts, cuts.rules[unit.system].checksWindow, let file = unit.file,
             let real = cuts.sources[unit.sample]
         else { return nil }
@@ -25,16 +29,17 @@ struct StoredFindings {
             "fits \(plan.view(of: unit).content(file.sha256)) \(real.content) \(first) \(cuts.crop?.description ?? "whole")"
     }
 
-    func fits(_ key: String) throws -> [ReferenceWindow.Fit]? { try read(key) }
+    package func fits(_ key: String) throws -> [ReferenceWindow.Fit]? { try read(key) }
 
     /// Replaces what an earlier version of the detection has found.
-    func keep(_ findings: PictureFindings, of content: String) throws {
+    package func keep(_ findings: PictureFindings, of content: String) throws {
         if try findings != picture(content) ?? PictureFindings() {
             try keep(findings, under: Self.key(ofPicture: content))
         }
     }
 
-    func keep(_ findings: PairFindings, of content: String, clip: String, _ metric: MetricInfo) throws {
+    package func keep(_ findings: PairFindings, of content: String, clip: String, _ metric: MetricInfo) throws
+    {
         if findings != PairFindings() {
             try keep(findings, under: Self.key(ofPair: content, clip: clip, metric))
         }
@@ -43,24 +48,24 @@ struct StoredFindings {
     func picture(_ content: String) throws -> PictureFindings? { try read(Self.key(ofPicture: content)) }
 
     /// Those of all videos and input images, by their content.
-    func pictures() throws -> [String: PictureFindings] {
+    package func pictures() throws -> [String: PictureFindings] {
         try store.traits(withPrefix: Self.key(ofPicture: "")).compactMapValues { traits in
             try traits.first.map { try CanonicalJSON.value(PictureFindings.self, $0.description) }
         }
     }
 
     /// The view with the picture that `FrameCrop.auto` found when the file was decoded.
-    func completed(_ view: FrameView, sha256: String) throws -> FrameView {
+    package func completed(_ view: FrameView, sha256: String) throws -> FrameView {
         var view = view
         if view.removesBars { view.foundPicture = try picture(view.content(sha256))?.croppedTo }
         return view
     }
 
-    func pair(_ content: String, clip: String, _ metric: MetricInfo) throws -> PairFindings? {
+    package func pair(_ content: String, clip: String, _ metric: MetricInfo) throws -> PairFindings? {
         try read(Self.key(ofPair: content, clip: clip, metric))
     }
 
-    func keep(_ findings: some Encodable, under key: String) throws {
+    package func keep(_ findings: some Encodable, under key: String) throws {
         try store.keep([], extractors: [], traits: [key: [.other(try CanonicalJSON.text(findings))]])
     }
 

@@ -6,7 +6,7 @@ import Media
 import Metrics
 
 /// What `--reference` names: videos, or files with their statistics.
-struct GivenReferences {
+package struct GivenReferences {
     private(set) var source = ReferenceSource.none
     /// nil without the option.
     private(set) var planned: PlannedReference?
@@ -49,7 +49,7 @@ struct GivenReferences {
     /// Whether the files of an earlier plan's reference are others by now. Files that are gone have not changed.
     ///
     /// - Parameter locate: finds a recorded path after a project has moved.
-    static func hasChanged(_ reference: PlannedReference, locate: (String) -> String) -> Bool {
+    package static func hasChanged(_ reference: PlannedReference, locate: (String) -> String) -> Bool {
         guard let paths = reference.paths?.map(locate), paths.allSatisfy({ PathKind(at: $0) != nil }) else {
             return false
         }
@@ -69,7 +69,7 @@ struct GivenReferences {
             || paths.count == 1 && (try? MediaContents(of: first)) == nil
     }
 
-    static func hash(ofFiles paths: [String]) throws -> String {
+    package static func hash(ofFiles paths: [String]) throws -> String {
         paths.count == 1 ? try FileHash.of(paths[0]) : hash(of: paths)
     }
 

@@ -1,18 +1,18 @@
+import Analysis
 import Benchmarks
 import Files
 import Metrics
-import Reports
 import Samples
 import Tensor
 
 /// What became of the default metrics of the user's own files.
-struct DefaultMetrics: Sendable, Hashable, Codable {
+package struct DefaultMetrics: Sendable, Hashable, Codable {
     /// Ids of the main metrics that version 0.5.0 did not compute by default. Scripts of that time do not expect them, so they
     /// decide no exit code. They are not in the test set's definition, which is part of its hash.
-    var added: [String] = []
+    package var added: [String] = []
     /// Ids of those without any value. One note names them all.
-    var leftOut: [String] = []
-    var note: String?
+    package var leftOut: [String] = []
+    package var note: String?
 }
 
 extension PlanResolver {

@@ -3,7 +3,6 @@ import Checkpoints
 import Files
 import Media
 import Metrics
-import Reports
 import Store
 
 // Reads finished videos without a test set, so that their names and first frames define the samples.

@@ -4,7 +4,7 @@ import Metrics
 import Tensor
 
 /// Reads a `ClipSpec` from a real video, a frame at a time, for paired metrics, distribution metrics and the column of real clips.
-final class ClipReader {
+package final class ClipReader {
     typealias Frames = () throws -> RGBImage?
 
     private let spec: ClipSpec
@@ -12,8 +12,8 @@ final class ClipReader {
     private let name: String
     private let source: Frames
     private var latest: RGBImage?
-    private(set) var framesRead = 0
-    private(set) var hasEnded = false
+    package private(set) var framesRead = 0
+    package private(set) var hasEnded = false
     private var framesReturned = 0
 
     init(_ spec: ClipSpec, name: String, source: @escaping Frames) {
@@ -23,14 +23,16 @@ final class ClipReader {
     }
 
     /// - Parameter video: a reader that is at its first frame.
-    convenience init(_ spec: ClipSpec, in video: VideoReader, decoder: MediaDecoder = MediaDecoder()) throws {
+    package convenience init(_ spec: ClipSpec, in video: VideoReader, decoder: MediaDecoder = MediaDecoder())
+        throws
+    {
         self.init(
             spec, name: video.path, source: try spec.published?.reading(video, decoder: decoder) ?? video.next
         )
     }
 
     /// The next frame of a clip with a format; nil after the last.
-    func next() throws -> RGBImage? {
+    package func next() throws -> RGBImage? {
         guard let format = spec.format, framesReturned < format.frames else { return nil }
         guard let real = try frame(spec.number(ofFrame: framesReturned)) else {
             guard case .window = spec.resampler else {
@@ -44,7 +46,7 @@ final class ClipReader {
     }
 
     /// A frame of the real video after the user's crop; nil if the video ends before it. Numbers must not decrease.
-    func frame(_ number: Int) throws -> RGBImage? {
+    package func frame(_ number: Int) throws -> RGBImage? {
         while framesRead <= number, !hasEnded {
             latest = try source()
             if latest == nil { hasEnded = true } else { framesRead += 1 }
@@ -55,7 +57,7 @@ final class ClipReader {
 
 extension ClipSpec.Resampler {
     /// - Throws: `MetricError.unlikeClips` for another size, if nobody has said how to fit it.
-    func resized(_ real: RGBImage, to size: ReferenceWindow.Size) throws -> RGBImage {
+    package func resized(_ real: RGBImage, to size: ReferenceWindow.Size) throws -> RGBImage {
         switch self {
         case .window(let fit):
             return (fit ?? .crop).frame(real, size: size)

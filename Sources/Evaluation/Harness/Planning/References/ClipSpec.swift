@@ -1,9 +1,9 @@
 import Benchmarks
 
 /// Which frames and pixels of a real video one variant's video of a sample is compared with. `ClipReader` reads them.
-struct ClipSpec: Sendable, Hashable {
+package struct ClipSpec: Sendable, Hashable {
     /// How a real frame gets the size of the video. Released numbers depend on each of these ways.
-    enum Resampler: Sendable, Hashable {
+    package enum Resampler: Sendable, Hashable {
         /// The window that the model saw, cropped and then resized. With nil, the video's first frame decides.
         case window(ReferenceWindow.Fit?)
         /// As a public dataset prescribes: scaled until it covers this format, then cropped. A video of another shape gets `otherwise`.
@@ -15,12 +15,23 @@ struct ClipSpec: Sendable, Hashable {
     /// The frames that a public dataset selects. The other numbers then count only those.
     var published: PublishedClip?
     /// The number of the frame that is the input image.
-    var inputFrame = 0
+    package var inputFrame = 0
     /// The offset from there, the stride, and the user's crop.
-    var pairing = FramePairing()
-    var resampler: Resampler
+    package var pairing = FramePairing()
+    package var resampler: Resampler
     /// nil for a clip that is read beside its video, and takes its length and size from that.
-    var format: SuiteProtocol?
+    package var format: SuiteProtocol?
+
+    package init(
+        published: PublishedClip? = nil, inputFrame: Int = 0, pairing: FramePairing = FramePairing(),
+        resampler: Resampler, format: SuiteProtocol? = nil
+    ) {
+        self.published = published
+        self.inputFrame = inputFrame
+        self.pairing = pairing
+        self.resampler = resampler
+        self.format = format
+    }
 
     var crop: FrameCrop? { pairing.selection.referenceCrop }
 
@@ -33,7 +44,7 @@ struct ClipSpec: Sendable, Hashable {
     func neededFrames(for frames: Int) -> Int { number(ofFrame: frames - 1) + 1 }
 
     /// Identifies the pixels of a clip with a format. Databases have this text in their keys, so it must not change.
-    var storedID: String {
+    package var storedID: String {
         var parts = [format.map { ComparisonProtocol($0).id }, published?.id]
         if let format, case .window(let fit?) = resampler {
             parts.append("\(format.frames)f-stride\(pairing.step)-from\(inputFrame + pairing.offset)")

@@ -1,10 +1,10 @@
+import Analysis
 import Benchmarks
 import Foundation
-import Reports
 
 extension ClipTable {
     /// The reference clips of one model: its planned rule, completed with the length, sizes and window of its videos.
-    struct Variant {
+    package struct Variant {
         /// What is known of one of the model's videos.
         struct Video {
             var sample: String
@@ -21,7 +21,7 @@ extension ClipTable {
         /// nil if it is unknown, or differs from sample to sample.
         private var length: Int?
         /// nil until first frames have been checked.
-        private(set) var fit: ReferenceWindow.Fit?
+        package private(set) var fit: ReferenceWindow.Fit?
         /// What each of the checked first frames matches.
         private let matches: [[ReferenceWindow.Fit]]
 
@@ -115,7 +115,7 @@ extension ClipTable {
         }
 
         /// Whether the real videos are compared as they are.
-        var isUncut: Bool {
+        package var isUncut: Bool {
             let usable = Set(formats.keys.filter { cuts.sources[$0]?.header != nil }).subtracting(
                 shortSamples)
             return !usable.isEmpty && usable.allSatisfy(isWhole)
@@ -138,7 +138,7 @@ extension ClipTable {
 
 extension ClipTable.Variant {
     /// What its clips have in common.
-    var cut: ClipCut {
+    package var cut: ClipCut {
         var cut = ClipCut.uncut
         cut.frames = length
         cut.pace = pace
@@ -163,7 +163,7 @@ extension ClipTable.Variant {
     }
 
     /// Part of the references' hash, and of the identity of the column of real clips. This text must not change.
-    var storedID: String {
+    package var storedID: String {
         let windows: [ReferenceWindow.Fit?: String] = [
             .crop: "centre crop", .stretch: "stretched", .pad: "padded",
             .shortSide: "fitted by the short side",

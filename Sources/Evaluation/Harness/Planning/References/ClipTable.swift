@@ -1,11 +1,12 @@
+import Analysis
 import Benchmarks
 import Metrics
 import Store
 
 /// The reference clip of each variant and sample, where the references are the samples' own videos.
-struct ClipTable {
+package struct ClipTable {
     /// By the position of the system.
-    let models: [ClipTable.Variant]
+    package let models: [ClipTable.Variant]
     private let plan: RunPlan
     private let cuts: CutRules
 
@@ -16,7 +17,7 @@ struct ClipTable {
     }
 
     /// From what the store knows of a run's videos, without reading a file; nil for a plan without cuts.
-    init?(_ plan: RunPlan, units: [RunUnit], store: Store) throws {
+    package init?(_ plan: RunPlan, units: [RunUnit], store: Store) throws {
         guard let cuts = plan.usedCuts else { return nil }
         let findings = StoredFindings(store: store)
         var videos: [Int: [ClipTable.Variant.Video]] = [:]
@@ -47,7 +48,7 @@ struct ClipTable {
     }
 
     /// The clips of a sample's real video that are known so far: one for all systems, or else one for each.
-    func clips(of real: ReferenceVideo) -> [ReferenceVideo] {
+    package func clips(of real: ReferenceVideo) -> [ReferenceVideo] {
         guard let sample = real.sample else { return [] }
         let clips = models.enumerated().compactMap { system, model -> ReferenceVideo? in
             guard let clip = self[system, sample] else { return nil }
@@ -103,7 +104,7 @@ extension ClipTable {
     }
 
     /// The cut in one line.
-    var summary: String {
+    package var summary: String {
         let startsElsewhere = (plan.facts ?? []).contains {
             if case .otherInputFrame = $0.kind { true } else { false }
         }
@@ -127,7 +128,9 @@ extension ClipTable {
     }
 
     /// What `PlannedReference.title` says of them.
-    var title: String { "\(CountText.text(cuts.sources.count, "real video")) of the samples: \(summary)" }
+    package var title: String {
+        "\(CountText.text(cuts.sources.count, "real video")) of the samples: \(summary)"
+    }
 
     /// Ids of the metrics that an assumed stride applies to.
     private var metricsAtStride: [String] {
@@ -169,10 +172,10 @@ extension ClipTable {
         return found.map { ScoreFact($0.kind, variants: $0.variants, metrics: metrics, note: $0.note) }
     }
 
-    var facts: [ScoreFact] { misfits + [assumption].compactMap(\.self) }
+    package var facts: [ScoreFact] { misfits + [assumption].compactMap(\.self) }
 
     /// For the report, whose metrics name the real videos that were too short.
-    var notes: [String] {
+    package var notes: [String] {
         let ofModels = models.map(\.strideAdvice) + misfits.map(\.note)
         return (ofModels + [differences, assumption?.note, unusedRate]).compactMap(\.self).uniqued()
     }
@@ -217,7 +220,7 @@ extension ClipTable {
 }
 
 extension VideoMetadata {
-    init(_ file: VideoFile) {
+    package init(_ file: VideoFile) {
         self.init(
             width: file.width, height: file.height, frames: file.frames,
             framesPerSecond: file.framesPerSecond, areImages: file.traits.contains(.setOfImages)

@@ -3,7 +3,7 @@ import Benchmarks
 /// How each sample's own real video is cut to its reference clip, as far as that is known before the first video.
 ///
 /// `ClipTable` adds what only a model's videos can tell. Published protocols and separate sets of references have no cuts.
-struct CutRules: Sendable, Hashable, Codable {
+package struct CutRules: Sendable, Hashable, Codable {
     enum StrideOrigin: String, Sendable, Codable {
         case option, model
         /// Nobody has stated it.
@@ -13,7 +13,7 @@ struct CutRules: Sendable, Hashable, Codable {
     }
 
     /// What one system was asked to make.
-    struct Rule: Sendable, Hashable, Codable {
+    package struct Rule: Sendable, Hashable, Codable {
         /// Real frames per frame of a video; nil for the ratio of the frame rates, which only `--align time` asks for.
         var stride: Double?
         var strideOrigin: StrideOrigin
@@ -22,7 +22,7 @@ struct CutRules: Sendable, Hashable, Codable {
         /// The real frame that a video starts with, counted from the input image.
         var offset = 0
         /// nil if the first frames decide.
-        var fit: ReferenceWindow.Fit?
+        package var fit: ReferenceWindow.Fit?
         /// False if the window is that of a bundled model, which needs no evidence.
         var checksWindow = true
         /// These are nil unless the model states them.
@@ -37,29 +37,29 @@ struct CutRules: Sendable, Hashable, Codable {
     }
 
     /// A sample's real video.
-    struct Source: Sendable, Hashable, Codable {
+    package struct Source: Sendable, Hashable, Codable {
         /// The beginning of its SHA-256; empty if it cannot be read.
-        var content: String
+        package var content: String
         /// The number of the frame that is the input image.
-        var inputFrame: Int
+        package var inputFrame: Int
         /// After the user's crop; nil if it cannot be read.
-        var header: VideoHeader?
+        package var header: VideoHeader?
     }
 
     /// By the position of the system.
-    var rules: [Rule]
+    package var rules: [Rule]
     /// By sample.
-    var sources: [String: Source]
-    var crop: FrameCrop?
+    package var sources: [String: Source]
+    package var crop: FrameCrop?
     /// Whether neither an option nor a manifest names the real videos as references.
     var isImplied: Bool
     /// Whether paired metrics follow the frame rates unless a stride is stated. That is the default for references that are given apart.
     var pairsByRate: Bool
     /// True if the rules only choose among the references. Paired metrics then need none.
-    var areCutAlready: Bool?
+    package var areCutAlready: Bool?
 
     /// Identifies the rules. Adding a model that shares the others' rule does not change it.
-    var id: String {
+    package var id: String {
         let ids = rules.map(\.id)
         return Set(ids).count == 1 ? ids[0] : ids.joined(separator: ", ")
     }
@@ -85,26 +85,28 @@ struct CutRules: Sendable, Hashable, Codable {
     }
 
     /// The number of the real frame that a system's video of a sample starts with.
-    func firstFrame(of sample: String, system: Int) -> Int {
+    package func firstFrame(of sample: String, system: Int) -> Int {
         (sources[sample]?.inputFrame ?? 0) + rules[system].offset
     }
 }
 
 extension MetricInfo {
     /// Whether it compares videos with real ones, one by one or as sets.
-    var readsReferences: Bool { neededInputs.contains(.referenceSet) || neededInputs.contains(.realClip) }
+    package var readsReferences: Bool {
+        neededInputs.contains(.referenceSet) || neededInputs.contains(.realClip)
+    }
 }
 
 extension RunPlan {
     /// nil unless a metric reads the clips. Other plans keep their cuts only to choose the earlier scores that they show.
-    var usedCuts: CutRules? {
+    package var usedCuts: CutRules? {
         let readers: Set<MetricInput> =
             cuts?.areCutAlready == true ? [.referenceSet] : [.referenceSet, .realClip]
         return metrics.contains { !readers.isDisjoint(with: $0.neededInputs) } ? cuts : nil
     }
 
     /// An added model with a rule of its own changes no clip of the others.
-    func hasOtherCuts(than old: RunPlan) -> Bool {
+    package func hasOtherCuts(than old: RunPlan) -> Bool {
         guard let cuts = usedCuts, cuts.id != old.cuts?.id else { return false }
         guard let oldRules = old.cuts?.rules else { return true }
         let rules = Dictionary(zip(systems.map(\.id), cuts.rules)) { first, _ in first }

@@ -1,3 +1,4 @@
+import Analysis
 import Benchmarks
 import Files
 import Generators
@@ -7,7 +8,7 @@ import Metrics
 import Store
 
 /// The part of its input images that a variant saw. ISIM and the I2V metrics compare its videos with that part.
-struct ImageWindow: Sendable, Hashable, Codable {
+package struct ImageWindow: Sendable, Hashable, Codable {
     /// nil if each video's first frame decides.
     var fit: ReferenceWindow.Fit?
     /// The user's crop of the real videos. It applies to an image if the video's first frame shows that part.
@@ -19,7 +20,8 @@ struct ImageWindow: Sendable, Hashable, Codable {
     /// The part in the shape of the video; nil for the whole image.
     ///
     /// It keeps the image's resolution, as the whole image does for a model of that shape. Otherwise cropping would raise a score.
-    func part(of image: RGBImage, for size: ReferenceWindow.Size, firstFrame: () throws -> RGBImage) throws
+    package func part(of image: RGBImage, for size: ReferenceWindow.Size, firstFrame: () throws -> RGBImage)
+        throws
         -> RGBImage?
     {
         var area: RGBImage?
@@ -106,9 +108,9 @@ extension FrameSelection {
 
 extension MetricInfo {
     /// A custom metric gets the whole image.
-    var readsImageWindow: Bool { program == nil && neededInputs.contains(.firstFrame) }
+    package var readsImageWindow: Bool { program == nil && neededInputs.contains(.firstFrame) }
 }
 
 extension RunPlan {
-    func imageWindow(of unit: RunUnit) -> ImageWindow? { imageWindows?[unit.system] }
+    package func imageWindow(of unit: RunUnit) -> ImageWindow? { imageWindows?[unit.system] }
 }

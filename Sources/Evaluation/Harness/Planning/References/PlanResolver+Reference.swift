@@ -146,11 +146,22 @@ package enum ReferenceSource: Sendable {
 package struct ReferenceVideo: Sendable, Equatable {
     package var path: String
     /// Selects its frames and converts them; nil uses the video as it is.
-    var clip: ClipSpec?
+    package var clip: ClipSpec?
     /// The position of the only system that is compared with it; nil for all.
     package var system: Int?
     /// The sample whose own real video it is; nil in a plan without cuts.
-    var sample: String?
+    package var sample: String?
     /// What the user's frame options leave of it.
-    var view = FrameView()
+    package var view = FrameView()
+
+    package init(
+        path: String, clip: ClipSpec? = nil, system: Int? = nil, sample: String? = nil,
+        view: FrameView = FrameView()
+    ) {
+        self.path = path
+        self.clip = clip
+        self.system = system
+        self.sample = sample
+        self.view = view
+    }
 }

@@ -1,10 +1,11 @@
+import Analysis
 import Benchmarks
 import Media
 
 /// Scores the reference clips of a test set of videos like a model's videos, to show what real motion gets.
 ///
 /// The clips are stored before any model has generated, so their cut must be known when the plan is made.
-struct RealClipColumn {
+package struct RealClipColumn {
     let system: PlannedSystem
     let rule: CutRules.Rule
     /// The frame options of the model, as far as they concern its references.
@@ -47,7 +48,7 @@ struct RealClipColumn {
     }
 
     /// The settings of such a column, without the hash of its sources.
-    static func cut(of column: System) -> [String: String]? {
+    package static func cut(of column: System) -> [String: String]? {
         column.generator?.settings.filter { $0.key != "videos" }
     }
 

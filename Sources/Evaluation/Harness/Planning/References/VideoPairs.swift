@@ -20,7 +20,7 @@ public struct PairFitting: Sendable, Hashable {
 }
 
 /// A video of a plan, as real clips are matched to it.
-struct VideoPlace: Hashable, Sendable {
+package struct VideoPlace: Hashable, Sendable {
     let sample: String
     /// Tells it from the sample's other videos; empty for all of them.
     var video: String { system.map { "\($0) \(seed)" } ?? "" }
@@ -39,11 +39,11 @@ struct VideoPlace: Hashable, Sendable {
 }
 
 /// The real video that paired metrics read beside each video. They are matched once, when the plan is made.
-struct VideoPairs: Sendable {
-    struct Video {
+package struct VideoPairs: Sendable {
+    package struct Video {
         /// As this video has it.
-        var sample: Sample
-        var place: VideoPlace
+        package var sample: Sample
+        package var place: VideoPlace
         var address: PlannedFrames.Address
         /// nil until it has been generated or read.
         var frames: Int?
@@ -60,7 +60,7 @@ struct VideoPairs: Sendable {
     private(set) var alignment = PlannedPairs()
     private let suite: any Suite
     private let hash: String
-    let fitting: PairFitting
+    package let fitting: PairFitting
     /// nil unless a dataset prescribes the clips.
     private let prescribed: SuiteProtocol?
     /// nil unless the clips are cut from the samples' own videos.
@@ -127,9 +127,11 @@ struct VideoPairs: Sendable {
         }
     }
 
-    func file(at place: VideoPlace) -> String? { files[place] ?? files[VideoPlace(sample: place.sample)] }
+    package func file(at place: VideoPlace) -> String? {
+        files[place] ?? files[VideoPlace(sample: place.sample)]
+    }
 
-    func pairing(of unit: RunUnit) -> FramePairing { alignment.pairing(of: .init(unit)) }
+    package func pairing(of unit: RunUnit) -> FramePairing { alignment.pairing(of: .init(unit)) }
 
     /// Whether the suite's protocol chooses the frames of a clip.
     func isPreparedBySuite(_ sample: Sample) -> Bool { prescribedClip(of: sample) != nil }
@@ -140,7 +142,7 @@ struct VideoPairs: Sendable {
     }
 
     /// Cost: decodes a real video whose length decides where the clip starts.
-    func clip(of video: Video) throws -> ClipSpec {
+    package func clip(of video: Video) throws -> ClipSpec {
         let sample = video.sample
         let pairing = alignment.pairing(of: video.address)
         if var own = cuts?.clip(of: sample.id, system: video.address.system, videoLength: video.frames) {
@@ -162,7 +164,7 @@ struct VideoPairs: Sendable {
         return clip
     }
 
-    func reader(of clip: ClipSpec, for video: Video) throws -> ClipReader {
+    package func reader(of clip: ClipSpec, for video: Video) throws -> ClipReader {
         if let file = file(at: video.place) { return try ClipReader(clip, in: VideoReader(path: file)) }
         guard var drawn = try suite.referenceFrames(of: video.sample)?[...] else {
             throw MetricError.missingInput(sample: video.sample.id, input: .realClip)
@@ -181,7 +183,7 @@ extension VideoPairs {
     /// What the features of a video and its clip are cached under.
     ///
     /// - Parameter digest: `FrameView.content` of the video.
-    func content(of video: Video, hash digest: String, clip: ClipSpec) throws -> String {
+    package func content(of video: Video, hash digest: String, clip: ClipSpec) throws -> String {
         let real = try file(at: video.place).map(FileHash.of) ?? "\(hash) \(video.sample.id)"
         let start = clip.inputFrame == 0 ? "" : " from \(clip.inputFrame)"
         let frames = prescribedClip(of: video.sample).map { " \($0.storedID)" } ?? start

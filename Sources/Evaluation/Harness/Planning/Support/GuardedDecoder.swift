@@ -6,14 +6,14 @@ import Store
 /// Decodes files, except those that an earlier process died on.
 ///
 /// What is being decoded is noted beside the store first, so that the next process knows.
-struct GuardedDecoder {
+package struct GuardedDecoder {
     private let log: DecodingLog
     /// The version of this program; another one may read the file.
     private let code: String
 
     private var crashes: [String: Store.Crash] { log.crashes }
 
-    init(_ store: Store, code: String = I2VBenchVersion.text) throws {
+    package init(_ store: Store, code: String = I2VBenchVersion.text) throws {
         log = try DecodingLog(store)
         self.code = code
     }
@@ -28,7 +28,9 @@ struct GuardedDecoder {
     ///   - content: SHA-256 of the file; nil where it has none.
     ///   - pair: identifies the file together with another that `body` decodes. A crash is then laid to the pair.
     /// - Throws: that the file crashed the program before, and what `body` throws.
-    func decode<Result>(_ path: String, content: String?, pair: String? = nil, _ body: () throws -> Result)
+    package func decode<Result>(
+        _ path: String, content: String?, pair: String? = nil, _ body: () throws -> Result
+    )
         throws -> Result
     {
         guard let content else { return try body() }
@@ -37,13 +39,13 @@ struct GuardedDecoder {
     }
 
     /// Throws: that the file crashed this version of the program before.
-    func check(_ path: String, content: String) throws {
+    package func check(_ path: String, content: String) throws {
         guard let crash = crashes[content], let signal = crash.signal, crash.code == code else { return }
         throw Reason.about(path, .crashed(signal: String(cString: strsignal(signal))))
     }
 
     /// The image that a sample's video begins with: a file, or cut out of a video.
-    func firstFrame(of sample: Sample, in suite: any Suite) throws -> RGBImage {
+    package func firstFrame(of sample: Sample, in suite: any Suite) throws -> RGBImage {
         let video = sample.reference ?? sample.video
         let content = try? sample.image.map(FileHash.ofImage) ?? video.map(FileHash.of)
         return try decode(sample.image ?? video ?? sample.id, content: content) {
@@ -55,7 +57,7 @@ struct GuardedDecoder {
     ///
     /// - Parameter hash: what the plan has for it; nil for an image that could not be read then.
     /// - Throws: a `Reason` if it is another image by now.
-    func firstFrame(of sample: Sample, in suite: any Suite, hash: String?) throws -> RGBImage {
+    package func firstFrame(of sample: Sample, in suite: any Suite, hash: String?) throws -> RGBImage {
         let image = try firstFrame(of: sample, in: suite)
         let found = sample.image.map(FileHash.identifying(imageAt:)) ?? image.contentHash
         guard found == hash else {
@@ -67,13 +69,14 @@ struct GuardedDecoder {
     }
 
     /// Whether a process was killed from outside while it decoded the file, as for want of memory.
-    func hasKilled(_ content: String) -> Bool { crashes[content].map { $0.signal == nil } ?? false }
+    package func hasKilled(_ content: String) -> Bool { crashes[content].map { $0.signal == nil } ?? false }
 
     /// Videos that a process was killed with come last and alone: one that takes more memory than there is must not keep the others
     /// waiting.
     ///
     /// - Parameter contents: what a video is decoded under; asked only if any process was killed.
-    func rounds<Video>(of videos: [Video], in lanes: Int, contents: (Video) throws -> [String?]) rethrows
+    package func rounds<Video>(of videos: [Video], in lanes: Int, contents: (Video) throws -> [String?])
+        rethrows
         -> [(videos: [Video], lanes: Int)]
     {
         let wasAnyKilled = crashes.keys.contains(where: hasKilled)

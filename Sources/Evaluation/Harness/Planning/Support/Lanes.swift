@@ -2,9 +2,9 @@ import Foundation
 import Tensor
 
 /// How many videos are read at once.
-enum Lanes {
+package enum Lanes {
     /// - Parameter jobs: what the user says; nil for as many as are good for this machine.
-    static func count(jobs: Int? = nil, hasNetworks: Bool) -> Int {
+    package static func count(jobs: Int? = nil, hasNetworks: Bool) -> Int {
         let most = 32
         if let jobs { return min(jobs, most) }
         if hasNetworks, Compute.current.device != .cpu {

@@ -23,7 +23,7 @@ package struct Notice: Sendable, Hashable {
     /// One of a report's notes.
     package init(note: String) { self.init(note, about: .note(note)) }
 
-    init(failureOf video: String, _ reason: Reason) {
+    package init(failureOf video: String, _ reason: Reason) {
         self.init("failed: \(video): \(reason)", about: .failure(reason))
     }
 

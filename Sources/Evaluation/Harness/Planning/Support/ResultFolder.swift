@@ -79,7 +79,7 @@ public struct ResultFolder: Sendable {
     }
 
     /// The stores of the other default folders that have scored some of the same inputs: adding a system changes the folder's name.
-    var relatedStores: [String] {
+    package var relatedStores: [String] {
         guard !takesUnnoted else { return [] }
         let own = path
         let scored = Set(inputs.map(Self.portable))
@@ -110,7 +110,7 @@ public struct ResultFolder: Sendable {
     }
 
     /// Planning needs the folder to note which file it is decoding. If `body` throws, a new folder that has stayed empty is removed.
-    func discardedOnError<Result>(_ body: () throws -> Result) rethrows -> Result {
+    package func discardedOnError<Result>(_ body: () throws -> Result) rethrows -> Result {
         let path = path.standardizedPath
         let newFolders = Array(
             sequence(first: path, next: \.parentFolder).prefix { !$0.isEmpty && PathKind(at: $0) == nil })

@@ -1,7 +1,7 @@
+import Analysis
 import Benchmarks
 import Files
 import Foundation
-import Reports
 import Store
 import Tensor
 

@@ -1,4 +1,4 @@
-import Reports
+import Analysis
 
 /// A command line as words, parsed and quoted like a POSIX shell.
 package struct ShellWords: Sendable, Equatable {
@@ -82,7 +82,7 @@ package struct ShellWords: Sendable, Equatable {
     }
 
     /// Moves an option that takes all words up to the next option: without that one, it would take further words.
-    mutating func moveToEnd(list option: String) {
+    package mutating func moveToEnd(list option: String) {
         let list = remove(list: option)
         words += list
     }

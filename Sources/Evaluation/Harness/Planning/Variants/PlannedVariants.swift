@@ -1,6 +1,6 @@
+import Analysis
 import Benchmarks
 import Foundation
-import Reports
 
 /// The variants of a run: generators, finished videos, and the real clips that a test set draws.
 struct PlannedVariants {

@@ -48,14 +48,14 @@ package struct SettingResolver {
     }
 
     /// Every choice of weights that a model runs with.
-    func weights(of choice: ChosenGenerator, otherwise common: String) -> [String] {
+    package func weights(of choice: ChosenGenerator, otherwise common: String) -> [String] {
         winners(for: choice).first { $0.name == VariantSetting.weights }?.values.map {
             $0.isDefault ? common : $0.text
         } ?? [common]
     }
 
     /// Every combination of the options that decide which networks generate a model's first frames.
-    func firstFrameOptions(of choice: ChosenGenerator) -> [GeneratorOptionValues] {
+    package func firstFrameOptions(of choice: ChosenGenerator) -> [GeneratorOptionValues] {
         winners(for: choice).filter { GeneratedFirstFrame.networkOptions.contains($0.name) }
             .reduce([[:]]) { combinations, setting in
                 combinations.flatMap { options in
@@ -116,7 +116,7 @@ extension ChosenGenerator {
     package var bundled: (any BundledGenerator.Type)? { GeneratorRegistry.all.first { $0.id == id } }
 
     /// The bundled generator whose weights and settings it takes: itself, or ours for the authors' PyTorch code.
-    var original: (any BundledGenerator.Type)? {
+    package var original: (any BundledGenerator.Type)? {
         id == ReferenceSetup.adapter ? ConsistI2VGenerator.self : bundled
     }
 }

@@ -1,5 +1,6 @@
+import Analysis
 import Hashing
-import Reports
+import Planning
 import Store
 
 /// A row that a run shows although an earlier command computed it. The store keeps this as JSON, and its scores in `run_score`.
@@ -71,23 +72,25 @@ struct CarriedRow {
 }
 
 /// What a run takes from earlier commands, and what it leaves.
-struct CarriedRows {
-    struct Unlike {
-        var run: Int64
-        var metrics: [String]
+package struct CarriedRows {
+    package struct Unlike {
+        package var run: Int64
+        package var metrics: [String]
     }
 
     /// In the order of the tables, before the run's own metrics.
     var rows: [CarriedRow] = []
     /// Runs of the same videos and systems that have nothing else to show.
-    var related: Set<Int64> = []
+    package var related: Set<Int64> = []
     /// The first run with rows that do not belong here: they have other weights or inputs.
-    var unlike: Unlike?
+    package var unlike: Unlike?
+
+    package init() {}
 }
 
 extension CarriedRows {
     /// Chooses the rows for a run whose command has ended, and stores them with it.
-    init(storingFor resolved: ResolvedPlan, run: Int64, in store: Store) throws {
+    package init(storingFor resolved: ResolvedPlan, run: Int64, in store: Store) throws {
         let neighbours = resolved.relatedStores.compactMap { try? Store(path: $0, access: .readOnly) }
         self.init()
         if try !neighbours.isEmpty || store.runsByRequest().count > 1 {

@@ -1,5 +1,7 @@
 import Hashing
 import Media
+import Planning
+import Running
 import Store
 import Workers
 

@@ -2,6 +2,7 @@ import Benchmarks
 import Files
 import Hashing
 import Media
+import Planning
 import Store
 
 /// A video of the run that rows are carried to, and the rule for which earlier scores are its.

@@ -1,7 +1,9 @@
+import Analysis
 import Benchmarks
 import Foundation
 import Metrics
-import Reports
+import Planning
+import Running
 import Store
 
 /// Chooses the rows of earlier commands that a run shows beside its own. It is the only code that reads other runs for a report,

@@ -1,3 +1,5 @@
+import Analysis
+import Planning
 import Reports
 
 /// Makes single tables and figures from the results of some test sets. `report` and the `paper` of a plan use it.

@@ -1,3 +1,5 @@
+import Analysis
+import Planning
 import Reports
 
 /// A table or a figure as a user asks for it, with options of `report` or in a plan.

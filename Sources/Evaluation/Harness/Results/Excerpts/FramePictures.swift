@@ -1,4 +1,6 @@
+import Analysis
 import Media
+import Planning
 import Reports
 import Store
 

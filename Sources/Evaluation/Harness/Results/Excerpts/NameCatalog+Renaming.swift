@@ -1,5 +1,7 @@
+import Analysis
 import Benchmarks
 import Files
+import Planning
 import Reports
 
 // New names, LaTeX forms, citations, and hidden factors and levels.

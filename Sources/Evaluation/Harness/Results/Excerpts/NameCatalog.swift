@@ -1,5 +1,7 @@
+import Analysis
 import Files
 import Metrics
+import Planning
 import Reports
 import Store
 
@@ -34,7 +36,7 @@ package struct NameCatalog {
         }
 
         /// - Parameter knowsSamples: false for a dry run, in which a dataset may be missing.
-        init(_ plan: RunPlan, _ records: [SampleRecord], knowsSamples: Bool) {
+        package init(_ plan: RunPlan, _ records: [SampleRecord], knowsSamples: Bool) {
             categories = records.map(\.category).uniqued()
             name = plan.suiteName
             id = plan.suite.id

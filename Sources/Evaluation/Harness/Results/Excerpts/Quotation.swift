@@ -1,4 +1,5 @@
-import Reports
+import Analysis
+import Planning
 
 /// A row from another paper, as a plan or `--quote` gives it.
 package struct Quotation: Sendable {

@@ -1,5 +1,5 @@
+import Analysis
 import Foundation
-import Reports
 import Store
 
 /// The experiments of a results folder, and what has changed from each to the next.

@@ -1,5 +1,6 @@
 import Benchmarks
 import Foundation
+import Planning
 import Reports
 import Store
 import Yams
@@ -26,7 +27,7 @@ package struct ExperimentResults: Sendable {
         package var destination: URL
 
         /// The number of suites in the experiment that it is read as part of; nil if it is read alone.
-        var suiteCount: Int?
+        package var suiteCount: Int?
 
         package func report() throws -> StoredRun {
             var report = try StoredRun(

@@ -1,7 +1,10 @@
+import Analysis
 import Benchmarks
 import Foundation
 import Hashing
+import Planning
 import Reports
+import Running
 import Store
 
 /// Keeps the reports in a results folder in agreement with the last experiment of its database.
@@ -64,7 +67,7 @@ package final class ResultFiles {
     /// Removes or marks all that is superseded. This comes before the work, because a killed process cannot do it afterwards.
     ///
     /// - Parameter pending: the suites whose reports the command will write when their work is done.
-    func retire(pending: [String?]) throws {
+    package func retire(pending: [String?]) throws {
         let results = try ExperimentResults(in: store, folder: home)
         try removeLeftovers(beside: results)
         if results.isSweep { try retire(home, unless: subject(of: results), results.statusText) }
@@ -139,7 +142,7 @@ package final class ResultFiles {
     }
 
     /// The report in a folder, if writing it again would give the same files.
-    func unchangedReport(_ run: StoredRun, in url: URL) throws -> Report? {
+    package func unchangedReport(_ run: StoredRun, in url: URL) throws -> Report? {
         let folder = ReportFolder(url)
         guard folder.source == Self.source(of: run), folder.isIntact,
             let written = WrittenReport.read(in: url),
@@ -163,7 +166,8 @@ package final class ResultFiles {
     }
 
     /// Writes the standard formats, and the exports that were asked for in this folder before.
-    func write(_ run: StoredRun, to folder: URL, inputs: ReportWriter.Inputs? = nil) throws -> Report {
+    package func write(_ run: StoredRun, to folder: URL, inputs: ReportWriter.Inputs? = nil) throws -> Report
+    {
         guard writesReports else { return try postpone(run, in: folder, inputs: inputs) }
         observer.begin(.report, total: 1, done: 0)
         defer { observer.end(.report) }
@@ -184,7 +188,7 @@ package final class ResultFiles {
     }
 
     /// Writes the table of a run's finished videos, or removes that of an earlier run. It stays if the command has read it.
-    func write(_ table: VideoTable, to url: URL) throws {
+    package func write(_ table: VideoTable, to url: URL) throws {
         let existing = ReportFolder(url)
         let isInput = FileDigests.current.seen.contains(.current(existing.file(VideoTable.fileName).path))
         guard !isInput, !table.rows.isEmpty || !existing.paths(in: .videoTable).isEmpty else { return }
@@ -197,7 +201,7 @@ package final class ResultFiles {
     }
 
     /// Writes the page for all suites of a sweep. Returns the report of each suite by its name.
-    func writeOverview(of results: ExperimentResults) throws -> [String: Report] {
+    package func writeOverview(of results: ExperimentResults) throws -> [String: Report] {
         var reports: [String: Report] = [:]
         let document = try results.document { run in
             try renew(run)

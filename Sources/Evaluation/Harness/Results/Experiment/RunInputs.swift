@@ -1,8 +1,9 @@
+import Analysis
 import Benchmarks
 import Checkpoints
 import Files
 import Foundation
-import Reports
+import Planning
 import Store
 import Workers
 
@@ -49,7 +50,7 @@ package struct RunInputs {
     }
 
     /// Without what another plan lacks because it has only some of the metrics, or selects variants.
-    func restricted(to part: RunInputs, selectsVariants: Bool) -> RunInputs {
+    package func restricted(to part: RunInputs, selectsVariants: Bool) -> RunInputs {
         var inputs = self
         if selectsVariants {
             inputs.plan.systems.removeAll { !part.plan.systems.map(\.id).contains($0.id) }

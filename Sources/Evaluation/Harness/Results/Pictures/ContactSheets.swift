@@ -1,6 +1,8 @@
+import Analysis
 import Benchmarks
 import Media
-import Reports
+import Planning
+import Running
 import Store
 import Synchronization
 

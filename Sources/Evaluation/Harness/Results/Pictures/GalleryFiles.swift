@@ -1,7 +1,9 @@
+import Analysis
 import Benchmarks
 import Files
 import Foundation
 import Media
+import Planning
 import Reports
 import Store
 
@@ -125,7 +127,7 @@ extension StoredRun {
     /// - Parameters:
     ///   - input: where a page finds the input image of a sample.
     ///   - path: where it finds a video.
-    func gallery(
+    package func gallery(
         input: (SampleRecord) throws -> String?, path: (RunUnit) throws -> String
     ) rethrows -> Gallery {
         let units = Dictionary(grouping: units.filter { $0.file != nil }, by: \.sample)

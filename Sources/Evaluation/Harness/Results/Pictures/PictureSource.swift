@@ -1,9 +1,10 @@
+import Analysis
 import Benchmarks
 import Files
 import Foundation
 import Hashing
 import Media
-import Reports
+import Planning
 import Store
 import Tensor
 

@@ -1,7 +1,7 @@
+import Analysis
 import Benchmarks
 import Foundation
 import Media
-import Reports
 import Store
 
 /// Limits the previews of one run in a report. It counts work rather than time, so that every machine writes the same files.
@@ -14,7 +14,7 @@ package struct PreviewBudget {
 }
 
 /// The MP4 copies of a run's videos that are cropped, or that browsers do not play. Each is made only once.
-struct PreviewFiles {
+package struct PreviewFiles {
     static let subfolder = "assets/previews"
 
     private let source: PictureSource
@@ -52,7 +52,7 @@ struct PreviewFiles {
     private static func name(id: String) -> String { "\(subfolder)/\(id.prefix(16)).mp4" }
 
     /// Removes the previews that were made from the wrong files of overwritten videos.
-    static func remove(of units: [RunUnit], in folder: URL) {
+    package static func remove(of units: [RunUnit], in folder: URL) {
         for file in units.compactMap(\.file) {
             unlink(folder.appendingPathComponent(name(id: file.sha256)).path)
         }

@@ -1,9 +1,11 @@
+import Analysis
 import Benchmarks
 import Files
 import Foundation
 import Hashing
 import Media
-import Reports
+import Planning
+import Running
 import Store
 
 /// A video as it was scored: the file with the stored hash, after any crop.

@@ -1,5 +1,5 @@
+import Analysis
 import Media
-import Reports
 import Store
 
 /// Draws the worst frame of each worst case, with the frame before it or the input image, and their difference.

@@ -1,5 +1,6 @@
+import Analysis
 import Metrics
-import Reports
+import Planning
 
 /// The address of a number in a report: its table, row and column.
 public struct CellAddress: Sendable, Hashable {

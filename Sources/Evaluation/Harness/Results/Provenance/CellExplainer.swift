@@ -1,12 +1,13 @@
+import Analysis
 import Checkpoints
 import Foundation
 import Generators
+import Media
 import Metrics
-import Reports
+import Planning
 import Statistics
 import Store
 import Workers
-import Media
 
 /// Traces numbers of a run back to their videos, weights and code.
 public struct CellExplainer {

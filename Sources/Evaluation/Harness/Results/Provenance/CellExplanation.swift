@@ -1,4 +1,5 @@
-import Reports
+import Analysis
+import Planning
 
 /// Where a number comes from: its videos, what generated and measured them, and the version of the code.
 public struct CellExplanation: Sendable, Codable, Equatable {

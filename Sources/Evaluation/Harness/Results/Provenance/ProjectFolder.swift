@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Planning
 import Store
 
 /// Where the command of a run has to be given today. Its project may have been moved or copied, with or without the results.

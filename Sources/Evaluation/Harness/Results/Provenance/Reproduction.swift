@@ -1,5 +1,7 @@
+import Analysis
 import Files
 import Foundation
+import Planning
 import Reports
 import Statistics
 import Store

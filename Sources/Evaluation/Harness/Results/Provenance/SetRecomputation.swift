@@ -1,5 +1,7 @@
 import Foundation
 import Metrics
+import Planning
+import Running
 import Statistics
 import Store
 

@@ -1,6 +1,9 @@
+import Analysis
 import Foundation
 import Media
 import Metrics
+import Planning
+import Running
 import Store
 
 /// The facts and notes of a report about frame rates, conditioning frames and what the frames show. They change no score.

@@ -1,8 +1,9 @@
+import Analysis
 import Benchmarks
 import Foundation
 import Media
 import Metrics
-import Reports
+import Planning
 import Store
 
 /// The report of a run from the store alone, or one of several runs over the same samples, whatever each run calls them.
@@ -12,7 +13,7 @@ package struct JoinedReport {
     /// What the report says; a study that lies elsewhere can be added.
     package var content: ReportContent
     /// Reads the test set again; nil unless the command has a plan.
-    var resolvePlan: (() throws -> ResolvedPlan)?
+    package var resolvePlan: (() throws -> ResolvedPlan)?
 
     /// The report of a single run.
     package init(_ run: StoredRun, home: URL, withPublished: Bool = false, withPeople: Bool = true) throws {

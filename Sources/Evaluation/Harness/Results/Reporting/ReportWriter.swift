@@ -1,6 +1,9 @@
+import Analysis
 import Files
 import Foundation
+import Planning
 import Reports
+import Running
 import Store
 
 /// Writes the report of one suite, with its pictures and exports. Every command uses it.

@@ -1,6 +1,6 @@
+import Analysis
 import Hashing
 import Metrics
-import Reports
 import Statistics
 import Tensor
 

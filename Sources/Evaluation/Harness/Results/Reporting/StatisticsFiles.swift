@@ -1,8 +1,11 @@
+import Analysis
 import Checkpoints
 import Files
 import Foundation
 import Metrics
+import Planning
 import Reports
+import Running
 import Store
 
 /// Means and covariances of a run's videos as `.npz`, a file for each row and metric that compares with such: what

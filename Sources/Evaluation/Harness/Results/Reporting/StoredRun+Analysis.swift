@@ -1,4 +1,5 @@
-import Reports
+import Analysis
+import Planning
 
 extension StoredRun {
     /// Takes other margins than the run's own.

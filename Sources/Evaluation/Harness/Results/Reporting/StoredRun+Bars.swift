@@ -1,5 +1,6 @@
+import Analysis
 import Media
-import Reports
+import Planning
 import Store
 
 // The bars that were found in the videos of a run, and those that `--crop auto` has removed.

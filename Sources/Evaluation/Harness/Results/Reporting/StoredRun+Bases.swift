@@ -1,5 +1,6 @@
+import Analysis
 import Hashing
-import Reports
+import Planning
 import Store
 
 // What the scores of a run were computed from, and how its samples were taken.

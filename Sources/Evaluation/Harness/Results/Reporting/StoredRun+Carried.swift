@@ -1,11 +1,13 @@
 import Foundation
 import Hashing
+import Planning
+import Running
 import Store
 
 // The rows that a run shows from earlier commands; `RowCarrier` has chosen them.
 extension StoredRun {
     /// - Parameter omitted: metrics that are not shown.
-    mutating func showCarriedRows(without omitted: Set<String>) throws {
+    package mutating func showCarriedRows(without omitted: Set<String>) throws {
         let rows = try carriedRows()
         guard !rows.isEmpty else { return }
         // A run that was continued may have got the weights that it lacked.

@@ -1,5 +1,6 @@
+import Analysis
 import Metrics
-import Reports
+import Planning
 import Store
 
 extension StoredRun {

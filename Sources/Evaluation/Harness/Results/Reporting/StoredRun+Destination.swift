@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Planning
 import Store
 
 extension StoredRun {
@@ -18,7 +19,7 @@ extension StoredRun {
 }
 
 extension RunnerError {
-    static func writing(to folder: URL, into input: String) -> RunnerError {
+    package static func writing(to folder: URL, into input: String) -> RunnerError {
         .option(
             "--out", expected: "a folder apart from the inputs", found: folder.relativePath,
             advice: "Results would be written into \(input); choose another folder.")
@@ -27,7 +28,7 @@ extension RunnerError {
 
 extension String {
     /// The full path without links, ending in a slash. Its last parts need not exist.
-    var realFolder: String {
+    package var realFolder: String {
         let url = URL(fileURLWithPath: self).standardizedFileURL
         guard url.path != "/" else { return "/" }
         if PathKind(at: url.path) != nil { return url.resolvingSymlinksInPath().path + "/" }

@@ -1,8 +1,10 @@
+import Analysis
 import Benchmarks
 import Foundation
 import Hashing
 import Metrics
-import Reports
+import Planning
+import Running
 import Store
 
 extension StoredRun {

@@ -1,6 +1,8 @@
+import Analysis
 import Files
 import Foundation
 import Hashing
+import Planning
 import Reports
 import Store
 import Studies

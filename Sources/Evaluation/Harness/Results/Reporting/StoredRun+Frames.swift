@@ -1,6 +1,9 @@
+import Analysis
 import Foundation
 import Metrics
+import Planning
 import Reports
+import Running
 import Store
 
 // Per-frame values and events.

@@ -1,9 +1,11 @@
+import Analysis
 import Benchmarks
 import Checkpoints
 import Foundation
 import Media
 import Metrics
-import Reports
+import Planning
+import Running
 import Store
 import Tensor
 

@@ -1,3 +1,4 @@
+import Planning
 import Store
 
 // What a reader should know of custom models and metrics.

@@ -1,7 +1,9 @@
+import Analysis
 import Foundation
 import Media
 import Metrics
-import Reports
+import Planning
+import Running
 import Statistics
 import Store
 

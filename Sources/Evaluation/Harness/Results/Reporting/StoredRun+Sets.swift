@@ -1,6 +1,8 @@
+import Analysis
 import Hashing
 import Metrics
-import Reports
+import Planning
+import Running
 import Statistics
 import Store
 import Tensor

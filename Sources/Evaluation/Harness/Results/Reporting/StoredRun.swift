@@ -1,9 +1,11 @@
+import Analysis
 import Benchmarks
 import Files
 import Foundation
 import Media
 import Metrics
-import Reports
+import Planning
+import Running
 import Statistics
 import Store
 
@@ -11,9 +13,9 @@ import Store
 package struct StoredRun {
     package let store: Store
     package let record: RunRecord
-    var plan: RunPlan
+    package var plan: RunPlan
     /// nil for a run that is not part of its folder's last experiment.
-    private(set) var status: SuiteStatus?
+    package private(set) var status: SuiteStatus?
     /// The number of suites whose tests share one error rate with its own.
     package var suiteCount: Int
     /// What the plan itself calls its systems; a report of several runs may rename them.
@@ -23,8 +25,8 @@ package struct StoredRun {
     private(set) var referenceOfScores = ""
     /// With the prompts, images and labels of the rows that other runs have computed.
     var samples: [SampleRecord]
-    private(set) var units: [RunUnit]
-    var scores: [Int64: [ScoreRecord]]
+    package private(set) var units: [RunUnit]
+    package var scores: [Int64: [ScoreRecord]]
     /// What all of that was computed with.
     var engines: [EngineRecord]
     var sets: [(score: SetScore, details: SetEvaluation.Details)]
@@ -57,7 +59,7 @@ package struct StoredRun {
     /// - Parameter status: nil for a run that is not shown as part of its folder's last experiment.
     /// - Parameter omitted: carried metrics that are not shown.
     /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
-    init(store: Store, run: Int64, status: SuiteStatus?, without omitted: Set<String> = []) throws {
+    package init(store: Store, run: Int64, status: SuiteStatus?, without omitted: Set<String> = []) throws {
         try self.init(alone: run, in: store)
         self.status = status
         try showCarriedRows(without: omitted)
@@ -193,7 +195,7 @@ package struct StoredRun {
     }
 
     /// The report of some of its systems, given by their positions.
-    func report(of systems: Set<Int>, withPublished: Bool) throws -> Report {
+    package func report(of systems: Set<Int>, withPublished: Bool) throws -> Report {
         let ids = Set(systems.map { plan.systems[$0].id })
         var part = self
         part.units.removeAll { !systems.contains($0.system) }
@@ -355,7 +357,7 @@ extension StoredRun {
     /// The first seed of a system's videos.
     func seed(of system: Int) -> Int { plan.systems[system].seeds.first?.stored ?? 0 }
 
-    func key(_ unit: RunUnit) -> ReportContent.VideoKey {
+    package func key(_ unit: RunUnit) -> ReportContent.VideoKey {
         plan.key(of: unit, category: samplesByID[unit.sample]?.category ?? "")
     }
 
@@ -365,7 +367,7 @@ extension StoredRun {
     }
 
     /// Why a video has no value of a metric, as far as its sample tells.
-    func lack(of metric: MetricInfo, on unit: RunUnit) -> Reason? {
+    package func lack(of metric: MetricInfo, on unit: RunUnit) -> Reason? {
         samplesByID[unit.sample].flatMap { plan.lack(of: metric, on: $0, unit: unit) }
     }
 }

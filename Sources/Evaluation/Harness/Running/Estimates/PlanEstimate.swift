@@ -5,6 +5,7 @@ import Generators
 import Media
 import Metrics
 import Networks
+import Planning
 import Store
 import Tensor
 
@@ -52,7 +53,7 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     /// - Parameters:
     ///   - shared: videos that earlier plans of the same command generate.
     ///   - triesDevice: whether the device may be used to find its speed. There are no times without.
-    init(
+    package init(
         _ resolved: ResolvedPlan, store: Store?, others: [Store], jobs: Int?, shared: PlannedVideos.Shared,
         triesDevice: Bool = true
     ) throws {

@@ -4,6 +4,7 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Planning
 import Store
 import Tensor
 

@@ -1,8 +1,9 @@
+import Analysis
 import Benchmarks
 import Hashing
 import Media
 import Metrics
-import Reports
+import Planning
 import Statistics
 import Store
 

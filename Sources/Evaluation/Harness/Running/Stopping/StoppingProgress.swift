@@ -1,5 +1,6 @@
+import Analysis
 import Metrics
-import Reports
+import Planning
 import Statistics
 import Store
 import Tensor
@@ -8,7 +9,7 @@ import Tensor
 ///
 /// A test reads only the samples that are planned for it, whatever else the store has. So every process, and every repetition
 /// of the command, stops at the same point.
-struct StoppingProgress {
+package struct StoppingProgress {
     private struct Question {
         var metric: MetricInfo
         /// Positions in the plan.
@@ -27,7 +28,7 @@ struct StoppingProgress {
     /// By system: the number of samples with which it has stopped.
     private var ends: [Int: Int] = [:]
 
-    init(_ rule: StoppingRule, of plan: RunPlan) {
+    package init(_ rule: StoppingRule, of plan: RunPlan) {
         self.plan = plan
         self.rule = rule
         positions = Dictionary(zip(rule.order, 0...)) { first, _ in first }
@@ -44,7 +45,7 @@ struct StoppingProgress {
     }
 
     /// Moves on to the next test. Returns false if everything is decided or all samples are used.
-    mutating func advance() -> Bool {
+    package mutating func advance() -> Bool {
         guard !open.isEmpty, let next = laterCounts.popFirst() else { return false }
         previousCount = count
         count = next
@@ -53,17 +54,19 @@ struct StoppingProgress {
 
     /// Whether a video belongs to the run so far. Systems without comparisons, such as the reference videos, go on as long
     /// as any other.
-    func includes(_ unit: RunUnit) -> Bool {
+    package func includes(_ unit: RunUnit) -> Bool {
         positions[unit.sample].map { $0 < ends[unit.system] ?? count } ?? false
     }
 
     /// Whether the coming test is the first that needs a video. One that has failed is not asked for again.
-    func isNew(_ unit: RunUnit) -> Bool { includes(unit) && positions[unit.sample] ?? 0 >= previousCount }
+    package func isNew(_ unit: RunUnit) -> Bool {
+        includes(unit) && positions[unit.sample] ?? 0 >= previousCount
+    }
 
     /// Tests the open comparisons. Returns a message for each system that stops.
     ///
     /// - Parameter references: is only called if a distribution metric has to be decided.
-    mutating func test(
+    package mutating func test(
         _ run: RecordedRun, _ interruption: Interruption, references: () throws -> ReferenceFeatures
     ) throws -> [String] {
         var messages: [String] = []
@@ -126,7 +129,7 @@ struct StoppingProgress {
 
 extension RunPlan {
     /// What reports call a video.
-    func key(of unit: RunUnit, category: String) -> ReportContent.VideoKey {
+    package func key(of unit: RunUnit, category: String) -> ReportContent.VideoKey {
         let system = systems[unit.system]
         return ReportContent.VideoKey(
             sample: unit.sample, category: category, system: system.id,

@@ -5,7 +5,7 @@ import Files
 import Foundation
 import Generators
 import Metrics
-import Reports
+import Planning
 
 /// The published weights that runs need and that are not on this machine.
 package struct NeededWeights: Sendable {
@@ -69,7 +69,7 @@ package struct NeededWeights: Sendable {
     }
 
     /// The published lists of prompts that runs name. No plan can be made without them.
-    init(promptsOf configurations: [RunConfiguration], locator: WeightLocator) {
+    package init(promptsOf configurations: [RunConfiguration], locator: WeightLocator) {
         self.locator = locator
         for configuration in configurations {
             guard case .score(_, let prompts?, _) = configuration.task,
@@ -91,14 +91,14 @@ package struct NeededWeights: Sendable {
     }
 
     /// The files of generators.
-    var ofGenerators: Self {
+    package var ofGenerators: Self {
         var part = self
         part.needs.removeAll { !$0.metrics.isEmpty }
         return part
     }
 
     /// The same files for a plan whose generators have been opened without them.
-    var asOptional: Self {
+    package var asOptional: Self {
         var part = self
         for index in needs.indices { part.needs[index].isRequired = false }
         return part
@@ -129,7 +129,7 @@ package struct NeededWeights: Sendable {
     package var isEmpty: Bool { needs.isEmpty }
 
     /// Whether any of the files is there by now.
-    var hasArrivals: Bool { needs.contains { locator.officialFile(for: $0.file) != nil } }
+    package var hasArrivals: Bool { needs.contains { locator.officialFile(for: $0.file) != nil } }
 
     /// Networks that nobody has published weights of are no files to fetch.
     private mutating func add(_ generator: String, weights: String, options: GeneratorOptionValues) {

@@ -1,21 +1,22 @@
 import Accelerator
+import Analysis
 import Checkpoints
 import Files
 import Foundation
 import Hashing
-import Reports
+import Planning
 import Synchronization
 import Tensor
 
 /// Which checks the user wants.
-enum CheckChoice: String {
+package enum CheckChoice: String {
     /// Devices are compared with the CPU, and known answers are checked before long runs.
     case usual = ""
     case always, never
 
-    static let variable = "I2VBENCH_CHECKS"
+    package static let variable = "I2VBENCH_CHECKS"
 
-    init() throws {
+    package init() throws {
         let text = ProcessInfo.processInfo.environment[Self.variable] ?? ""
         guard let choice = Self(rawValue: text) else {
             throw RunnerError.option(
@@ -29,7 +30,7 @@ enum CheckChoice: String {
 /// Compares each network's first results on a device with those of the CPU, and remembers in the cache which have passed.
 package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
     /// Lends the observer, which takes calls from one thread at a time.
-    typealias Tell = ((any RunObserver) -> Void) -> Void
+    package typealias Tell = ((any RunObserver) -> Void) -> Void
 
     private struct State {
         var settled: Set<ComparedGraph> = []
@@ -56,7 +57,7 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
     }
 
     /// - Parameter record: is told of each graph before its first results are used.
-    static func checking<Value>(
+    package static func checking<Value>(
         cache: URL,
         tell: @escaping Tell, record: @escaping (DeviceComparison) throws -> Void,
         _ body: () throws -> Value

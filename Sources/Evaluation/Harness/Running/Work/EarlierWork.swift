@@ -1,5 +1,6 @@
 import Hashing
 import Media
+import Planning
 import Store
 import Tensor
 
@@ -9,7 +10,7 @@ package struct EarlierWork {
     private let part: RunPart
     private let wanted: [RunUnit]
 
-    init(_ resolved: ResolvedPlan, _ suite: ShardDivision.Suite, part: RunPart) {
+    package init(_ resolved: ResolvedPlan, _ suite: ShardDivision.Suite, part: RunPart) {
         self.resolved = resolved
         self.part = suite.applied(to: part)
         wanted = self.part.units(suite.videos)

@@ -3,19 +3,20 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Planning
 import Store
 import Tensor
 
 /// Makes features of videos' frames: what the store lacks of a video, in one pass over it.
-struct FeatureReader {
+package struct FeatureReader {
     let cache: FeatureCache
     let networks: FeatureExtractors
-    let decoder: GuardedDecoder
+    package let decoder: GuardedDecoder
     /// Of videos that do not say.
     let framesPerSecond: Double
     private let environment: RunEnvironment
 
-    init(
+    package init(
         _ cache: FeatureCache, _ networks: FeatureExtractors, _ environment: RunEnvironment,
         framesPerSecond: Double
     ) throws {

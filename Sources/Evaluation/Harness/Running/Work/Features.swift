@@ -4,12 +4,13 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Planning
 import Store
 import Synchronization
 import Tensor
 
 /// The features in a store, found by what they were made from.
-struct FeatureCache: Sendable {
+package struct FeatureCache: Sendable {
     let store: Store
     /// What new features are computed with; nil where none are.
     let engine: EngineRecord?
@@ -26,7 +27,7 @@ struct FeatureCache: Sendable {
     }
 
     /// The features that a plan's metrics read.
-    init(_ store: Store, _ plan: RunPlan, engine: EngineRecord? = nil) {
+    package init(_ store: Store, _ plan: RunPlan, engine: EngineRecord? = nil) {
         self.init(
             store, plan.metrics.flatMap { $0.components ?? [] }, arithmetic: plan.scoringArithmetic,
             engine: engine)
@@ -37,7 +38,7 @@ struct FeatureCache: Sendable {
     }
 
     /// What made some features.
-    func extractors(of keys: some Sequence<FeatureKey>) -> [ExtractorRecord] {
+    package func extractors(of keys: some Sequence<FeatureKey>) -> [ExtractorRecord] {
         Set(keys.map(extractor)).sorted { $0.hash < $1.hash }
     }
 
@@ -158,21 +159,21 @@ extension ExtractorRecord {
 }
 
 /// A video of a set, as far as its features in the store are found by it.
-struct SetMember: Sendable, Hashable, Codable {
+package struct SetMember: Sendable, Hashable, Codable {
     /// SHA-256 of what was seen of the file.
-    var content: String
-    var metadata: VideoMetadata
+    package var content: String
+    package var metadata: VideoMetadata
     var prompt: String?
     /// Videos of one sample are not independent, which error estimates must know. nil for a folder of reference videos.
-    var sample: String?
+    package var sample: String?
 
     private enum CodingKeys: String, CodingKey { case content, metadata, prompt, sample }
 }
 
 /// The features of a set of videos, read from the store whenever they are wanted.
-struct StoredFeatureSet: FeatureSet {
-    let name: String
-    let members: [SetMember]
+package struct StoredFeatureSet: FeatureSet {
+    package let name: String
+    package let members: [SetMember]
     private let interruption: Interruption?
     private let cache: FeatureCache
     /// What counts as one: a video, or a single picture of an array of images.
@@ -193,23 +194,23 @@ struct StoredFeatureSet: FeatureSet {
         }
     }
 
-    var count: Int { places.count }
+    package var count: Int { places.count }
 
-    func metadata(of video: Int) -> VideoMetadata { members[places[video].member].metadata }
+    package func metadata(of video: Int) -> VideoMetadata { members[places[video].member].metadata }
 
-    func sample(of video: Int) -> String? {
+    package func sample(of video: Int) -> String? {
         places[video].row == nil ? members[places[video].member].sample : nil
     }
 
-    func weights(_ key: FeatureKey) -> String? { cache.weights(key) }
+    package func weights(_ key: FeatureKey) -> String? { cache.weights(key) }
 
-    func checkInterruption() throws { try interruption?.check() }
+    package func checkInterruption() throws { try interruption?.check() }
 
     func replacing(members: [SetMember]) -> StoredFeatureSet {
         StoredFeatureSet(name: name, members: members, cache: cache, interruption: interruption)
     }
 
-    func features(_ key: FeatureKey, of video: Int) throws -> Tensor {
+    package func features(_ key: FeatureKey, of video: Int) throws -> Tensor {
         try checkInterruption()
         let (member, row) = places[video]
         guard let row else { return try feature(key, of: members[member]) }
@@ -221,7 +222,7 @@ struct StoredFeatureSet: FeatureSet {
         }
     }
 
-    func prompt(_ key: FeatureKey, of video: Int) throws -> Tensor {
+    package func prompt(_ key: FeatureKey, of video: Int) throws -> Tensor {
         try feature(key, of: members[places[video].member])
     }
 
@@ -242,7 +243,7 @@ struct StoredFeatureSet: FeatureSet {
     }
 
     /// Members that lack one of the features, as after the cache was pruned.
-    func lacking(_ keys: [FeatureKey]) throws -> [SetMember] {
+    package func lacking(_ keys: [FeatureKey]) throws -> [SetMember] {
         try members.filter { member in
             let addresses = Set(keys.compactMap { address($0, of: member) })
             return try cache.store.present(Array(addresses)).count < addresses.count

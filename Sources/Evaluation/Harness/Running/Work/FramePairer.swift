@@ -1,6 +1,7 @@
 import Benchmarks
 import Media
 import Metrics
+import Planning
 
 /// Joins each frame of a video with its partner in the reference clip, and notices what is odd about the pairs.
 final class FramePairer {

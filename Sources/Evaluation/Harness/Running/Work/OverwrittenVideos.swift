@@ -1,13 +1,14 @@
 import Foundation
 import Media
+import Planning
 import Store
 
 /// The generated videos of a plan whose files hold other videos.
-struct OverwrittenVideos {
-    let units: [RunUnit]
+package struct OverwrittenVideos {
+    package let units: [RunUnit]
     private let plan: RunPlan
 
-    init(among units: [RunUnit], of plan: RunPlan, in store: Store?) throws {
+    package init(among units: [RunUnit], of plan: RunPlan, in store: Store?) throws {
         self.plan = plan
         self.units = try units.filter { unit in
             guard plan.systems[unit.system].kind != .imported, let file = unit.file else { return false }
@@ -15,13 +16,13 @@ struct OverwrittenVideos {
         }
     }
 
-    init(of resolved: ResolvedPlan, in store: Store?) throws {
+    package init(of resolved: ResolvedPlan, in store: Store?) throws {
         let units = try resolved.makesVideos ? store?.units(of: resolved.request(RunEnvironment())) ?? [] : []
         try self.init(among: units, of: resolved.plan, in: store)
     }
 
     /// Names all of them; nil if there are none.
-    func warning(consequence: String) -> String? {
+    package func warning(consequence: String) -> String? {
         guard !units.isEmpty else { return nil }
         let names = units.map { unit in
             "\(unit.sample) (\(plan.systems[unit.system].id), seed \(unit.planSeed), \(unit.file?.path ?? ""))"
@@ -30,5 +31,5 @@ struct OverwrittenVideos {
         return "\(count) overwritten with another video and \(consequence): \(names.joined(separator: ", "))"
     }
 
-    var regenerationWarning: String? { warning(consequence: "will be generated again") }
+    package var regenerationWarning: String? { warning(consequence: "will be generated again") }
 }

@@ -1,4 +1,5 @@
 import Metrics
+import Planning
 import Store
 
 /// Stores distribution metrics over the videos that a run has so far, so that an interrupted run has an FVD, too. Each value

@@ -3,26 +3,29 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Planning
 import Statistics
 import Store
 import Tensor
 
 /// A plan that a store has recorded, and the part of it that is this process's.
-final class RecordedRun {
-    let resolved: ResolvedPlan
-    let part: RunPart
-    let store: Store
-    let id: Int64
+package final class RecordedRun {
+    package let resolved: ResolvedPlan
+    package let part: RunPart
+    package let store: Store
+    package let id: Int64
     /// The run, and what its results are computed with.
-    let origin: Origin
+    package let origin: Origin
     /// Whether an earlier process finished the run, whose results then stay as they are.
-    let wasFinished: Bool
+    package let wasFinished: Bool
     let missing: MissingScores
     let inputs: PlannedInputs
     let storedScores: StoredScores
 
     /// Registers the plan, and gives it the videos and scores that the store has under their keys.
-    init(_ resolved: ResolvedPlan, _ part: RunPart, in store: Store, _ environment: RunEnvironment) throws {
+    package init(_ resolved: ResolvedPlan, _ part: RunPart, in store: Store, _ environment: RunEnvironment)
+        throws
+    {
         self.resolved = resolved
         self.part = part
         self.store = store
@@ -48,7 +51,7 @@ final class RecordedRun {
     }
 
     /// The videos of this process's part, as the store has them now.
-    func units() throws -> [RunUnit] { part.units(try store.units(run: id)) }
+    package func units() throws -> [RunUnit] { part.units(try store.units(run: id)) }
 
     func member(_ unit: RunUnit) -> SampleRecord { inputs.member(unit.sample) }
 
@@ -69,7 +72,7 @@ final class RecordedRun {
         return found != file.sha256
     }
 
-    func changedFiles() throws -> [String] {
+    package func changedFiles() throws -> [String] {
         guard resolved.makesVideos else { return [] }
         return try units().filter(hasChanged).compactMap(\.file).map { store.absolute($0.path) }
     }
@@ -77,7 +80,7 @@ final class RecordedRun {
     /// Counts what is there and what is not.
     ///
     /// - Parameter ofAllSystems: whether those count that the command has not selected.
-    func outcome(after work: RunOutcome.Work, ofAllSystems: Bool = false) throws -> RunOutcome {
+    package func outcome(after work: RunOutcome.Work, ofAllSystems: Bool = false) throws -> RunOutcome {
         let units = try units().expected.filter { ofAllSystems || resolved.selects(system: $0.system) }
         var outcome = RunOutcome(run: id, planHash: try resolved.plan.hash)
         outcome.videos = units.count
@@ -119,7 +122,7 @@ final class RecordedRun {
 
 extension [RunUnit] {
     /// Without the others' samples where systems have none in common: they stand side by side, and none lacks any.
-    var expected: [RunUnit] {
+    package var expected: [RunUnit] {
         let finished = filter { $0.status == .finished }
         let samples = Dictionary(grouping: finished, by: \.sample).mapValues { Set($0.map(\.system)).count }
         let areApart = Set(finished.map(\.system)).count > 1 && samples.values.allSatisfy { $0 == 1 }
@@ -146,7 +149,7 @@ extension [RunUnit] {
 
     /// The seeds of the samples that have at most half of all seeds, in all systems together. VBench asks for 25 videos of some
     /// prompts and 5 of the others, and those are not missing 20.
-    var samplesWithFewerSeeds: [String: Set<Int>] {
+    package var samplesWithFewerSeeds: [String: Set<Int>] {
         guard contains(where: \.isAbsent) else { return [:] }
         let all = Set(map(\.seed)).count
         return Dictionary(grouping: filter { !$0.isAbsent }, by: \.sample).mapValues { Set($0.map(\.seed)) }

@@ -1,10 +1,11 @@
+import Analysis
 import Benchmarks
 import Files
 import Foundation
 import Hashing
 import Media
 import Metrics
-import Reports
+import Planning
 import Statistics
 import Store
 import Tensor
@@ -12,7 +13,7 @@ import Tensor
 /// Real videos that sets are compared with and that are no row of the run, with their features in the store.
 ///
 /// They go through the same `VideoPipeline` as scored videos.
-struct ReferenceFeatures {
+package struct ReferenceFeatures {
     private struct Video {
         let path: String
         /// SHA-256 of the file.
@@ -125,7 +126,7 @@ extension ReferenceFeatures {
     /// Those that lack features, each with a reason.
     ///
     /// - Parameter metric: the only one whose features count; nil for all.
-    func failures(of metric: MetricDescriptor? = nil) -> [(path: String, reason: Reason)] {
+    package func failures(of metric: MetricDescriptor? = nil) -> [(path: String, reason: Reason)] {
         videos.compactMap { video in
             (metric?.frameFeatures ?? video.failures.keys.sorted()).lazy.compactMap { video.failures[$0] }
                 .first
@@ -185,7 +186,7 @@ extension ReferenceFeatures {
     }
 
     /// The sample that each file is named after; nil unless half of the samples have such a file.
-    static func owners(of paths: [String], among samples: [String]) -> [String?]? {
+    package static func owners(of paths: [String], among samples: [String]) -> [String?]? {
         let byName = Dictionary(grouping: samples) { $0.split(separator: "/").last ?? "" }
         let owners = paths.map(\.withoutEnding).map { path -> String? in
             let candidates = byName[path.split(separator: "/").last ?? ""] ?? []

@@ -2,19 +2,20 @@ import Benchmarks
 import Hashing
 import Media
 import Metrics
+import Planning
 import Store
 
 /// Gives the reference videos of a run with their features.
 ///
 /// A custom model need not state the length, size or window of its videos, so its reference clips become known as it generates.
-final class ReferenceReader {
+package final class ReferenceReader {
     private let run: RecordedRun
     private let pipeline: VideoPipeline
     /// What `latest` was read from; nil before the first reading.
     private var listed: [ReferenceVideo]?
-    private(set) var latest = ReferenceFeatures()
+    package private(set) var latest = ReferenceFeatures()
 
-    init(_ run: RecordedRun, _ pipeline: VideoPipeline) {
+    package init(_ run: RecordedRun, _ pipeline: VideoPipeline) {
         self.run = run
         self.pipeline = pipeline
     }
@@ -22,7 +23,7 @@ final class ReferenceReader {
     /// The references of the videos that the run has now.
     ///
     /// - Parameter scoredOnly: whether to skip the clips of samples that have no video yet.
-    func read(scoredOnly: Bool = false) throws -> ReferenceFeatures {
+    package func read(scoredOnly: Bool = false) throws -> ReferenceFeatures {
         guard case .videos(let planned) = run.resolved.reference else { return latest }
         let videos = try clips(of: planned, scoredOnly: scoredOnly) ?? run.part.references(planned)
         guard videos != listed else { return latest }
@@ -41,7 +42,7 @@ final class ReferenceReader {
     }
 
     /// Reads references until one can be used, and says what is wrong with those before it. Reading all would keep the generator waiting.
-    func warningBeforeGenerating() throws -> String? {
+    package func warningBeforeGenerating() throws -> String? {
         guard case .videos(let planned) = run.resolved.reference, !metrics.isEmpty else { return nil }
         let clips = try clips(of: planned, scoredOnly: false)
         let videos = clips ?? run.part.references(planned)

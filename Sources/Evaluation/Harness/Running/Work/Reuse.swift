@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Media
 import Metrics
+import Planning
 import Store
 
 /// Brings the rows of a newly registered run up to date, before anything is generated or scored.

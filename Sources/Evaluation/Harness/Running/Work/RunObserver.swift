@@ -2,6 +2,7 @@ import Checkpoints
 import Dispatch
 import Downloads
 import Foundation
+import Planning
 import Synchronization
 
 /// The stages of a run.
@@ -89,7 +90,7 @@ public struct RunOutcome: Sendable, Hashable, Codable {
         /// Number of inputs per network: frames, pairs of frames, clips or prompts.
         public var forwards: [String: Int] = [:]
         /// Those of `generated` that are real clips.
-        var realClips = 0
+        package var realClips = 0
 
         private enum CodingKeys: String, CodingKey { case generated, decoded, scored, forwards }
 

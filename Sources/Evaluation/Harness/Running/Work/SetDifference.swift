@@ -1,14 +1,15 @@
+import Analysis
 import Benchmarks
 import Metrics
-import Reports
+import Planning
 import Statistics
 
 /// Another size, shape or length than the reference's moves distances between sets by itself.
-struct SetDifference {
-    var kind: ScoreFact.Kind
-    var caution: SetValue.Caution
+package struct SetDifference {
+    package var kind: ScoreFact.Kind
+    package var caution: SetValue.Caution
 
-    static func all(of videos: [SetMember], from real: [SetMember]) -> [SetDifference] {
+    package static func all(of videos: [SetMember], from real: [SetMember]) -> [SetDifference] {
         func formats(_ set: [SetMember]) -> [VideoHeader] {
             set.map(\.metadata).map {
                 VideoHeader(

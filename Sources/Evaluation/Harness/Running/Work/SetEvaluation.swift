@@ -2,6 +2,7 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Planning
 import Statistics
 import Store
 import Tensor
@@ -9,30 +10,30 @@ import Tensor
 /// The values of a run's metrics of sets, from the features in the store.
 ///
 /// A value that the store has under the same `SetScoreKey` is not computed again.
-struct SetEvaluation {
+package struct SetEvaluation {
     /// What is stored beside a value.
-    struct Details: Codable {
+    package struct Details: Codable {
         /// `SetScoreKey.digest`.
-        var inputs: String
+        package var inputs: String
         var value: SetValue
         /// Hash over the samples and seeds of the set and over its reference: values of sets that agree in it can be
         /// compared pair by pair.
-        var pairing: String?
+        package var pairing: String?
         /// The videos of the reference that belong to no row, so that the value can be computed again from the store.
-        var reference: [SetMember]?
+        package var reference: [SetMember]?
         /// The samples that are left out of the set because they have no reference clip.
-        var omittedSamples: [String]?
+        package var omittedSamples: [String]?
         /// Paths of reference videos that were not used.
-        var unreadReferences: [String]?
+        package var unreadReferences: [String]?
         /// Those of them that can be read, such as short ones.
-        var unsuitableReferences: [String]?
+        package var unsuitableReferences: [String]?
         /// Those of the value's warnings that say how videos were read, which concerns every reader of the report.
-        var reading: [String]?
+        package var reading: [String]?
         /// Subject and matter of each warning, of which `value` keeps the words.
         var cautions: [[String?]]?
 
         /// The value with them.
-        var result: SetValue {
+        package var result: SetValue {
             var result = value
             if let cautions { result.cautions = cautions.map { .init($0[0], $0[1] ?? "") } }
             return result
@@ -69,17 +70,17 @@ struct SetEvaluation {
     private var coverages: [[String]: PrecisionRecallMetric.Both] = [:]
     private var resolved: ResolvedPlan { run.resolved }
 
-    private(set) var values: [SetScore] = []
-    private(set) var failures: [SetFailure] = []
+    package private(set) var values: [SetScore] = []
+    package private(set) var failures: [SetFailure] = []
     /// SHA-256 of videos whose features a set needs and the store has no longer. With them, the evaluation is to be repeated.
-    private(set) var pruned: Set<String> = []
+    package private(set) var pruned: Set<String> = []
 
     /// Evaluates every metric for every system; no reference is compared with itself.
     ///
     /// - Parameters:
     ///   - earlier: an evaluation of this run that was not saved.
     ///   - isFinal: whether the run has all its videos. Each new value is then stored at once, so that an interruption loses none.
-    init(
+    package init(
         _ run: RecordedRun, against references: ReferenceFeatures, after earlier: SetEvaluation? = nil,
         isFinal: Bool = false, _ interruption: Interruption, _ observer: any RunObserver
     ) throws {
@@ -243,12 +244,12 @@ struct SetEvaluation {
 
 extension ReferenceSet {
     /// Its videos; nil for statistics.
-    var stored: StoredFeatureSet? {
+    package var stored: StoredFeatureSet? {
         if case .videos(let videos) = self { videos as? StoredFeatureSet } else { nil }
     }
 }
 
 extension SetMetric {
     /// Whether values depend on reference videos.
-    var isCompared: Bool { descriptor.inputs.contains(.referenceSet) }
+    package var isCompared: Bool { descriptor.inputs.contains(.referenceSet) }
 }

@@ -1,10 +1,11 @@
 import Hashing
+import Metrics
 import Store
 
 /// Everything that the value of a distribution metric is computed from: the counterpart of `ScoreKey` for a set of videos.
 ///
 /// Names of systems and samples, categories and paths are no part of it.
-struct SetScoreKey: Hashable {
+package struct SetScoreKey: Hashable {
     struct Video: Hashable {
         /// SHA-256 of the frames that were read.
         let content: String
@@ -45,7 +46,7 @@ struct SetScoreKey: Hashable {
     }
 
     /// SHA-256 over all fields, as the store keeps it.
-    var digest: String {
+    package var digest: String {
         func line(_ video: Video) -> String {
             // With the prompt's length, so that it cannot run into the next line.
             let prompt = video.prompt.map { "\($0.utf8.count):\($0)" } ?? "-"
@@ -60,7 +61,8 @@ struct SetScoreKey: Hashable {
     /// What earlier versions stored in place of `digest`. It serves only to verify their values, never to reuse them.
     ///
     /// - Parameter reference: `VideoSets.hash(of:)`.
-    static func earlierDigests(_ metric: MetricInfo, videos: StoredFeatureSet, reference: String) -> [String]
+    package static func earlierDigests(_ metric: MetricInfo, videos: StoredFeatureSet, reference: String)
+        -> [String]
     {
         ["with curves, reference videos, sizes and notes", "with curves and reference videos"].map { format in
             let parts = [

@@ -1,3 +1,4 @@
+import Planning
 import Store
 
 /// One of several equal parts of a plan's videos. It depends on the plan alone.

@@ -20,21 +20,21 @@ extension RunUnit: Claimable {
 }
 
 /// Divides videos among the processes that work with a store, and among the threads of this one.
-final class SharedWork {
+package final class SharedWork {
     private let store: Store
-    let observer: any RunObserver
-    let interruption: Interruption
+    package let observer: any RunObserver
+    package let interruption: Interruption
     /// Seconds of a monotonic clock.
     let uptime: @Sendable () -> Double
     /// What this process has done so far.
-    private(set) var done = RunOutcome.Work()
+    package private(set) var done = RunOutcome.Work()
     /// Guards that and the observer while several videos are worked on at once.
     private let turn = NSRecursiveLock()
     /// The stage whose progress is shown while others go on at the same time.
     private var pinned: (stage: RunStage, done: Int)?
     private var told: Set<String> = []
 
-    init(
+    package init(
         _ store: Store, _ observer: any RunObserver, _ interruption: Interruption,
         uptime: @escaping @Sendable () -> Double
     ) {
@@ -45,7 +45,7 @@ final class SharedWork {
     func count(_ body: (inout RunOutcome.Work) -> Void) { turn.withLock { body(&done) } }
 
     /// Tells the observer something, from any thread.
-    func tell(_ body: (any RunObserver) -> Void) { turn.withLock { body(observer) } }
+    package func tell(_ body: (any RunObserver) -> Void) { turn.withLock { body(observer) } }
 
     /// Says what many videos may have in common, the first time only.
     func tellOnce(_ text: String) {

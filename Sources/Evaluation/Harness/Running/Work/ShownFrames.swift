@@ -13,13 +13,13 @@ package final class ShownFrames: Sendable {
     private let state = Mutex(State())
     private static let byteLimit = 1 << 28
     /// Rows of one contact sheet at most, and of one category in it.
-    static let rowLimit = 16
-    static let categoryLimit = 3
+    package static let rowLimit = 16
+    package static let categoryLimit = 3
 
     /// Those that sheets show unless videos fail: the first of the first categories.
     private let samples: Set<String>
 
-    init(_ members: [SampleRecord]) {
+    package init(_ members: [SampleRecord]) {
         let groups = Dictionary(grouping: members, by: \.category)
         samples = Set(
             members.map(\.category).uniqued().prefix(Self.rowLimit).flatMap { category in
@@ -39,12 +39,12 @@ package final class ShownFrames: Sendable {
     }
 
     /// The frames at these places; nil where one of them was not kept.
-    func frames(_ places: [Int], of video: String) -> [RGBImage]? {
+    package func frames(_ places: [Int], of video: String) -> [RGBImage]? {
         let kept = state.withLock { $0.frames[video] }
         let found = places.compactMap { kept?[$0] }
         return found.count == places.count ? found : nil
     }
 
     /// First, one third, two thirds, last: frames 0, 5, 10 and 15 of sixteen.
-    static func places(_ frames: Int) -> [Int] { (0..<4).map { ($0 * (frames - 1) + 1) / 3 } }
+    package static func places(_ frames: Int) -> [Int] { (0..<4).map { ($0 * (frames - 1) + 1) / 3 } }
 }

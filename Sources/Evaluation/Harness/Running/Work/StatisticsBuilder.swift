@@ -3,6 +3,7 @@ import Checkpoints
 import Foundation
 import Media
 import Metrics
+import Planning
 import Store
 import Tensor
 

@@ -1,4 +1,5 @@
 import Foundation
+import Planning
 import Store
 
 /// Finds scores that were computed before. Every decision to reuse a score is made here, by its `ScoreKey`.

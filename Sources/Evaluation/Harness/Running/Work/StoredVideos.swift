@@ -2,6 +2,7 @@ import Foundation
 import Generators
 import Hashing
 import Media
+import Planning
 import Store
 import Workers
 

@@ -2,6 +2,7 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Planning
 import Store
 import Tensor
 
@@ -9,11 +10,17 @@ import Tensor
 ///
 /// One process claims it, its file is hashed, and it is decoded at most once, for the features that the store lacks. An error that
 /// concerns this video alone becomes its result, and the others go on.
-struct VideoPipeline {
-    let reader: FeatureReader
-    let share: SharedWork
+package struct VideoPipeline {
+    package let reader: FeatureReader
+    package let share: SharedWork
     /// How many videos are read in parallel.
-    let lanes: Int
+    package let lanes: Int
+
+    package init(reader: FeatureReader, share: SharedWork, lanes: Int) {
+        self.reader = reader
+        self.share = share
+        self.lanes = lanes
+    }
 
     /// What a kind of video does at each step.
     struct Steps<Video: Claimable, Task> {

@@ -1,5 +1,7 @@
 import Benchmarks
 import Media
+import Metrics
+import Planning
 import Store
 import Tensor
 
@@ -8,7 +10,7 @@ extension VideoScorer {
     /// Looks for events in videos whose scores or features came from an earlier program or another store. No network runs.
     ///
     /// A video that cannot be read keeps its scores, and the report says that events were not looked for in it.
-    func inspectMissing() throws {
+    package func inspectMissing() throws {
         let store = run.store
         let inspected = try store.inspectedVideos()
         var missing: [RunUnit] = []

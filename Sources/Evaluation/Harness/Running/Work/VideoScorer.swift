@@ -3,6 +3,7 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Planning
 import Store
 import Tensor
 import Workers
@@ -13,12 +14,19 @@ import Workers
 /// 2. At most one pass over the frames makes all features that the store lacks, one forward per frame and network.
 /// 3. Every metric reads its features; one that fails does not keep the others from theirs.
 /// 4. Features and scores are committed in one transaction.
-struct VideoScorer {
-    let run: RecordedRun
-    let pipeline: VideoPipeline
-    let shown: ShownFrames
+package struct VideoScorer {
+    package let run: RecordedRun
+    package let pipeline: VideoPipeline
+    package let shown: ShownFrames
     /// Where external judges keep their messages.
-    let logs: String
+    package let logs: String
+
+    package init(run: RecordedRun, pipeline: VideoPipeline, shown: ShownFrames, logs: String) {
+        self.run = run
+        self.pipeline = pipeline
+        self.shown = shown
+        self.logs = logs
+    }
 
     private var share: SharedWork { pipeline.share }
     private var reader: FeatureReader { pipeline.reader }
@@ -31,7 +39,7 @@ struct VideoScorer {
     ///   - isWanted: which videos to look at.
     ///   - pruned: `FrameView.content` of videos whose features are wanted again.
     @discardableResult
-    func scoreMissing(
+    package func scoreMissing(
         where isWanted: (RunUnit) -> Bool = { _ in true }, again pruned: Set<String> = [], waits: Bool = true
     ) throws -> [RunUnit] {
         let all = try run.units()

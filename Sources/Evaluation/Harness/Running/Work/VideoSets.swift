@@ -2,10 +2,11 @@ import Benchmarks
 import Foundation
 import Media
 import Metrics
+import Planning
 import Store
 
 /// The sets of videos that a run's metrics of sets compare, with their features in the store.
-struct VideoSets {
+package struct VideoSets {
     let plan: RunPlan
     /// Of the run, by system, then in the order of samples and seeds.
     let units: [RunUnit]
@@ -14,7 +15,7 @@ struct VideoSets {
     private let cache: FeatureCache
     private var interruption: Interruption?
 
-    init(
+    package init(
         _ store: Store, _ plan: RunPlan, _ samples: [SampleRecord], _ units: [RunUnit],
         _ scores: [Int64: [ScoreRecord]]
     ) {
@@ -34,7 +35,7 @@ struct VideoSets {
     /// The videos of a system that add to the value of a metric: those that have a file and its features.
     ///
     /// - Parameter omitted: samples to leave out.
-    func videos(of system: Int, _ metric: String, without omitted: [String]? = nil) -> [RunUnit] {
+    package func videos(of system: Int, _ metric: String, without omitted: [String]? = nil) -> [RunUnit] {
         let omitted = Set(omitted ?? [])
         // The score that a metric of sets has for a video says that its features are there.
         let found = units.filter { unit in
@@ -56,13 +57,15 @@ struct VideoSets {
     }
 
     /// Whether the files of a system are sets of images.
-    func areImages(_ system: Int) -> Bool {
+    package func areImages(_ system: Int) -> Bool {
         units.contains { unit in
             unit.system == system && unit.file.map { VideoMetadata($0).areImages == true } ?? false
         }
     }
 
-    func set(of system: Int, _ metric: any SetMetric, without omitted: [String]? = nil) -> StoredFeatureSet {
+    package func set(of system: Int, _ metric: any SetMetric, without omitted: [String]? = nil)
+        -> StoredFeatureSet
+    {
         let members = videos(of: system, metric.descriptor.id, without: omitted).compactMap {
             unit -> SetMember? in
             let prompt = unit.inputs.map(\.values.prompt) ?? samples[unit.sample]?.prompt
@@ -80,24 +83,24 @@ struct VideoSets {
     }
 
     /// A set of real videos.
-    func reference(_ members: [SetMember]) -> StoredFeatureSet {
+    package func reference(_ members: [SetMember]) -> StoredFeatureSet {
         StoredFeatureSet(name: "reference videos", members: members, cache: cache, interruption: interruption)
     }
 
     /// The metric as the plan has it, if this program computes the same; nil otherwise.
-    func planned(_ metric: any SetMetric) -> MetricInfo? {
+    package func planned(_ metric: any SetMetric) -> MetricInfo? {
         plan.metrics.first {
             $0.id == metric.descriptor.id && $0.version == metric.descriptor.version && $0.unavailable == nil
         }
     }
 
     /// What tells references apart, also for metrics that compare with none.
-    func hash(of reference: StoredFeatureSet?) -> String {
+    package func hash(of reference: StoredFeatureSet?) -> String {
         reference?.contentHash ?? plan.reference?.hash ?? ""
     }
 
     /// - Parameter reference: nil for a metric that compares with none, and for statistics from a file.
-    func key(
+    package func key(
         _ planned: MetricInfo, _ metric: any SetMetric, videos: StoredFeatureSet, reference: StoredFeatureSet?
     )
         -> SetScoreKey
@@ -112,7 +115,7 @@ struct VideoSets {
 extension RunPlan {
     /// The videos of one system in the order of the plan. The user's own files have none: they are in the natural order of their
     /// names, so that protocols that shuffle (Inception Score) give the same value when a manifest's lines change places.
-    func inOrderOfSets(_ units: [RunUnit]) -> [RunUnit] {
+    package func inOrderOfSets(_ units: [RunUnit]) -> [RunUnit] {
         guard suite.areUserFiles || isDatasetLikeFolder else { return units }
         return units.sorted { left, right in
             left.sample == right.sample

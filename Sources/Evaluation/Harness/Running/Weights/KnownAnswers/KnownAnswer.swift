@@ -1,16 +1,17 @@
+import Analysis
 import Checkpoints
 import Foundation
 import Generators
 import Media
 import Metrics
 import Networks
-import Reports
+import Planning
 import Tensor
 
 /// What a network with its trained weights has to compute for some inputs.
 package struct KnownAnswer: Sendable {
     /// Whose weights are checked.
-    enum Subject: Sendable {
+    package enum Subject: Sendable {
         /// The network behind a feature of metrics.
         case metric(FeatureKey)
         case autoencoder
@@ -65,7 +66,7 @@ package struct KnownAnswer: Sendable {
 
     /// Tells the checks of one network apart.
     let name: String
-    let subject: Subject
+    package let subject: Subject
     /// Whether it takes seconds on a CPU, or a few passes of a U-Net. Every network has a quick check.
     package var isQuick = true
     /// Whether it has passed with the trained weights on our machines. Only then does a difference stop a run.
@@ -101,19 +102,19 @@ package struct KnownAnswer: Sendable {
 
 extension KnownAnswer {
     /// The networks and inputs of a check. Networks are loaded as a run loads them.
-    struct Bench {
+    package struct Bench {
         let choice: WeightChoice
         let locator: WeightLocator
         let extractors: FeatureExtractors
 
-        init(_ choice: WeightChoice, locator: WeightLocator) {
+        package init(_ choice: WeightChoice, locator: WeightLocator) {
             self.choice = choice
             self.locator = locator
             extractors = FeatureExtractors(choice, locator: locator)
         }
 
         /// Nothing is loaded.
-        func identities(of answer: KnownAnswer) throws -> [WeightIdentity] {
+        package func identities(of answer: KnownAnswer) throws -> [WeightIdentity] {
             switch answer.subject {
             case .metric(let key): [try extractors.weightIdentity(for: key)].compactMap(\.self)
             case .autoencoder, .textEncoder: [try weights(of: answer.network).identity]

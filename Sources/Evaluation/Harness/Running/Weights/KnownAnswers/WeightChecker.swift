@@ -1,9 +1,11 @@
+import Analysis
 import Checkpoints
 import Downloads
 import Files
 import Foundation
 import Hashing
-import Reports
+import Metrics
+import Planning
 import Store
 import Tensor
 
@@ -80,7 +82,7 @@ package struct WeightChecker {
     }
 
     /// The result of a check that has not run.
-    func blank(_ answer: KnownAnswer, weights: [String]) -> WeightCheck {
+    package func blank(_ answer: KnownAnswer, weights: [String]) -> WeightCheck {
         let compute = compute(for: answer)
         return WeightCheck(
             id: answer.id, network: answer.network, source: answer.source, hasPassedBefore: answer.hasPassed,
@@ -90,7 +92,7 @@ package struct WeightChecker {
             precision: compute.arithmeticLabel)
     }
 
-    func cached(_ answer: KnownAnswer, weights: [String]) -> WeightCheck? {
+    package func cached(_ answer: KnownAnswer, weights: [String]) -> WeightCheck? {
         let result = blank(answer, weights: weights)
         let text = [true, false].lazy.compactMap {
             try? String(contentsOfFile: path(answer, result, hasPassed: $0), encoding: .utf8)

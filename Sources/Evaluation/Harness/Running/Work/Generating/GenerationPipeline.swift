@@ -1,6 +1,7 @@
 import Dispatch
 import Generators
 import Metrics
+import Planning
 import Store
 import Tensor
 
@@ -11,7 +12,7 @@ import Tensor
 ///     this process (VideoMaker) ────┘
 ///
 /// The stages run at the same time, except where they need the same device; then they take turns, in `GenerationRounds`.
-final class GenerationPipeline {
+package final class GenerationPipeline {
     private let intake: VideoIntake
     private let maker: VideoMaker
     private let images: InputImages
@@ -33,7 +34,7 @@ final class GenerationPipeline {
     private var share: SharedWork { intake.share }
     private var resolved: ResolvedPlan { run.resolved }
 
-    init(_ intake: VideoIntake, scorer: VideoScorer, decoder: GuardedDecoder, logs: String) {
+    package init(_ intake: VideoIntake, scorer: VideoScorer, decoder: GuardedDecoder, logs: String) {
         self.intake = intake
         self.scorer = scorer
         self.logs = logs
@@ -42,10 +43,10 @@ final class GenerationPipeline {
     }
 
     /// Frees the memory of the generator in this process.
-    func rest() { maker.rest() }
+    package func rest() { maker.rest() }
 
     /// Generates and scores `missing`, and scores `existing`. Whatever ends it, the generated videos are stored first.
-    func complete(_ missing: [RunUnit], existing: [RunUnit], references: ReferenceReader) throws {
+    package func complete(_ missing: [RunUnit], existing: [RunUnit], references: ReferenceReader) throws {
         addresses = Dictionary(grouping: missing, by: \.video).mapValues { $0.map(VideoAddress.init) }
         unscored = Set(existing.map(VideoAddress.init))
         held = []
@@ -100,7 +101,9 @@ extension ResolvedPlan {
     }
 
     /// Whether the processes of custom models have to end before anything is scored.
-    var freesGPUForScoring: Bool { scoringMayNeedGPU && customModels.contains(where: \.processes.freesGPU) }
+    package var freesGPUForScoring: Bool {
+        scoringMayNeedGPU && customModels.contains(where: \.processes.freesGPU)
+    }
 }
 
 extension GenerationPipeline {

@@ -83,12 +83,12 @@ package struct GenerationRounds {
 }
 
 /// A video of a run, whatever row the store has for it.
-struct VideoAddress: Hashable {
+package struct VideoAddress: Hashable {
     var system: Int
     var sample: String
     var seed: Int
 
-    init(_ unit: RunUnit) {
+    package init(_ unit: RunUnit) {
         system = unit.system
         sample = unit.sample
         seed = unit.seed

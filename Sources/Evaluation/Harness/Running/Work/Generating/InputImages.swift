@@ -1,5 +1,6 @@
 import Benchmarks
 import Media
+import Planning
 import Store
 import Synchronization
 

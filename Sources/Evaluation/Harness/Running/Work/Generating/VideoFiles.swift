@@ -3,11 +3,12 @@ import Foundation
 import Generators
 import Hashing
 import Media
+import Planning
 import Store
 import Tensor
 
 /// Writes generated videos to their places, and records them with their times. Different videos may be written in parallel.
-struct VideoFiles {
+package struct VideoFiles {
     let run: RecordedRun
     let share: SharedWork
     /// The folder for all videos.
@@ -19,7 +20,7 @@ struct VideoFiles {
     private var store: Store { run.store }
 
     /// Removes the half-written files of killed processes.
-    func removeAbandoned() { PartialFile.removeAbandoned(in: videoRoot, isDeep: true) }
+    package func removeAbandoned() { PartialFile.removeAbandoned(in: videoRoot, isDeep: true) }
 
     /// The path follows from the video's key, never from what a store already holds, so shards agree on it.
     func path(of unit: RunUnit) throws -> String {
@@ -182,7 +183,7 @@ struct VideoFiles {
 
     /// Does what remains once the videos of custom models are stored. A process that has generated nothing must call this too,
     /// because an earlier one may have been killed after its last video.
-    func completeCustomVideos() throws {
+    package func completeCustomVideos() throws {
         guard !resolved.customModels.isEmpty else { return }
         let units = try run.units().filter { resolved.sources[$0.system].custom != nil }
         try separateLoadingFromFirstVideos(among: units)

@@ -1,21 +1,22 @@
 import Foundation
 import Generators
+import Planning
 import Store
 import Synchronization
 import Tensor
 
 /// Takes what generators produce, from any thread: videos are stored in the background, and failures are recorded.
-final class VideoIntake {
+package final class VideoIntake {
     let run: RecordedRun
     let share: SharedWork
-    let files: VideoFiles
+    package let files: VideoFiles
     let background = BackgroundWork()
     let queue: StoringQueue
     private let streaks: FailureStreaks
     /// Rows of the videos that are stored, have failed or were skipped, since they were last asked for.
     private let settled = Mutex<[Int64]>([])
 
-    init(run: RecordedRun, share: SharedWork, videoRoot: String) throws {
+    package init(run: RecordedRun, share: SharedWork, videoRoot: String) throws {
         self.run = run
         self.share = share
         files = VideoFiles(run: run, share: share, videoRoot: videoRoot)
@@ -24,14 +25,14 @@ final class VideoIntake {
     }
 
     /// The videos that the store lacks.
-    func missing() throws -> [RunUnit] {
+    package func missing() throws -> [RunUnit] {
         try run.units().filter { try !run.isImported($0) && run.store.lacksFile(of: $0) }
     }
 
     /// Marks as failed the videos whose floats were read in a range that a later video of their model has disproved.
     ///
     /// - Returns: whether there were any.
-    func discardMisreadVideos() throws -> Bool {
+    package func discardMisreadVideos() throws -> Bool {
         let sources = run.resolved.sources
         guard !run.wasFinished, sources.contains(where: { $0.custom?.code.floatRange == .signed }) else {
             return false

@@ -2,8 +2,8 @@ import Benchmarks
 import Foundation
 import Generators
 import Hashing
-import Hashing
 import Media
+import Planning
 import Store
 import Tensor
 

@@ -2,6 +2,7 @@ import Benchmarks
 import Dispatch
 import Generators
 import Hashing
+import Planning
 import Store
 import Synchronization
 import Workers
