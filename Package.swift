@@ -195,26 +195,26 @@ let package = Package(
                 .product(name: "GRDBSQLite", package: "GRDB.swift"),
             ]),
         module(
-            "Analysis", path: "Reports/Analysis", ["Records", "Statistics", "Files"],
+            "Analysis", ["Records", "Statistics", "Files"],
             resources: [.copy("Content/Published/published-results.json")]),
         module(
-            "Planning", path: "Sources/Evaluation/Harness/Planning",
+            "Planning",
             [
                 "Analysis", "Accelerator", "Benchmarks", "Generators", "Metrics", "SourceCommit", "Store",
                 .product(name: "Yams", package: "Yams"),
             ]),
-        module("Running", path: "Sources/Evaluation/Harness/Running", ["Planning", "Downloads", "CZlib"]),
+        module("Running", ["Planning", "Downloads", "CZlib"]),
         module(
-            "Reports", path: "Reports", ["Analysis", "Hashing"], exclude: ["Analysis"],
+            "Reports", path: "Reports", ["Analysis", "Hashing"],
             resources: [
                 .copy("Pages/Gallery/gallery.js"), .copy("Pages/Gallery/page.css"),
                 .copy("Pages/Gallery/explain.js"), .copy("Pages/Gallery/timeline.js"),
             ]),
         module("Studies", ["Analysis", "Store"]),
         module(
-            "Results", path: "Sources/Evaluation/Harness/Results",
+            "Results",
             ["Running", "Reports", "Studies", .product(name: "Yams", package: "Yams")]),
-        module("Harness", ["Results"], exclude: ["Planning", "Results", "Running"]),
+        module("Harness", ["Results"]),
         module(
             "Experiments",
             [
