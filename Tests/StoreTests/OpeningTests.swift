@@ -53,6 +53,25 @@ struct OpeningTests {
         #expect(crashes.values.allSatisfy { $0.signal == (contents.count == 1 ? 11 : nil) })
     }
 
+    @Test("Planning learns of a crash without creating the database, which records it later")
+    func crashBeforeTheDatabase() throws {
+        let record = """
+            11{"process": {"host": "", "boot": "", "space": "", "number": 1}, "videos": [], "reading": ["a"], "code": "1"}
+
+            """
+        try record.write(toFile: scratch.store + "-claims", atomically: true, encoding: .utf8)
+        for _ in 0..<2 {
+            let log = try DecodingLog(storePath: scratch.store)
+            #expect(log.noting(content: "b", code: "1") { log.crashes.mapValues(\.signal) } == ["a": 11])
+        }
+        #expect(!FileManager.default.fileExists(atPath: scratch.store))
+
+        let store = try Store(path: scratch.store)
+        #expect(try store.crashes().mapValues(\.signal) == ["a": 11])
+        try store.close()
+        #expect(!FileManager.default.fileExists(atPath: scratch.store + "-claims"))
+    }
+
     @Test("Another program's database is refused and left alone")
     func foreign() throws {
         let queue = try DatabaseQueue(path: scratch.store)

@@ -25,6 +25,8 @@ final class ClaimFile: Sendable {
     }
 
     private let path: String
+    /// Whether the records of processes that died while decoding stay in the file, for a store that is opened later.
+    private let keepsDeaths: Bool
     private let place: Mutex<Place>
 
     private static let recordSize: Int64 = 4096
@@ -38,15 +40,18 @@ final class ClaimFile: Sendable {
     ///
     /// - Throws: `StoreError.usedElsewhere` where a living process of another machine has one, `.withoutLocks` for
     ///   disks without file locks, `.notWritable`.
-    init(store: String) throws {
+    init(store: String, keepsDeaths: Bool = false) throws {
         path = store + "-claims"
+        self.keepsDeaths = keepsDeaths
         while true {
             let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
             guard descriptor >= 0 else {
                 throw StoreError.notWritable(path: store, found: String(cString: strerror(errno)))
             }
             do {
-                if let index = try Self.takePlace(descriptor, path: path, store: store) {
+                if let index = try Self.takePlace(
+                    descriptor, path: path, store: store, keepsDeaths: keepsDeaths)
+                {
                     place = Mutex(Place(descriptor: descriptor, index: index))
                     break
                 }
@@ -63,14 +68,19 @@ final class ClaimFile: Sendable {
     deinit { leave() }
 
     /// The first free record; nil where the file was removed meanwhile.
-    private static func takePlace(_ descriptor: Int32, path: String, store: String) throws -> Int64? {
+    private static func takePlace(_ descriptor: Int32, path: String, store: String, keepsDeaths: Bool) throws
+        -> Int64?
+    {
         let trouble = cprocess_check_locks(descriptor, trial)
         guard trouble == 0 else { throw withoutLocks(store, trouble) }
         var index: Int64 = 0
         while true {
             let status = cprocess_lock(descriptor, index * recordSize, recordSize)
-            if status == 0 { break }
-            guard status == EAGAIN else { throw withoutLocks(store, status) }
+            guard status == 0 || status == EAGAIN else { throw withoutLocks(store, status) }
+            if status == 0 {
+                guard keepsDeaths, wasDecoding(descriptor, index) else { break }
+                cprocess_unlock(descriptor, index * recordSize, recordSize)
+            }
             index += 1
         }
         var (opened, named) = (stat(), stat())
@@ -117,7 +127,7 @@ extension ClaimFile {
                     Death(
                         content: $0, signal: contents.count == 1 ? signal : nil, code: record?.code ?? "")
                 }
-                Self.write(Self.empty, place.descriptor, index)
+                if !keepsDeaths || contents.isEmpty { Self.write(Self.empty, place.descriptor, index) }
                 if !isOwn {
                     cprocess_unlock(place.descriptor, index * Self.recordSize, Self.recordSize)
                 }
@@ -183,7 +193,8 @@ extension ClaimFile {
             // To the end of all files: possible only where no other process has a place.
             if cprocess_lock(place.descriptor, 0, 0) == 0 {
                 removeSuperJournals()
-                unlink(path)
+                let hasDeaths = (0..<Self.count(place)).contains { Self.wasDecoding(place.descriptor, $0) }
+                if !(keepsDeaths && hasDeaths) { unlink(path) }
             }
             close(place.descriptor)
             place.descriptor = -1
@@ -204,6 +215,10 @@ extension ClaimFile {
         var status = stat()
         guard fstat(place.descriptor, &status) == 0 else { return 0 }
         return max(place.index + 1, (Int64(status.st_size) + recordSize - 1) / recordSize)
+    }
+
+    private static func wasDecoding(_ descriptor: Int32, _ index: Int64) -> Bool {
+        read(descriptor, index).record?.reading.isEmpty == false
     }
 
     private static func read(_ descriptor: Int32, _ index: Int64) -> (signal: Int32?, record: Record?) {

@@ -11,19 +11,20 @@ package struct DecodingLog: Sendable {
         claims = store.claims
     }
 
-    /// The database need not exist. It is created only if there is an earlier crash to record.
+    /// This never creates the database. Until that exists, earlier crashes stay in the file beside it.
     package init(storePath: String) throws {
-        let claims = try ClaimFile(store: storePath)
+        let claims = try ClaimFile(store: storePath, keepsDeaths: true)
         self.claims = claims
         let deaths = try claims.join(store: storePath)
-        guard !deaths.isEmpty || FileManager.default.fileExists(atPath: storePath) else {
-            crashes = [:]
+        guard FileManager.default.fileExists(atPath: storePath) else {
+            let found = deaths.map { ($0.content, Store.Crash(signal: $0.signal, code: $0.code)) }
+            crashes = Dictionary(found) { _, later in later }
             return
         }
 
+        // Opening the store records the deaths.
         let store = try Store(path: storePath)
         defer { try? store.close() }
-        try store.record(deaths)
         crashes = try store.crashes()
     }
 
