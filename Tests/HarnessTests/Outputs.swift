@@ -84,7 +84,7 @@ final class Outputs {
 
     /// The table that a plan offers together with its warning.
     func offeredTable(_ plan: ResolvedPlan) throws -> String {
-        try #require(plan.plan.wrongStarts != nil)
+        try #require(plan.plan.findings.wrongStarts != nil)
         return full("@runs/videos-corrected.csv")
     }
 
@@ -107,6 +107,6 @@ final class Outputs {
         if hasPrompts {
             #expect(rows.map(\.sample.prompt) == samples.map(prompt), sourceLocation: sourceLocation)
         }
-        #expect(plan.plan.wrongStarts == nil, sourceLocation: sourceLocation)
+        #expect(plan.plan.findings.wrongStarts == nil, sourceLocation: sourceLocation)
     }
 }

@@ -61,6 +61,21 @@ struct PlanTests {
         }
     }
 
+    @Test("The four parts are stored as one flat object, and only one of them is hashed")
+    func parts() throws {
+        let plan = try Bench().plan().plan
+        var other = plan
+        other.inputs.promptIssues = ["a": "no row"]
+        other.findings.frameNotes = ["a note"]
+        other.invocation.words = ["i2vbench", "sweep"]
+        #expect(try other.hash == plan.hash)
+
+        let text = try CanonicalJSON.text(other)
+        let object = try #require(JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
+        #expect(Set(object.keys).isSuperset(of: ["variants", "promptIssues", "frameNotes", "words"]))
+        #expect(try CanonicalJSON.text(RunPlan(stored: text)) == text)
+    }
+
     /// The files are what `ablate` and `score` of version 0.2.0 stored.
     @Test(
         "Plans of earlier versions are read as those of today",

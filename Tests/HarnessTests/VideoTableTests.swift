@@ -49,7 +49,7 @@ struct VideoTableTests {
                 ["@a", "@b"], prompts: evidence == .rows ? "@list.csv" : "@list.txt",
                 images: evidence == .images ? "@in" : nil,
                 testSet: testSet, metric: "clipsim")
-            let isSound = plan.plan.wrongStarts == nil
+            let isSound = plan.plan.findings.wrongStarts == nil
             outputs.expectTruth(
                 in: isSound ? plan : try outputs.resolve([outputs.offeredTable(plan)], testSet: testSet))
         } catch let error as SuiteError {
@@ -92,7 +92,7 @@ struct VideoTableTests {
         try outputs.lines(["video,sample,image,prompt"] + rows, to: "mine.csv")
         let plan = try outputs.resolve(["@mine.csv"], testSet: "@list.csv")
         outputs.expectTruth(in: plan)
-        #expect(plan.plan.notices.contains { $0.contains("another prompt") })
+        #expect(plan.plan.findings.notices.contains { $0.contains("another prompt") })
     }
 
     @Test func anImportStopsWithATableThatItAccepts() throws {
@@ -155,7 +155,7 @@ struct VideoTableTests {
             try outputs.write(bytes, to: "\(name).\(ending)")
         }
         var plan = try outputs.resolve(["@a", "@b"], prompts: "@list.txt")
-        if ending == "png", plan.plan.wrongStarts != nil {
+        if ending == "png", plan.plan.findings.wrongStarts != nil {
             plan = try outputs.resolve([outputs.offeredTable(plan)])
         }
         outputs.expectTruth(in: plan)
@@ -235,8 +235,8 @@ struct VideoTableTests {
         }
         let rows = ["a", "b"].flatMap { model in animals.indices.map { "\(model)/\($0).npy,\(model),\($0)" } }
         try outputs.lines(["video,model,sample"] + rows, to: "all.csv")
-        #expect(try outputs.resolve(["@all.csv"]).plan.wrongStarts == [1])
-        #expect(try outputs.resolve(["@a", "@b"], by: .name).plan.wrongStarts == [1])
+        #expect(try outputs.resolve(["@all.csv"]).plan.findings.wrongStarts == [1])
+        #expect(try outputs.resolve(["@a", "@b"], by: .name).plan.findings.wrongStarts == [1])
     }
 
     @Test(arguments: [nil, "@list.csv"]) func aMovedCounterStopsOnlyAGuessThatAMetricReads(testSet: String?)
@@ -248,7 +248,8 @@ struct VideoTableTests {
             if sample != 2 { try outputs.video("b/\(sample < 2 ? sample : sample - 1)", of: sample) }
         }
         func warned(_ models: [String], _ metric: String) throws -> [Int]? {
-            try outputs.resolve(models, images: "@in", testSet: testSet, metric: metric).plan.wrongStarts
+            try outputs.resolve(models, images: "@in", testSet: testSet, metric: metric).plan.findings
+                .wrongStarts
         }
         #expect(throws: SuiteError.self) { try warned(["@a", "@b"], "isim") }
         #expect(try warned(["@a", "@b"], "flicker") == [1])
@@ -269,7 +270,7 @@ struct VideoTableTests {
         }
         let plan = try outputs.resolve(["@loose", "@exact"], testSet: testSet)
         #expect(plan.members.count == 8)
-        #expect(plan.plan.wrongStarts == nil)
+        #expect(plan.plan.findings.wrongStarts == nil)
     }
 
     enum Blindness: CaseIterable { case textToVideo, black, oneImage, afterACut }
@@ -443,7 +444,7 @@ struct VideoTableTests {
             for sample in animals.indices { try outputs.video("\(folder)/\(animals[sample])", of: sample) }
         }
         let guessed = try outputs.resolve(["@a", "@b"], testSet: "@list.csv")
-        let words = guessed.plan.notices.joined().matches(of: #/'([^' ]*\{seed\}[^']*)'/#).map {
+        let words = guessed.plan.findings.notices.joined().matches(of: #/'([^' ]*\{seed\}[^']*)'/#).map {
             String($0.1)
         }
         let stated = try outputs.resolve(words, testSet: "@list.csv")

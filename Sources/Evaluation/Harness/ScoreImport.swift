@@ -99,7 +99,7 @@ package struct ScoreImport {
             suite: try RunPlan.SuiteReference(suite), selection: places.map(\.element.id), systems: systems,
             seeds: [0], metrics: columns, weights: "none", encoding: "as found", arithmetic: "none",
             command: ShellWords(command).text, directory: FileManager.default.currentDirectoryPath)
-        plan.words = command
+        plan.invocation.words = command
         return ResolvedPlan(
             plan: plan, suite: suite,
             members: try places.map {

@@ -69,8 +69,14 @@ extension RunRecord {
 
 extension ResolvedPlan {
     /// Records the plan with this machine's libraries. A run that is resumed also keeps those of its earlier results.
-    package func register(in store: Store, _ environment: RunEnvironment) throws -> Int64 {
+    ///
+    /// - Parameter borrowedChecks: the device checks of other stores that the run takes scores or features from.
+    package func register(
+        in store: Store, _ environment: RunEnvironment, as role: ExperimentRole,
+        borrowedChecks: [DeviceComparison] = []
+    ) throws -> Int64 {
         var request = try request(environment)
+        request.role = role
         let earlier = try store.run(of: request).map(store.run)
         if earlier?.state != .finished {
             var machine = try CanonicalJSON.value(MachineDescription.self, request.machine)

@@ -11,10 +11,10 @@ extension PlanResolver {
         let systems = clips.variants.systems
         let altered = try alterations(of: sources.suite, about: sources.samples)
         let caution = (sources.suite as? DatasetSuite)?.caution
-        plan.datasetWarnings =
+        plan.findings.datasetWarnings =
             (altered + ([caution] + systems.map(\.importWarning)).compactMap(\.self)).unlessEmpty
-        plan.wrongStarts = systems.indices.filter { systems[$0].importWarning != nil }.unlessEmpty
-        plan.pixelStorage = try storage(of: clips.frames).unlessEmpty
+        plan.findings.wrongStarts = systems.indices.filter { systems[$0].importWarning != nil }.unlessEmpty
+        plan.findings.pixelStorage = try storage(of: clips.frames).unlessEmpty
 
         var facts = altered.map { ScoreFact(.alteredDataset, note: $0.withoutFullStop) }
         if let subset = sources.selection.subset { facts.append(ScoreFact(subset, note: subset.text())) }
@@ -22,7 +22,7 @@ extension PlanResolver {
             fact.metrics = plan.metricIDs(reading: .realClip)
             facts.append(fact)
         }
-        plan.facts = facts + Self.misfits(of: clips, in: plan)
+        plan.findings.facts = facts + Self.misfits(of: clips, in: plan)
     }
 
     /// Reference clips that are not what the models are asked to make.
@@ -104,7 +104,9 @@ extension RunPlan {
 
     /// nil unless generated videos are compressed, and compared with finished ones that are not.
     package var storageAdvice: String? {
-        let lossless = systems.indices.filter { pixelStorage?[$0] == .lossless }.map { systems[$0].title }
+        let lossless = systems.indices.filter { findings.pixelStorage?[$0] == .lossless }.map {
+            systems[$0].title
+        }
         guard !lossless.isEmpty, !encodesLosslessly,
             systems.contains(where: { $0.kind == .generated && $0.competes })
         else { return nil }
@@ -115,7 +117,7 @@ extension RunPlan {
 
     /// The facts that the user can still avoid before days of generating.
     var avoidableFacts: [String] {
-        let ofClips = (facts ?? []).filter { fact in
+        let ofClips = (findings.facts ?? []).filter { fact in
             switch fact.kind {
             case .otherInputFrame, .otherStride: true
             default: false

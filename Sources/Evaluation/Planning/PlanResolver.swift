@@ -89,8 +89,8 @@ public struct PlanResolver: Sendable {
         }
         plan.suite.nameData(of: configuration)
         plan.suite.chosenCategories = configuration.categories.uniqued().unlessEmpty
-        plan.declaredGroups = sources.groups.unlessEmpty
-        plan.promptsFile = sources.promptsFile
+        plan.inputs.declaredGroups = sources.groups.unlessEmpty
+        plan.inputs.promptsFile = sources.promptsFile
         for option in sources.generators?.unusedOptions ?? [] { plan.removeFromCommand(option) }
 
         plan.files = sources.files
@@ -98,16 +98,16 @@ public struct PlanResolver: Sendable {
         if let summary = sources.matchSummary { plan.files?.replaceExplanations(with: summary) }
         try addFacts(to: &plan, sources, clips)
         let notes = sources.notes + clips.variants.notes
-        plan.designNotes = notes
-        plan.notices = try versionNotices(for: sources.suite) + notes
+        plan.findings.designNotes = notes
+        plan.findings.notices = try versionNotices(for: sources.suite) + notes
 
         if columns.contains(where: \.readsImageWindow) {
             let windows = try clips.findImageWindows()
-            if windows.contains(where: { $0 != nil }) { plan.imageWindows = windows }
+            if windows.contains(where: { $0 != nil }) { plan.hashed.imageWindows = windows }
         }
-        plan.cuts = clips.cuts
+        plan.hashed.cuts = clips.cuts
         plan.realClips = clips.pairs?.contents
-        plan.clipGaps = clips.pairs?.gaps
+        plan.inputs.clipGaps = clips.pairs?.gaps
         return plan
     }
 
@@ -141,7 +141,7 @@ public struct PlanResolver: Sendable {
         resolved.areMetricsChosen = configuration.metrics != nil
         resolved.excludesImages = sources.excludesImages
 
-        plan.programs = resolved.plannedPrograms
+        plan.inputs.programs = resolved.plannedPrograms
         PlannedInputs(resolved).describeOwnInputs(of: sources.finished.all, in: &plan)
         plan.waiveWeights(unusedBy: members, asked: configuration.metrics ?? [])
         resolved.plan = plan

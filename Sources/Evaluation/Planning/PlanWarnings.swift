@@ -34,8 +34,8 @@ package struct PlanWarnings {
     }
 
     private var ignoredGroups: [String] {
-        guard plan.stopping != nil else { return [] }
-        let grouping = SampleGrouping(resolved.members) { plan.declaredGroups?[$0] }
+        guard plan.hashed.stopping != nil else { return [] }
+        let grouping = SampleGrouping(resolved.members) { plan.inputs.declaredGroups?[$0] }
         guard !grouping.groups.isEmpty else { return [] }
         return [
             "\(grouping.groups.count) samples are related to others, but \(SampleGrouping.stoppingNote); "
@@ -65,7 +65,7 @@ package struct PlanWarnings {
 
     /// Without the default metrics that the plan's note names.
     private var metrics: [MetricInfo] {
-        plan.metrics.filter { plan.defaultMetrics?.leftOut.contains($0.id) != true }
+        plan.metrics.filter { plan.findings.defaultMetrics?.leftOut.contains($0.id) != true }
     }
 
     private var computed: [MetricInfo] {
@@ -166,7 +166,9 @@ package struct PlanWarnings {
 
     private var smallSets: [Problem] {
         let needed = Shortfall.fewestSamplesOfSets
-        guard compared.count > 1, plan.selection.count < needed, plan.defaultMetrics == nil else { return [] }
+        guard compared.count > 1, plan.selection.count < needed, plan.findings.defaultMetrics == nil else {
+            return []
+        }
         let text =
             "will be computed, but not tested or ranked: distribution metrics need at least \(needed) samples, "
             + "found \(plan.selection.count)"
@@ -188,7 +190,7 @@ package struct PlanWarnings {
     }
 
     private var unusedMargins: [String] {
-        (plan.reportSettings?.margins?.unknownNames(beside: plan.metrics) ?? []).map {
+        (plan.hashed.reportSettings?.margins?.unknownNames(beside: plan.metrics) ?? []).map {
             "the margin of “\($0)” has no effect: there is no such metric"
         }
     }
@@ -212,7 +214,7 @@ package struct PlanWarnings {
         let frames = compared.compactMap {
             try? MetricRegistry.metric($0.id).demands(framesPerSecond: rate).frames
         }
-        guard resolved.makesVideos, resolved.plan.cuts == nil, let needed = frames.max(),
+        guard resolved.makesVideos, resolved.plan.hashed.cuts == nil, let needed = frames.max(),
             case .videos(let videos) = resolved.reference
         else { return [] }
         let paths = videos.map(\.path)
@@ -239,7 +241,7 @@ package struct ComparisonFamily: Sendable {
     package static func all(of plan: RunPlan) -> [ComparisonFamily] {
         let design = Design(plan.systems)
         let models = design.variants.count
-        let needed = Evidence.samplesNeeded(for: design, suites: plan.suiteCount)
+        let needed = Evidence.samplesNeeded(for: design, suites: plan.invocation.suiteCount)
         func family(_ factors: [String], _ count: Int) -> ComparisonFamily {
             ComparisonFamily(
                 factors: factors, comparisons: count, samplesNeeded: needed)

@@ -103,8 +103,8 @@ package struct PlannedInputs {
             lines.append(
                 "\(unit.system) \(unit.sample) \(unit.seed) \((try? CanonicalJSON.text(values)) ?? "")")
         }
-        plan.movementsInPaths = movements.isEmpty ? nil : movements
-        plan.ownInputsHash = lines.isEmpty ? nil : SHA256.hex(of: lines.joined(separator: "\n").utf8)
+        plan.inputs.movementsInPaths = movements.isEmpty ? nil : movements
+        plan.hashed.ownInputsHash = lines.isEmpty ? nil : SHA256.hex(of: lines.joined(separator: "\n").utf8)
     }
 
     /// The videos that came finished, before a store has rows for them.

@@ -52,7 +52,14 @@ extension ResolvedPlan {
         return models + metrics
     }
 
-    package var plannedPrograms: [PlannedProgram]? {
+    /// The same plan after shards were merged, with notes on the edits of custom programs that the merge has accepted.
+    package var withAcceptedEdits: ResolvedPlan {
+        var merged = self
+        merged.plan.inputs.programs = plannedPrograms
+        return merged
+    }
+
+    var plannedPrograms: [PlannedProgram]? {
         let planned = programs.map { PlannedProgram(user: $0.user, key: $0.code.key, notes: $0.notes) }
         return planned.isEmpty ? nil : planned
     }

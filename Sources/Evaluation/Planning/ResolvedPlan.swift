@@ -204,18 +204,8 @@ public struct ResolvedPlan: Sendable {
     var hasOnlyShortReferences = false
     /// Whether the user said that there are no input images.
     package var excludesImages = false
-    /// Paths of the stores of other results folders that have some of the same systems.
-    package var relatedStores: [String] = []
-    /// The device checks of the other stores that it takes scores or features from.
-    package var borrowedChecks: [DeviceComparison] = []
-    /// By the hash of a generator: its name in the first suite of the command that has it. Its videos' folder has that name.
-    package var firstNames: [String: String] = [:]
-    /// Other folders of the same results, from which the command restores deleted videos.
-    package var spareFolders: [String] = []
+    /// How `Runner` records the plan when a program runs it by itself. The plans of a `Sweep` belong to one experiment.
     package var role = ExperimentRole.alone
-    /// Positions of the systems that the command works on and answers for; nil for all.
-    package var selectedSystems: Set<Int>?
-
     package init(
         plan: RunPlan, suite: any Suite, members: [SampleRecord], sources: [PlannedSystem],
         metrics: [any Metric], features: FeatureExtractors, encoding: VideoEncoding,
@@ -238,8 +228,6 @@ extension ResolvedPlan {
         return found
     }
 
-    package func selects(system: Int) -> Bool { selectedSystems?.contains(system) ?? true }
-
     /// Whether any videos are made, not found.
     package var makesVideos: Bool { plan.systems.contains { $0.kind != .imported } }
 
@@ -252,7 +240,9 @@ extension ResolvedPlan {
     }
 
     /// Whether a video was generated, and has to be generated again.
-    package func hasLost(_ unit: RunUnit, in store: Store?) throws -> Bool {
+    ///
+    /// - Parameter spareFolders: other folders of the same results, from which a deleted video is restored.
+    package func hasLost(_ unit: RunUnit, in store: Store?, spareFolders: [String]) throws -> Bool {
         guard plan.systems[unit.system].kind != .imported, let file = unit.file,
             try store?.lacksFile(of: unit) == true
         else { return false }
@@ -283,7 +273,7 @@ extension ResolvedPlan {
     package func request(_ environment: RunEnvironment) throws -> RunRequest {
         var machine = environment.machine
         machine.accelerator = Compute.current.device.runner?.details
-        var request = RunRequest(
+        return RunRequest(
             planHash: try plan.hash, plan: try CanonicalJSON.text(plan),
             suite: SuiteRecord(
                 name: plan.suite.id, version: plan.suite.version, hash: plan.suite.hash,
@@ -293,8 +283,6 @@ extension ResolvedPlan {
             samples: members, systems: plan.systems, encoding: plan.encoding,
             arithmetic: plan.arithmetic, metrics: plan.metrics,
             codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))
-        request.role = role
-        return request
     }
 }
 

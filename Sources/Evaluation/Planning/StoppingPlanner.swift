@@ -80,11 +80,11 @@ struct StoppingPlanner {
             throw Self.rejection(
                 "at least two models or variants with the same protocol and kind of weights",
                 found: models.joined(separator: ", "),
-                "Add a model to compare with, or run “\(plan.reportFolder ?? plan.suite.id)” without this option."
+                "Add a model to compare with, or run “\(plan.invocation.reportFolder ?? plan.suite.id)” without this option."
             )
         }
-        resolved.plan.stopping = rule
-        resolved.plan.omittedSetMetrics = omitted.isEmpty ? nil : omitted
+        resolved.plan.hashed.stopping = rule
+        resolved.plan.findings.omittedSetMetrics = omitted.isEmpty ? nil : omitted
     }
 
     static func rejection(_ expected: String, found: String, _ advice: String) -> RunnerError {
@@ -95,7 +95,7 @@ struct StoppingPlanner {
 extension RunPlan {
     /// - Throws: `RunnerError.option` if the stopping rule waits for a metric without weights.
     package func checkStoppingWeights() throws {
-        for metric in metrics where stopping?.metrics.contains(metric.id) == true {
+        for metric in metrics where hashed.stopping?.metrics.contains(metric.id) == true {
             guard let gap = metric.unavailable else { continue }
             throw StoppingPlanner.rejection(
                 "a metric whose weights are available", found: metric.id, "\(gap.reason) \(gap.remedy)")
@@ -107,7 +107,7 @@ extension RunPlan {
         let standIns = metrics.filter { $0.standsFor != nil }.map(\.title)
         let substitute =
             standIns.isEmpty ? "" : "; the verdicts come from the " + standIns.joined(separator: " and the ")
-        return omittedSetMetrics.map {
+        return findings.omittedSetMetrics.map {
             "\($0.joined(separator: ", ")): not computed with --until-decided, because distribution metrics need the "
                 + "whole test set" + substitute
         }

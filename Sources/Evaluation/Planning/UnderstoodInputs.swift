@@ -48,11 +48,11 @@ package struct UnderstoodInputs: Sendable {
                 Category(name: $0[0].category, samples: $0.count)
             }
         }
-        let groups = SampleGrouping(resolved.members) { plan.declaredGroups?[$0] }.groups
+        let groups = SampleGrouping(resolved.members) { plan.inputs.declaredGroups?[$0] }.groups
         independentGroups = resolved.members.count - groups.count + Set(groups.values).count
 
         var reader = VideoHeader.Reader { nil }
-        if !configuration.reference.isEmpty, plan.usedCuts == nil,
+        if !configuration.reference.isEmpty, plan.hashed.usedCuts == nil,
             case .videos(let videos) = resolved.reference
         {
             let sizes = try videos.prefix(Self.inspectedReferences).compactMap {
@@ -78,7 +78,7 @@ package struct UnderstoodInputs: Sendable {
         }
         var misfits: [String] = []
         for video in videos {
-            let selection = plan.frames?.selection(of: video.address) ?? FrameSelection()
+            let selection = plan.hashed.frames?.selection(of: video.address) ?? FrameSelection()
             guard selection.crop == nil, selection.referenceCrop == nil, selection.referenceFit == nil,
                 let path = clips.file(at: video.place), let sample = samples[video.address.sample],
                 !clips.isPreparedBySuite(sample),

@@ -71,7 +71,9 @@ struct RunsCommand: ExampleCommand {
             let last = history.steps.last(where: \.results.isLastExperiment)?.results
             let status = last?.runs.first { $0.id == run.id }?.status
             let isCurrent = status != nil && status != .outdated
-            let position = plan.reportFolder.flatMap { last?.suites.map(\.name).firstIndex(of: $0) }
+            let position = plan.invocation.reportFolder.flatMap {
+                last?.suites.map(\.name).firstIndex(of: $0)
+            }
             let statuses = status == nil ? nil : last?.statusRecords
             let step = history.step(of: run.id)
             let changes = (step?.suiteChanges ?? []) + (step?.changes[run.id] ?? [])
@@ -81,7 +83,7 @@ struct RunsCommand: ExampleCommand {
                 "finished": run.finished, "videos": units.count, "finished_videos": finished,
                 "failed_videos": failed, "variants": systems, "metrics": plan.metrics.count,
                 "plan_hash": run.planHash,
-                "report_folder": plan.reportFolder.map(SweepDocument.folder(ofSuite:)),
+                "report_folder": plan.invocation.reportFolder.map(SweepDocument.folder(ofSuite:)),
                 "current": isCurrent, "name": plan.suiteName, "position": position, "suite_status": status,
                 "suite_statuses": statuses, "experiment": step?.number, "changes": changes,
             ]

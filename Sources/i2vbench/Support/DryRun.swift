@@ -32,7 +32,8 @@ struct DryRun {
                 ["id": file.id, "bytes": file.downloadSize, "licence": file.licence]
             }
             let more: JSONObject = [
-                "name": preview.plan.reportFolder, "shared_videos": preview.sharedVideos, "downloads": files,
+                "name": preview.plan.invocation.reportFolder, "shared_videos": preview.sharedVideos,
+                "downloads": files,
                 "first_samples": preview.firstRequests, "factors": Design(preview.plan.systems).records,
                 "comparisons": ComparisonFamily.all(of: preview.plan).map(\.record),
                 "inputs": preview.inputs.record,

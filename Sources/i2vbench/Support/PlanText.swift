@@ -26,6 +26,8 @@ struct PlanText {
         self.isNamed = isNamed
     }
 
+    private var planNotes: [String] { preview?.notes ?? plan.findings.notices }
+
     /// Several texts stand below each other; a name without any is left out.
     struct Fact {
         let name: String
@@ -56,7 +58,7 @@ struct PlanText {
         }
         let settings = SettingsSummary(plan.systems, Design(plan.systems))
         let facts: [Fact] = [
-            Fact("name", [isNamed ? plan.reportFolder : nil]),
+            Fact("name", [isNamed ? plan.invocation.reportFolder : nil]),
             Fact(
                 "test set",
                 [
@@ -70,7 +72,7 @@ struct PlanText {
             Fact("first", preview?.firstRequests.map(Self.text) ?? []),
             Fact("models", plan.systems.map { $0.id + label($0) }),
             Fact("factors", settings.varied),
-            Fact("note", plan.notices),
+            Fact("note", planNotes),
             Fact("differing", settings.differing),
             Fact("fixed", [settings.fixed.isEmpty ? nil : settings.fixed.joined(separator: ", ")]),
             Fact("tests", comparisons),
@@ -122,7 +124,7 @@ struct PlanText {
     }
 
     private var reference: String? {
-        guard let title = plan.requestedReference?.title, plan.reference?.kind != .realClips else {
+        guard let title = plan.hashed.requestedReference?.title, plan.reference?.kind != .realClips else {
             return nil
         }
         let sizes = preview?.inputs.referenceSizes ?? []
@@ -156,7 +158,7 @@ struct PlanText {
     }
 
     private var stopping: String? {
-        plan.stopping.map {
+        plan.hashed.stopping.map {
             "when \(CountText.text($0.pairs.count, "comparison is", "comparisons are")) decided in "
                 + "\($0.metrics.joined(separator: ", ")); videos, scores, time and disk are upper limits"
         }
@@ -235,7 +237,7 @@ struct PlanText {
         let warnings = zip(plan.warnings, plan.warningNotes).map {
             Notice("warning: \($0)", about: .note($1))
         }
-        let notes = (fileNotes + plan.notices).map { Notice(note: $0).prefixed("note: ") }
+        let notes = (fileNotes + planNotes).map { Notice(note: $0).prefixed("note: ") }
         return warnings + notes + advice.map(Notice.init(note:))
     }
 
@@ -249,7 +251,7 @@ struct PlanText {
             let limit = isAblation ? "hardly depends on its components" : "knows no objects"
             lines.append("note: the small model only moves the camera and \(limit)")
         }
-        if let rule = plan.stopping, rule.order.count <= SequentialTest.samplesForEstimatedBound {
+        if let rule = plan.hashed.stopping, rule.order.count <= SequentialTest.samplesForEstimatedBound {
             lines.append(
                 "note: with \(CountText.text(rule.order.count, "sample")), --until-decided finds only large differences; "
                     + "it is meant for test sets of more than \(SequentialTest.samplesForEstimatedBound)")
@@ -274,7 +276,7 @@ struct PlanText {
             facts.append("time unknown")
         } else if seconds >= 1 {
             facts.append(
-                "\(plan.stopping == nil ? "about" : "at most") \(ProgressReporter.duration(seconds))")
+                "\(plan.hashed.stopping == nil ? "about" : "at most") \(ProgressReporter.duration(seconds))")
         }
         let models = variants.count == 1 ? variants[0].title : "\(variants.count) variants"
         let subject =

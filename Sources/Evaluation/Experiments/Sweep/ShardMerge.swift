@@ -183,8 +183,10 @@ public struct ShardMerge {
         let runs = try plans.map { plan in
             let hash = try plan.hash
             let matching = hashes.indices.filter { hashes[$0] == hash }
-            let own = matching.first { known[$0].1.reportFolder == plan.reportFolder } ?? matching.first
-            let named = known.firstIndex { $0.1.reportFolder == plan.reportFolder }
+            let own =
+                matching.first { known[$0].1.invocation.reportFolder == plan.invocation.reportFolder }
+                ?? matching.first
+            let named = known.firstIndex { $0.1.invocation.reportFolder == plan.invocation.reportFolder }
             guard let place = own ?? named ?? known.firstIndex(where: { $0.1.suite.id == plan.suite.id })
             else {
                 throw RunnerError.unlike(

@@ -44,7 +44,7 @@ public struct SweepFolder: Sendable, Hashable {
 
     /// Name of that folder, taken from the stored plan; nil if the run is not part of a sweep.
     public static func reportName(of run: RunRecord) -> String? {
-        (try? RunPlan(stored: run.plan))?.reportFolder.map(SweepDocument.folder(ofSuite:))
+        (try? RunPlan(stored: run.plan))?.invocation.reportFolder.map(SweepDocument.folder(ofSuite:))
     }
 
     /// Opens the store for one shard or the whole plan.

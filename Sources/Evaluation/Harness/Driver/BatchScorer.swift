@@ -46,7 +46,8 @@ package final class BatchScorer {
         return try driver.context.withSettings(configuration.compute.checked()) {
             let plan = try driver.plans(SilentObserver(), Interruption())[0]
             context.networks = plan.features
-            let outcome = try driver.runner(for: plan, in: store).run()
+            let assigned = AssignedPlan(resolved: plan, assignment: RunAssignment(role: .alone))
+            let outcome = try driver.runner(for: assigned, in: store).run()
             return EvaluationReport(
                 report: try StoredRun(store: store, run: outcome.run).report(), outcome: outcome,
                 folder: driver.home)

@@ -49,7 +49,7 @@ extension EvaluationDriver {
 
     /// A manifest may name files in the folder that its suite's report would get.
     func checkFiles(of plans: [ResolvedPlan]) throws {
-        for plan in plans where plan.plan.reportFolder != nil {
+        for plan in plans where plan.plan.invocation.reportFolder != nil {
             let report = reportFolder(of: plan.plan).path.realFolder
             let folders = Set(plan.members.compactMap { ($0.image ?? $0.video)?.parentFolder })
             if let input = folders.sorted().first(where: { $0.realFolder.hasPrefix(report) }) {

@@ -24,6 +24,8 @@ package struct PlanPreview: Sendable {
     package var hasStandInGenerator: Bool
     /// Everything that would be skipped or fail.
     package var warnings: [String]
+    /// The plan's notices as they will be after the downloads, and what the dry run has found itself.
+    package var notes: [String]
     /// Empty if nothing is generated, or the dataset is missing.
     package var firstRequests: [RequestPreview]
     package var samples: [SampleRecord]
@@ -162,13 +164,11 @@ extension EvaluationDriver {
             draft.downloads = NeededWeights(joining: [])
         }
         let awaited = draft.downloads.metrics
-        var complete = try asIfDownloaded(draft, request, resolver)
-        complete.spareFolders = context.spareFolders
-        if !context.isOffline, let note = draft.resolved.plan.defaultMetrics?.note {
+        let complete = try asIfDownloaded(draft, request, resolver)
+        var notes = draft.resolved.plan.findings.notices
+        if !context.isOffline, let omissions = draft.resolved.plan.findings.defaultMetrics?.note {
             // Metrics whose weights will be downloaded are not left out.
-            draft.resolved.plan.notices = draft.resolved.plan.notices.compactMap {
-                $0 == note ? complete.plan.defaultMetrics?.note : $0
-            }
+            notes = notes.compactMap { $0 == omissions ? complete.plan.findings.defaultMetrics?.note : $0 }
         }
         var warnings = (outline.map { [$0.warning] } ?? []) + draft.resolved.settingWarnings
         if context.isOffline, !draft.downloads.isEmpty {
@@ -184,7 +184,7 @@ extension EvaluationDriver {
         if outline == nil { warnings += PlanWarnings.ofReferenceVideos(draft.resolved) }
         let bars = try BarSurvey(draft.resolved, store: store)
         warnings += bars.warnings
-        draft.resolved.plan.notices += bars.notes + reuse.notes
+        notes += bars.notes + reuse.notes
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let inputs = try UnderstoodInputs(draft.resolved, request.configuration)
         warnings += inputs.warnings
@@ -192,13 +192,16 @@ extension EvaluationDriver {
         try earlier.add(complete)
         let stored = try store?.units(of: complete.request(RunEnvironment())) ?? []
         return PlanPreview(
-            plan: draft.resolved.plan, estimate: try estimate(complete, request, store, shared: shared),
+            plan: draft.resolved.plan,
+            estimate: try estimate(
+                complete, request, store, shared: shared, spareFolders: context.spareFolders),
             sharedVideos: shared.units.count, downloads: draft.downloads,
-            hasStandInGenerator: draft.hasStandInGenerator, warnings: warnings,
+            hasStandInGenerator: draft.hasStandInGenerator, warnings: warnings, notes: notes,
             firstRequests: outline == nil ? GeneratorInputs(draft.resolved, decoder: nil).firstRequests : [],
             samples: complete.members,
             finishedVideos: try stored.filter {
-                try $0.status == .finished && !complete.hasLost($0, in: store)
+                try $0.status == .finished
+                    && !complete.hasLost($0, in: store, spareFolders: context.spareFolders)
             }, inputs: inputs)
     }
 
@@ -220,12 +223,15 @@ extension EvaluationDriver {
     }
 
     private func estimate(
-        _ plan: ResolvedPlan, _ request: Request, _ store: Store?, shared: PlannedVideos.Shared = .init()
+        _ plan: ResolvedPlan, _ request: Request, _ store: Store?, shared: PlannedVideos.Shared = .init(),
+        spareFolders: [String] = []
     ) throws -> PlanEstimate {
         let others = try storesAround(for: plan, of: request, store).compactMap {
             try? Store(path: $0, access: .readOnly)
         }
-        return try PlanEstimate(plan, store: store, others: others, jobs: context.jobs, shared: shared)
+        return try PlanEstimate(
+            plan, store: store, others: others, jobs: context.jobs, shared: shared, spareFolders: spareFolders
+        )
     }
 
     private func withStoreForReading<Result>(_ body: (Store?) throws -> Result) throws -> Result {

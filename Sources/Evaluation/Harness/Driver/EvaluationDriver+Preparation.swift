@@ -14,22 +14,24 @@ extension EvaluationDriver {
     /// Takes what other results have computed, and reports what will be skipped or fail and how long the work will take.
     ///
     /// - Parameter reuse: says which earlier videos are not used, and why.
-    func prepare(_ plans: inout [ResolvedPlan], in store: Store, reuse: [String], _ observer: any RunObserver)
-        throws
-        -> [PlanEstimate]
+    func prepare(_ queue: inout [QueuedPlan], in store: Store, reuse: [String], _ observer: any RunObserver)
+        throws -> [PlanEstimate]
     {
+        let plans = queue.map(\.selected)
         if let upgrade = store.upgradeNote { observer.note(upgrade) }
         var earlier = PlannedVideos()
         var estimates: [PlanEstimate] = []
         for (index, request) in requests.enumerated() {
             let plan = plans[index]
-            let lenders = try takeFeatures(for: plan, of: request, into: store) + plan.relatedStores
+            let related = queue[index].assignment.relatedStores
+            let lenders = try takeFeatures(for: plan, of: request, into: store) + related
             for path in lenders where compute.device != .cpu {
-                plans[index].borrowedChecks += try plan.deviceChecks(in: Store(path: path, access: .readOnly))
+                let lender = try Store(path: path, access: .readOnly)
+                queue[index].assignment.borrowedChecks += try plan.deviceChecks(in: lender)
             }
             let estimate = try PlanEstimate(
                 plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan),
-                triesDevice: !leavesDeviceToWorkers)
+                relatedStores: related, triesDevice: !leavesDeviceToWorkers)
             if requests.count > 1 { try earlier.add(plan) }
             announce?(plan.plan, estimate)
             estimates.append(estimate)
@@ -43,7 +45,7 @@ extension EvaluationDriver {
                 observer.note("note: \(ResolvedPlan.unusedReferenceNote)")
             }
             if !request.configuration.task.isGenerating { try noteChanges(in: store, plan, observer) }
-            let name = requests.count > 1 ? plan.plan.reportFolder.map { "\($0): " } ?? "" : ""
+            let name = requests.count > 1 ? plan.plan.invocation.reportFolder.map { "\($0): " } ?? "" : ""
             let overwritten = try OverwrittenVideos(of: plan, in: store)
             if let warning = overwritten.regenerationWarning { observer.note("warning: \(name)\(warning)") }
             PreviewFiles.remove(of: overwritten.units, in: reportFolder(of: plan.plan))
@@ -74,9 +76,7 @@ extension EvaluationDriver {
         return decision.warnings.map { "warning: \($0)" } + decision.notes.map { "note: \($0)" }
     }
 
-    /// Which edits a merge has accepted is known only when its shards have been compared.
-    func noteMergedPrograms(in plans: inout [ResolvedPlan], _ observer: any RunObserver) {
-        for index in plans.indices { plans[index].plan.programs = plans[index].plannedPrograms }
+    func notePrograms(of plans: [ResolvedPlan], _ observer: any RunObserver) {
         for warning in plans.flatMap(\.programWarnings).uniqued() {
             observer.report(Notice(note: warning).prefixed("warning: "))
         }
@@ -99,7 +99,7 @@ extension EvaluationDriver {
     private func noteSettings(of plans: [ResolvedPlan], _ observer: any RunObserver) {
         for warning in plans.flatMap(\.settingWarnings).uniqued() {
             let concerned = plans.filter { $0.settingWarnings.contains(warning) }.compactMap(
-                \.plan.reportFolder)
+                \.plan.invocation.reportFolder)
             let names =
                 concerned.isEmpty || concerned.count == plans.count
                 ? "" : concerned.joined(separator: ", ") + ": "
@@ -196,7 +196,7 @@ extension EvaluationDriver {
         let replacesReport = FileManager.default.fileExists(atPath: folder.path + "/report.md")
         guard replacesReport || !context.writesReports else { return }
         let reference = store.path.hasSuffix("/store.sqlite") ? String(store.path.dropLast(13)) : store.path
-        let testSet = report.plan.reportFolder
+        let testSet = report.plan.invocation.reportFolder
         let place = testSet == nil ? folder.path : "the report"
         func note(_ what: String, _ run: Int64) {
             observer.note(
@@ -208,7 +208,8 @@ extension EvaluationDriver {
         if let testSet {
             // A sweep is edited and repeated often, so only a trial that replaces larger results is worth a note.
             for other in others {
-                guard let plan = try? store.run(other).decodedPlan(), plan.reportFolder == testSet else {
+                guard let plan = try? store.run(other).decodedPlan(), plan.invocation.reportFolder == testSet
+                else {
                     continue
                 }
                 guard plan.selection.count > report.plan.selection.count else { break }

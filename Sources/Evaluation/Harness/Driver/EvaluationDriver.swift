@@ -108,30 +108,26 @@ package struct EvaluationDriver: Sendable {
                 for plan in plans { try plan.plan.checkStoppingWeights() }
                 return plans
             }
-            let related = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
-            for index in plans.indices {
-                plans[index].relatedStores = related.filter(plans[index].hasSameJudges)
-            }
-            let names = try Self.firstNames(in: plans.map(\.plan))
-            for index in plans.indices { plans[index].firstNames = names }
+            let neighbours = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
+            let related = plans.map { neighbours.filter($0.hasSameJudges) }
             let reuse = part == .joined ? [] : try reuseNotes(for: plans)
             let store = try openStore(for: plans, observer)
             defer { try? store.close() }
-            if part == .joined { noteMergedPrograms(in: &plans, observer) }
+            if part == .joined {
+                // Which edits a merge has accepted is known only now that its shards have been compared.
+                plans = plans.map(\.withAcceptedEdits)
+                notePrograms(of: plans, observer)
+            }
+
             let results: Results
             do {
-                var wholes = try zip(plans, requests).map(whole)
-                for plan in plans + wholes { try store.saveCode(of: plan) }
-                let experiment = try experiment(with: wholes.map(\.plan), in: store, observer)
-                for index in plans.indices {
-                    plans[index].role = .suite(of: experiment, hasAllVariants: true)
-                }
+                var queue = try queue(taking: &plans, relatedStores: related, in: store, observer)
                 if part != .joined {
-                    try takeEarlierWork(for: plans, into: store, observer)
-                    let estimates = try prepare(&plans, in: store, reuse: reuse, observer)
-                    try checkWeights(of: plans.map(\.plan), estimates, observer, interruption)
+                    try takeEarlierWork(for: queue, into: store, observer)
+                    let estimates = try prepare(&queue, in: store, reuse: reuse, observer)
+                    try checkWeights(of: queue.map(\.selected.plan), estimates, observer, interruption)
                 }
-                results = try evaluate(&plans, &wholes, of: experiment, in: store, observer, interruption)
+                results = try evaluate(&queue, in: store, observer, interruption)
             } catch {
                 // What was finished still reaches a backup; the first error is the one to report.
                 try? storage?.finish(store)
@@ -175,39 +171,32 @@ package struct EvaluationDriver: Sendable {
         }
     }
 
-    /// Suites may share a generator and call it differently. Whichever of them generates a video, it gets the same path.
-    private static func firstNames(in plans: [RunPlan]) throws -> [String: String] {
-        let names = try plans.flatMap { plan in
-            try plan.systems.map { (try $0.generatorHash(arithmetic: plan.arithmetic), $0.id) }
-        }
-        return Dictionary(names) { first, _ in first }
-    }
-
     private func openStore(for plans: [ResolvedPlan], _ observer: any RunObserver) throws -> Store {
         if let storage { return try storage.open(for: plans, observer: observer) }
         _ = try context.folder.make()
         return try Store(path: context.storePath)
     }
 
-    private func takeEarlierWork(for plans: [ResolvedPlan], into store: Store, _ observer: any RunObserver)
+    private func takeEarlierWork(for queue: [QueuedPlan], into store: Store, _ observer: any RunObserver)
         throws
     {
         guard let storage, !context.recomputes else { return }
         var division = ShardDivision()
-        let work = plans.map { EarlierWork($0, division.add($0.plan, samples: $0.members), part: part) }
+        let work = queue.map(\.selected).map {
+            EarlierWork($0, division.add($0.plan, samples: $0.members), part: part)
+        }
         try storage.take(work, into: store, observer: observer)
-        guard part.isShard, plans.count > 1 else { return }
+        guard part.isShard, queue.count > 1 else { return }
         // So the backup of a shard tells of all its suites, also if it is stopped during the first.
-        for plan in plans { _ = try plan.register(in: store, RunEnvironment()) }
+        for entry in queue {
+            _ = try entry.selected.register(in: store, RunEnvironment(), as: entry.assignment.role)
+        }
     }
 
-    /// - Parameters:
-    ///   - plans: each is removed when its turn comes, because it keeps its generator and networks in memory.
-    ///   - wholes: the same with all their variants.
+    /// - Parameter queue: each plan is removed when its turn comes, because it keeps its generator and networks in memory.
     private func evaluate(
-        _ plans: inout [ResolvedPlan], _ wholes: inout [ResolvedPlan], of experiment: ExperimentRequest,
-        in store: Store,
-        _ observer: any RunObserver, _ interruption: Interruption
+        _ queue: inout [QueuedPlan], in store: Store, _ observer: any RunObserver,
+        _ interruption: Interruption
     ) throws -> Results {
         var results = Results()
         var division = ShardDivision()
@@ -217,14 +206,13 @@ package struct EvaluationDriver: Sendable {
         try keepPlanFile()
 
         for (index, request) in requests.enumerated() {
-            let whole = wholes.removeFirst()
-            var plan = try planToRun(plans.removeFirst(), of: whole, request, in: store)
-            plan.role = .suite(of: experiment, hasAllVariants: plan.sources.count == whole.sources.count)
+            let assigned = try assignedPlan(for: queue.removeFirst(), request, in: store)
+            let plan = assigned.resolved
             let part = division.add(plan.plan, samples: plan.members).applied(to: part)
-            if requests.count > 1, let name = plan.plan.reportFolder { observer.note("\(name):") }
+            if requests.count > 1, let name = plan.plan.invocation.reportFolder { observer.note("\(name):") }
 
-            let runner = try runner(for: plan, in: store, part: part, observer, interruption)
-            runner.nextPlan = plans.first
+            let runner = try runner(for: assigned, in: store, part: part, observer, interruption)
+            runner.nextPlan = queue.first?.selected
             if !part.isShard {
                 try files.retire(pending: requests[index...].map(\.configuration.reportFolder))
             }
@@ -235,7 +223,7 @@ package struct EvaluationDriver: Sendable {
             results.outcomes.append(outcome)
             if outcome.isInterrupted { return results }
             if !part.isShard {
-                results.reports.append(try report(outcome, of: plan, runner, store, files, observer))
+                results.reports.append(try report(outcome, of: assigned, runner, store, files, observer))
             }
         }
 
@@ -256,40 +244,43 @@ package struct EvaluationDriver: Sendable {
     }
 
     func runner(
-        for plan: ResolvedPlan, in store: Store, part: RunPart = .whole,
+        for assigned: AssignedPlan, in store: Store, part: RunPart = .whole,
         _ observer: any RunObserver = SilentObserver(), _ interruption: Interruption = Interruption()
     ) throws -> Runner {
         var environment = RunEnvironment()
         environment.cache = context.locator.cache
-        environment.machine.weightChecks = try weightChecks(of: plan.plan, in: store)
+        environment.machine.weightChecks = try weightChecks(of: assigned.resolved.plan, in: store)
         return try Runner(
-            plan, store: store, videoRoot: home.appendingPathComponent("videos").path, part: part,
+            assigned.resolved, assigned.assignment, store: store,
+            videoRoot: home.appendingPathComponent("videos").path, part: part,
             jobs: context.jobs, interruption: interruption, observer: observer, environment: environment)
     }
 
     var home: URL { URL(fileURLWithPath: context.folder.path, isDirectory: true) }
 
     func reportFolder(of plan: RunPlan) -> URL {
-        ExperimentResults.folder(ofSuite: plan.reportFolder, in: home)
+        ExperimentResults.folder(ofSuite: plan.invocation.reportFolder, in: home)
     }
 
     private func report(
-        _ outcome: RunOutcome, of plan: ResolvedPlan, _ runner: Runner, _ store: Store, _ files: ResultFiles,
+        _ outcome: RunOutcome, of assigned: AssignedPlan, _ runner: Runner, _ store: Store,
+        _ files: ResultFiles,
         _ observer: any RunObserver
     ) throws -> EvaluationReport {
+        let plan = assigned.resolved
         let results = try ExperimentResults(in: store, folder: home, run: outcome.run)
         let run = try StoredRun(
             store: results.runs[0].store, run: outcome.run, status: results.runs[0].statusToday)
         let folder = results.runs[0].destination
         // A run of some variants is no part of an experiment that has one of all.
-        if run.status == nil, case .suite(_, hasAllVariants: true) = plan.role {
+        if run.status == nil, case .suite(_, hasAllVariants: true) = assigned.assignment.role {
             observer.note(
                 "warning: another command has started a newer experiment in \(home.relativePath) meanwhile. These results are "
                     + "\(home.relativePath):\(outcome.run), and their report is in \(folder.relativePath).")
         }
 
         let unchanged = try files.unchangedReport(run, in: folder)
-        if plan.plan.reportFolder != nil {
+        if plan.plan.invocation.reportFolder != nil {
             // Shards may come from machines with different kernels.
             if let mixture = try store.engines(run: outcome.run).mixture { observer.note("note: \(mixture)") }
         }
@@ -297,7 +288,7 @@ package struct EvaluationDriver: Sendable {
 
         var report = try unchanged ?? files.write(run, to: folder, inputs: .init(plan, decoded: runner.shown))
         try files.write(plan.videoTable, to: folder)
-        if let selected = plan.selectedSystems {
+        if let selected = assigned.assignment.selectedSystems {
             report = try run.report(of: selected, withPublished: withPublished)
         }
         return EvaluationReport(
@@ -328,12 +319,15 @@ package struct EvaluationDriver: Sendable {
             let selected = try request.resolve(request.configuration, resolver)
             let store = try Store(path: context.storePath)
             defer { try? store.close() }
-            var plan = try planToRun(selected, of: whole(selected, of: request), request, in: store)
-            plan.role = .worker
+            let entry = QueuedPlan(
+                selected: selected, whole: try whole(selected, of: request),
+                assignment: RunAssignment(role: .worker))
+            let assigned = try assignedPlan(for: entry, request, in: store)
+            let plan = assigned.resolved
             let part = division.add(plan.plan, samples: plan.members).applied(to: part)
             // With a stopping rule, every worker needs the scores of all; they share each test's videos through claims.
-            let own: RunPart = plan.plan.stopping == nil ? .shard(part.divided(into: shard)) : .whole
-            let runner = try runner(for: plan, in: store, part: own, observer, interruption)
+            let own: RunPart = plan.plan.hashed.stopping == nil ? .shard(part.divided(into: shard)) : .whole
+            let runner = try runner(for: assigned, in: store, part: own, observer, interruption)
             runner.recordsEnd = false
             return Results(outcomes: [try runner.run()])
         }

@@ -47,19 +47,28 @@ public final class Runner {
     ///   - part: which of the plan's videos are this process's.
     ///   - jobs: how many videos are scored at once; as many as are good for this machine unless told otherwise.
     /// - Throws: `StoreError`.
-    public init(
+    public convenience init(
         _ resolved: ResolvedPlan, store: Store, videoRoot: String, part: RunPart = .whole, jobs: Int? = nil,
         interruption: Interruption = Interruption(),
         observer: any RunObserver = SilentObserver(), environment: RunEnvironment = RunEnvironment()
     ) throws {
+        try self.init(
+            resolved, RunAssignment(role: resolved.role), store: store, videoRoot: videoRoot, part: part,
+            jobs: jobs, interruption: interruption, observer: observer, environment: environment)
+    }
+
+    init(
+        _ resolved: ResolvedPlan, _ assignment: RunAssignment, store: Store, videoRoot: String, part: RunPart,
+        jobs: Int?, interruption: Interruption, observer: any RunObserver, environment: RunEnvironment
+    ) throws {
         makeSuccessor = {
             try Runner(
-                resolved, store: store, videoRoot: videoRoot, part: part, jobs: jobs,
+                resolved, assignment, store: store, videoRoot: videoRoot, part: part, jobs: jobs,
                 interruption: interruption,
                 observer: observer, environment: environment)
         }
         cache = environment.cache
-        recorded = try RecordedRun(resolved, part, in: store, environment)
+        recorded = try RecordedRun(resolved, assignment, part, in: store, environment)
         share = SharedWork(store, observer, interruption, uptime: environment.uptime)
         let logs = URL(fileURLWithPath: videoRoot).deletingLastPathComponent().appendingPathComponent("logs")
         let reader = try FeatureReader(
@@ -114,7 +123,9 @@ public final class Runner {
             for program in recorded.resolved.programs { try store.endRun(ofProgram: program.code.key) }
         }
         if !recorded.part.isShard {
-            carried = try CarriedRows(storingFor: recorded.resolved, run: recorded.id, in: store)
+            carried = try CarriedRows(
+                storingFor: recorded.resolved, run: recorded.id, in: store,
+                relatedStores: recorded.assignment.relatedStores)
         }
         try store.finish(run: recorded.id, state: state(after: outcome))
         return outcome
@@ -126,7 +137,7 @@ public final class Runner {
         guard resolved.makesVideos else { return [] }
         let units = try recorded.units().filter { unit in
             unit.status == .finished && resolved.plan.systems[unit.system].kind == .generated
-                && resolved.selects(system: unit.system)
+                && recorded.assignment.selects(system: unit.system)
         }
         return Set(units.map(\.video))
     }
@@ -168,7 +179,7 @@ public final class Runner {
         if outcome.isInterrupted { return .interrupted }
         var isComplete = outcome.isComplete && !recorded.part.isShard
 
-        if recorded.resolved.selectedSystems != nil {
+        if recorded.assignment.selectedSystems != nil {
             // What the other systems lack has not failed, and is still to be done.
             let whole = try recorded.outcome(after: share.done, ofAllSystems: true)
             let ofFailedVideos = whole.failedVideos * recorded.resolved.metrics.count
@@ -185,10 +196,10 @@ public final class Runner {
             intake.files.removeAbandoned()
             defer { pipeline.rest() }
             if let delegate { try follow(delegate) }
-            if let rule = recorded.resolved.plan.stopping, !recorded.wasFinished {
+            if let rule = recorded.resolved.plan.hashed.stopping, !recorded.wasFinished {
                 try workUntilDecided(by: rule)
             } else if delegate == nil {
-                try work { recorded.resolved.selects(system: $0.system) }
+                try work { recorded.assignment.selects(system: $0.system) }
             }
             endPrograms(except: nextPlan)
             if !recorded.wasFinished { try intake.files.completeCustomVideos() }

@@ -37,7 +37,9 @@ package final class ShardPrograms {
     ///
     /// - Throws: `RunnerError.shards`, which names the files that differ.
     package func database(at path: String, ofShard folder: String) throws -> String {
-        guard plans.contains(where: { $0.programs != nil }), PathKind(at: path) == .file else { return path }
+        guard plans.contains(where: { $0.inputs.programs != nil }), PathKind(at: path) == .file else {
+            return path
+        }
         let store = try Store(path: path, access: .readOnly)
         defer { try? store.close() }
         let runs = try plans.compactMap { try runToRekey(for: $0, in: store, folder: folder) }
@@ -85,8 +87,8 @@ package final class ShardPrograms {
 
     private func rekeyed(_ stored: Run, like plan: RunPlan, in store: Store) throws -> Run {
         var run = stored
-        for (index, former) in (stored.plan.programs ?? []).enumerated() {
-            guard let planned = plan.programs?.first(where: { $0.user == former.user }),
+        for (index, former) in (stored.plan.inputs.programs ?? []).enumerated() {
+            guard let planned = plan.inputs.programs?.first(where: { $0.user == former.user }),
                 case let codes = programs.codes(withKey: planned.key), let code = codes.first
             else { continue }
             // A shard has no record of a variant that it has made no video of.
@@ -100,7 +102,7 @@ package final class ShardPrograms {
             let promptKey = GeneratorIdentity.negativePromptKey
             settings[promptKey] = run.plan.systems[place].generator?.settings[promptKey]
             run.plan.systems[place].generator?.settings = settings
-            run.plan.programs?[index] = planned
+            run.plan.inputs.programs?[index] = planned
             run.records[former.key] = code.record
             run.systems.append(run.plan.systems[place])
         }

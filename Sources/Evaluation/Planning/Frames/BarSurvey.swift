@@ -26,7 +26,7 @@ package struct BarSurvey {
     package init(_ resolved: ResolvedPlan, store: Store?) throws {
         let decoder = try store.map { try GuardedDecoder($0) }
         let members = Dictionary(resolved.members.map { ($0.id, $0) }) { first, _ in first }
-        notes = [resolved.plan.frames?.noteOnInputBars].compactMap(\.self)
+        notes = [resolved.plan.hashed.frames?.noteOnInputBars].compactMap(\.self)
         for (position, system) in resolved.plan.systems.enumerated() where system.kind == .imported {
             let videos = Self.chosenVideos(of: position, in: resolved).filter { video in
                 (try? decoder?.check(video.path, content: FileHash.of(video.path))) != nil || decoder == nil
@@ -58,7 +58,7 @@ package struct BarSurvey {
             let address = PlannedFrames.Address(system: position, sample: video.sample, seed: video.index)
             return Video(
                 sample: video.sample, path: video.file,
-                crop: resolved.plan.frames?.selection(of: address).crop)
+                crop: resolved.plan.hashed.frames?.selection(of: address).crop)
         }
     }
 

@@ -152,16 +152,16 @@ struct FramePlanner: Sendable {
 
     /// Adds the selections to a plan, and to the reference videos of its distribution metrics.
     func complete(_ plan: inout RunPlan, reference: inout ReferenceSource, pairNotes: [String]) {
-        plan.frames = frames.isDefault ? nil : frames
-        plan.frameNotes = (notes + pairNotes).isEmpty ? nil : notes + pairNotes
-        guard plan.cuts == nil, case .videos(var videos) = reference else { return }
+        plan.hashed.frames = frames.isDefault ? nil : frames
+        plan.findings.frameNotes = (notes + pairNotes).isEmpty ? nil : notes + pairNotes
+        guard plan.hashed.cuts == nil, case .videos(var videos) = reference else { return }
         let readsSet = plan.metrics.contains { $0.neededInputs.contains(.referenceSet) }
         for index in videos.indices where videos[index].clip == nil {
             let path = videos[index].path
             let selection = frames.selection(ofReference: try? FileHash.of(path))
             videos[index].view = FrameView(ofReference: selection)
             if readsSet, selection.referenceRate == nil, !MediaPath(path).canStateFrameRate {
-                plan.isReferenceRateUnknown = true
+                plan.findings.isReferenceRateUnknown = true
             }
         }
         reference = .videos(videos)

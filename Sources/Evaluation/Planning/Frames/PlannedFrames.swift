@@ -60,12 +60,12 @@ extension PlannedFrames.Address {
 
 extension RunPlan {
     package func frameSelection(of unit: RunUnit) -> FrameSelection {
-        frames?.selection(of: .init(unit)) ?? FrameSelection()
+        hashed.frames?.selection(of: .init(unit)) ?? FrameSelection()
     }
 
     /// What the scores of a metric depend on.
     package func frameSelection(of unit: RunUnit, for metric: MetricInfo) -> FrameSelection {
-        frames?.selection(of: .init(unit)).restricted(to: metric, reading: metric.readInputs)
+        hashed.frames?.selection(of: .init(unit)).restricted(to: metric, reading: metric.readInputs)
             ?? FrameSelection()
     }
 

@@ -26,7 +26,7 @@ extension ResolvedPlan {
         for content in contents + referenceContents {
             found[content] = StoredFindings.key(ofPicture: content)
         }
-        guard pairs != nil || plan.frames != nil else { return found }
+        guard pairs != nil || plan.hashed.frames != nil else { return found }
         let samples = Dictionary(uniqueKeysWithValues: members.map { ($0.id, $0.sample) })
         let paired = plan.metrics.first { $0.neededInputs.contains(.realClip) }
         for position in plan.systems.indices {
@@ -35,8 +35,10 @@ extension ResolvedPlan {
             for video in files.readable(of: plan.selection) {
                 guard let sample = samples[video.sample] else { continue }
                 let address = PlannedFrames.Address(system: position, sample: video.sample, seed: video.index)
-                let content = FrameView(ofVideo: plan.frames?.selection(of: address) ?? FrameSelection())
-                    .content(video.sha256)
+                let content = FrameView(
+                    ofVideo: plan.hashed.frames?.selection(of: address) ?? FrameSelection()
+                )
+                .content(video.sha256)
                 found[content] = StoredFindings.key(ofPicture: content)
                 guard let pairs, let paired else { continue }
                 let place = VideoPlace(sample: video.sample, system: name, seed: video.index)

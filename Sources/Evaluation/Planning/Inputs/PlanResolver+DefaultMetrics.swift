@@ -35,8 +35,8 @@ extension PlanResolver {
         var withNote: ResolvedPlan {
             guard let note else { return resolved }
             var noted = resolved
-            noted.plan.designNotes?.append(note)
-            noted.plan.notices.append(note)
+            noted.plan.findings.designNotes?.append(note)
+            noted.plan.findings.notices.append(note)
             return noted
         }
     }
@@ -55,7 +55,7 @@ extension PlanResolver {
         let addedIDs = added.map(\.descriptor.id)
         supported.omissions += Self.emptyColumns(of: supported.resolved, added: addedIDs)
         var resolved = supported.withNote
-        resolved.plan.defaultMetrics = DefaultMetrics(
+        resolved.plan.findings.defaultMetrics = DefaultMetrics(
             added: addedIDs, leftOut: supported.omissions.map(\.metric.id), note: supported.note)
         return resolved
     }
@@ -142,7 +142,8 @@ extension PlanResolver {
                 return Omission(metric: metric, reason: "no weights yet")
             }
             let lacks = Set(resolved.members.map { plan.lack(of: metric, on: $0) })
-            guard plan.ownInputsHash == nil, lacks.count == 1, case .lacks(let input)?? = lacks.first else {
+            guard plan.hashed.ownInputsHash == nil, lacks.count == 1, case .lacks(let input)?? = lacks.first
+            else {
                 return nil
             }
             let reason =

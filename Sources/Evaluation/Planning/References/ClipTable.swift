@@ -12,13 +12,13 @@ package struct ClipTable {
 
     /// Before the run, from the models' settings and the headers of finished videos; nil for a plan without cuts.
     init?(_ plan: RunPlan, planner: FramePlanner) throws {
-        guard let cuts = plan.usedCuts else { return nil }
+        guard let cuts = plan.hashed.usedCuts else { return nil }
         self.init(plan, cuts, try planner.finishedVideos())
     }
 
     /// From what the store knows of a run's videos, without reading a file; nil for a plan without cuts.
     package init?(_ plan: RunPlan, units: [RunUnit], store: Store) throws {
-        guard let cuts = plan.usedCuts else { return nil }
+        guard let cuts = plan.hashed.usedCuts else { return nil }
         let findings = StoredFindings(store: store)
         var videos: [Int: [ClipTable.Variant.Video]] = [:]
         for unit in units {
@@ -105,7 +105,7 @@ extension ClipTable {
 
     /// The cut in one line.
     package var summary: String {
-        let startsElsewhere = (plan.facts ?? []).contains {
+        let startsElsewhere = (plan.findings.facts ?? []).contains {
             if case .otherInputFrame = $0.kind { true } else { false }
         }
         let texts = models.map { model in
@@ -119,7 +119,7 @@ extension ClipTable {
         var remarks = cuts.crop.map { " (within the crop \($0))" } ?? ""
         let hasPairsByRate = metricsAtStride.count < plan.metrics.count(where: \.readsReferences)
         if hasPairsByRate, models.contains(where: { $0.rule.strideOrigin == .assumed }),
-            plan.frames?.shared.alignment == nil
+            plan.hashed.frames?.shared.alignment == nil
         {
             remarks += "; paired metrics follow the frame rates instead of the stride"
         }
@@ -192,7 +192,7 @@ extension ClipTable {
     }
 
     private var unusedRate: String? {
-        guard plan.frames?.shared.referenceRate != nil, !cuts.pairsByRate,
+        guard plan.hashed.frames?.shared.referenceRate != nil, !cuts.pairsByRate,
             cuts.rules.allSatisfy({ $0.stride != nil })
         else { return nil }
         return

@@ -97,18 +97,20 @@ extension MetricInfo {
     }
 }
 
-extension RunPlan {
+extension RunPlan.Hashed {
     /// nil unless a metric reads the clips. Other plans keep their cuts only to choose the earlier scores that they show.
     package var usedCuts: CutRules? {
         let readers: Set<MetricInput> =
             cuts?.areCutAlready == true ? [.referenceSet] : [.referenceSet, .realClip]
         return metrics.contains { !readers.isDisjoint(with: $0.neededInputs) } ? cuts : nil
     }
+}
 
+extension RunPlan {
     /// An added model with a rule of its own changes no clip of the others.
     package func hasOtherCuts(than old: RunPlan) -> Bool {
-        guard let cuts = usedCuts, cuts.id != old.cuts?.id else { return false }
-        guard let oldRules = old.cuts?.rules else { return true }
+        guard let cuts = hashed.usedCuts, cuts.id != old.hashed.cuts?.id else { return false }
+        guard let oldRules = old.hashed.cuts?.rules else { return true }
         let rules = Dictionary(zip(systems.map(\.id), cuts.rules)) { first, _ in first }
         return zip(old.systems, oldRules).contains { system, rule in rules[system.id]?.id != rule.id }
     }

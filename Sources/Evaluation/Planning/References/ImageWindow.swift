@@ -112,5 +112,5 @@ extension MetricInfo {
 }
 
 extension RunPlan {
-    package func imageWindow(of unit: RunUnit) -> ImageWindow? { imageWindows?[unit.system] }
+    package func imageWindow(of unit: RunUnit) -> ImageWindow? { hashed.imageWindows?[unit.system] }
 }

@@ -90,8 +90,12 @@ package struct CarriedRows {
 
 extension CarriedRows {
     /// Chooses the rows for a run whose command has ended, and stores them with it.
-    package init(storingFor resolved: ResolvedPlan, run: Int64, in store: Store) throws {
-        let neighbours = resolved.relatedStores.compactMap { try? Store(path: $0, access: .readOnly) }
+    ///
+    /// - Parameter relatedStores: paths of other results that may have rows too.
+    package init(storingFor resolved: ResolvedPlan, run: Int64, in store: Store, relatedStores: [String] = [])
+        throws
+    {
+        let neighbours = relatedStores.compactMap { try? Store(path: $0, access: .readOnly) }
         self.init()
         if try !neighbours.isEmpty || store.runsByRequest().count > 1 {
             var carrier = try RowCarrier(resolved, run: run, in: store)

@@ -66,7 +66,7 @@ final class CarrySource {
     /// Whether a custom metric's program, a file that it has read, or a file that its options name is another one by now.
     func hasBeenEdited(_ metric: MetricInfo) throws -> Bool {
         guard checksFiles else { return false }
-        let key = run.plan.programs?.first { $0.user == metric.id }?.key
+        let key = run.plan.inputs.programs?.first { $0.user == metric.id }?.key
         let loaded =
             try key.flatMap(run.store.program)?.inputs.filter {
                 $0.name != SourceFile.scriptName && !$0.isValueOfOption
@@ -80,7 +80,8 @@ final class CarrySource {
         return hasEditedModule || (metric.files ?? []).contains { $0.hasChanged(asSeenFrom: run.store) }
     }
 
-    private lazy var havePromptsChanged = run.plan.promptsFile?.hasChanged(asSeenFrom: run.store) ?? false
+    private lazy var havePromptsChanged =
+        run.plan.inputs.promptsFile?.hasChanged(asSeenFrom: run.store) ?? false
 
     private(set) lazy var hasReferenceChanged =
         checksFiles

@@ -32,7 +32,7 @@ struct CarryTarget {
         if !readsPrompts, let prompt = inputs.prompt, PromptName(file.path)?.prompt == prompt {
             stated.remove(.prompt)
         }
-        if plan.promptIssues?[unit.sample] != nil { stated.insert(.prompt) }
+        if plan.inputs.promptIssues?[unit.sample] != nil { stated.insert(.prompt) }
         if let reference = plan.reference, reference.kind != .statistics { stated.insert(.realClip) }
     }
 

@@ -153,7 +153,8 @@ extension RowCarrier {
                 if folder == nil, resolved == nil ? overlap.run >= id : overlap.run == id { continue }
                 let theirs = try other.run(overlap.run).decodedPlan()
                 // The suites of a sweep each have the metrics that its plan gives them.
-                if let name = plan.reportFolder, let other = theirs.reportFolder, name != other,
+                if let name = plan.invocation.reportFolder, let other = theirs.invocation.reportFolder,
+                    name != other,
                     resolved != nil
                 {
                     continue
@@ -201,7 +202,9 @@ extension RowCarrier {
         if read.contains(.referenceSet) {
             let isSame = plan.reference.map { $0.hash == source.run.plan.reference?.hash }
             guard isSame ?? !source.hasReferenceChanged else { return nil }
-            if let own = resolved?.plan, own.reference != nil, own.cuts?.id != source.run.plan.cuts?.id {
+            if let own = resolved?.plan, own.reference != nil,
+                own.hashed.cuts?.id != source.run.plan.hashed.cuts?.id
+            {
                 return nil
             }
         }
@@ -332,7 +335,7 @@ extension RowCarrier {
                 }
             }
         }
-        if used.allSatisfy({ $0.source.run.plan.stopping != nil }) {
+        if used.allSatisfy({ $0.source.run.plan.hashed.stopping != nil }) {
             row.details.stopping = used.first.flatMap(stopping)
         }
         takeSets(of: parts[0], into: &row.details)
@@ -346,7 +349,7 @@ extension RowCarrier {
     }
 
     private func stopping(of part: Part) -> CarriedMetric.Stopping? {
-        guard var rule = part.source.run.plan.stopping else { return nil }
+        guard var rule = part.source.run.plan.hashed.stopping else { return nil }
         let names = Dictionary(part.matches.map { ($0.theirs.sample, targets[$0.target].unit.sample) }) {
             first, _ in first
         }

@@ -49,9 +49,9 @@ package struct NameCatalog {
             let generated = plan.systems.filter { $0.kind == .generated }
             planned.hasVideos = true
             planned.generatesSeveralVariants = generated.count(where: \.competes) > 1
-            planned.mayStopEarly = plan.stopping != nil
-            planned.mayShowPublishedTables = plan.stopping == nil
-            if plan.stopping == nil {
+            planned.mayStopEarly = plan.hashed.stopping != nil
+            planned.mayShowPublishedTables = plan.hashed.stopping == nil
+            if plan.hashed.stopping == nil {
                 let videosPerSample = generated.map(\.seeds.count).reduce(0, +)
                 planned.fewestVideos = plan.selection.count * max(1, videosPerSample)
             }

@@ -132,11 +132,11 @@ package struct ExperimentResults: Sendable {
         let store = shown.map { Store(self.store, asOf: $0.id) } ?? self.store
         let record = try store.run(id)
         let plan = try record.decodedPlan()
-        let home = Self.folder(ofSuite: plan.reportFolder, in: folder)
+        let home = Self.folder(ofSuite: plan.invocation.reportFolder, in: folder)
         let hasEnded = [.finished, .partial].contains(record.state)
         return Run(
             store: store, id: id, record: record, name: plan.suiteName,
-            isOfSweep: plan.reportFolder != nil,
+            isOfSweep: plan.invocation.reportFolder != nil,
             status: status ?? (hasEnded ? .current : .unfinished), statusToday: statusToday,
             home: home,
             destination: statusToday != nil ? home : Self.folder(ofEarlierRun: id, in: folder))

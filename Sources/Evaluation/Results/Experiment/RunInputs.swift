@@ -25,7 +25,7 @@ package struct RunInputs {
     package init(run: Int64, in store: Store) throws {
         plan = try store.run(run).decodedPlan()
         samples = try store.samples(run: run)
-        for program in plan.programs ?? [] {
+        for program in plan.inputs.programs ?? [] {
             sources[program.user] = try store.program(program.key).map(\.inputs)
         }
         guard plan.systems.contains(where: { $0.kind == .imported }) else { return }
@@ -54,8 +54,8 @@ package struct RunInputs {
         var inputs = self
         if selectsVariants {
             inputs.plan.systems.removeAll { !part.plan.systems.map(\.id).contains($0.id) }
-            inputs.plan.frames = part.plan.frames
-            inputs.plan.ownInputsHash = part.plan.ownInputsHash
+            inputs.plan.hashed.frames = part.plan.hashed.frames
+            inputs.plan.hashed.ownInputsHash = part.plan.hashed.ownInputsHash
             if part.plan.systems.allSatisfy({ $0.kind == .imported }) {
                 inputs.plan.seeds = part.plan.seeds
                 inputs.plan.encoding = part.plan.encoding
@@ -66,8 +66,8 @@ package struct RunInputs {
         if metrics.isStrictSubset(of: plan.metrics.map(\.id)) {
             inputs.plan.metrics.removeAll { !metrics.contains($0.id) }
             inputs.samples.removeAll { metrics.isSubset(of: plan.suite.omits?[$0.category] ?? []) }
-            inputs.plan.frames = part.plan.frames
-            inputs.plan.ownInputsHash = part.plan.ownInputsHash
+            inputs.plan.hashed.frames = part.plan.hashed.frames
+            inputs.plan.hashed.ownInputsHash = part.plan.hashed.ownInputsHash
         }
         return inputs
     }
@@ -240,7 +240,8 @@ extension RunInputs {
             guard let before = earlier[member.id] else { return "\(file) was added" }
             let hasOtherVideo =
                 before.videoHash != member.videoHash
-                || old.plan.cuts?.sources[member.id]?.content != plan.cuts?.sources[member.id]?.content
+                || old.plan.hashed.cuts?.sources[member.id]?.content
+                    != plan.hashed.cuts?.sources[member.id]?.content
             if hasOtherVideo { return "\(video ?? file) has changed" }
             if before.imageHash != member.imageHash { return "\(file) has changed" }
             return before.hash == member.hash ? nil : "\(file) has another prompt, category or label"
@@ -269,7 +270,7 @@ extension RunInputs {
                 || videos.isEmpty && $0.videoHash != $1.videoHash
         }
         if changes.isEmpty, plan.systems.map(\.id) == old.plan.systems.map(\.id),
-            bothDiffer(old.plan.ownInputsHash, plan.ownInputsHash)
+            bothDiffer(old.plan.hashed.ownInputsHash, plan.hashed.ownInputsHash)
         {
             changes.append(PlanChange(.samples, "other prompts or images for single videos"))
         }
@@ -281,13 +282,15 @@ extension RunInputs {
             changes.append(PlanChange(.videos, "another video for \(PlanWarnings.listed(names))"))
         }
 
-        if old.plan.requestedReference?.hash ?? "" != plan.requestedReference?.hash ?? "" {
+        if old.plan.hashed.requestedReference?.hash ?? "" != plan.hashed.requestedReference?.hash ?? "" {
             changes.append(
-                PlanChange(.samples, "another reference set: \(plan.requestedReference?.title ?? "none")"))
+                PlanChange(
+                    .samples, "another reference set: \(plan.hashed.requestedReference?.title ?? "none")"))
         } else if plan.hasOtherCuts(than: old.plan) {
             changes.append(PlanChange(.samples, "other reference clips: \(plan.reference?.title ?? "none")"))
         }
-        if changes.isEmpty, plan.imageWindows != old.plan.imageWindows, plan.systems == old.plan.systems,
+        if changes.isEmpty, plan.hashed.imageWindows != old.plan.hashed.imageWindows,
+            plan.systems == old.plan.systems,
             plan.metrics == old.plan.metrics
         {
             changes.append(PlanChange(.samples, "other parts of the input images"))
@@ -325,10 +328,12 @@ extension RunInputs {
         changes += Self.change(.settings, "encoding", old.encoding, plan.encoding)
         changes += Self.change(.settings, "arithmetic", old.arithmeticText, plan.arithmeticText)
         changes += Self.change(
-            .settings, "until-decided", old.stopping?.metrics.joined(separator: ","),
-            plan.stopping?.metrics.joined(separator: ","))
+            .settings, "until-decided", old.hashed.stopping?.metrics.joined(separator: ","),
+            plan.hashed.stopping?.metrics.joined(separator: ","))
 
-        let selections = [old, plan].map { Set($0.frames?.systems ?? []).subtracting([FrameSelection()]) }
+        let selections = [old, plan].map {
+            Set($0.hashed.frames?.systems ?? []).subtracting([FrameSelection()])
+        }
         if selections[0] != selections[1] { changes.append(PlanChange(.settings, "other frame options")) }
         return changes
     }

@@ -88,7 +88,7 @@ struct ContactSheets {
         let count = report.plan.systems.count
         guard count > 1 else { return [] }
         // Models that stop early share only the first samples of their order.
-        let shared = report.plan.stopping.map { $0.order.prefix($0.sampleCounts[0]) }
+        let shared = report.plan.hashed.stopping.map { $0.order.prefix($0.sampleCounts[0]) }
         let names = report.samples.filter { shared?.contains($0.id) ?? true }.uniqued(by: \.category)
             .prefix(max(1, ShownFrames.rowLimit / count)).map(\.id)
         return names.flatMap { name in finished.filter { $0.sample == name } }

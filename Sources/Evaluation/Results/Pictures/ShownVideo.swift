@@ -112,7 +112,7 @@ struct ShownInput: Sendable {
 
         /// nil without a real video, and if neither the model nor its first frames have told what it was shown.
         init?(of unit: RunUnit, in run: StoredRun, size: ReferenceWindow.Size) {
-            guard let cuts = run.plan.cuts,
+            guard let cuts = run.plan.hashed.cuts,
                 let real = cuts.sources[run.ownNames[unit.sample] ?? unit.sample]?.header,
                 let fit = run.referenceClips?.models[unit.system].fit ?? cuts.rules[unit.system].fit
             else { return nil }

@@ -194,7 +194,7 @@ extension CellExplainer {
         guard let metric = run.plan.metrics.first(where: { $0.id == id }) else {
             preconditionFailure("an address names metrics of its plan")
         }
-        let readsClips = metric.readsReferences && run.plan.cuts != nil
+        let readsClips = metric.readsReferences && run.plan.hashed.cuts != nil
         let reference = metric.describesSets == true || readsClips ? run.plan.reference : nil
         return CellExplanation.Metric(
             id: metric.id, version: metric.version, title: metric.title, source: metric.source,
@@ -223,7 +223,7 @@ extension CellExplainer {
 
     /// A file is listed with each version that was declared harmless.
     private func files(of variant: String) throws -> [WatchedFile]? {
-        let key = run.plan.programs?.first { $0.user == variant }?.key
+        let key = run.plan.inputs.programs?.first { $0.user == variant }?.key
         guard let record = try key.flatMap(run.store.program) else { return nil }
         let read = record.inputs.filter { $0.sha256 != SourceFile.absent }
         return read.map { WatchedFile(path: $0.path, sha256: $0.sha256) }.uniqued().sorted {

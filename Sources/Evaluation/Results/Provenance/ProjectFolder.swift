@@ -34,10 +34,10 @@ struct ProjectFolder: Sendable {
     /// The words of the command and its plan file that may be paths in the project.
     private static func relativeNames(in plan: RunPlan, below folder: String) -> Set<String> {
         var command = ShellWords(
-            Array((plan.words ?? ShellWords(parsing: plan.command)?.words ?? []).dropFirst(2)))
+            Array((plan.invocation.words ?? ShellWords(parsing: plan.command)?.words ?? []).dropFirst(2)))
         for option in ["--out", "--store", "--suite", "--weights"] { command.remove(option) }
         let ofCommand = command.words.flatMap { $0.split(whereSeparator: ",=".contains) }
-        let ofPlan = (plan.planText ?? "").split { $0.isWhitespace || "[]{},\"'".contains($0) }
+        let ofPlan = (plan.invocation.planText ?? "").split { $0.isWhitespace || "[]{},\"'".contains($0) }
         let names = (ofCommand + ofPlan).map { String($0.trimmingPrefix(folder + "/")) }
         return Set(names.filter { !$0.hasPrefix("/") && $0 != "." })
     }

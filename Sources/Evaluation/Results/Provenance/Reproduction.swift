@@ -35,7 +35,7 @@ package struct Reproduction: Sendable {
         if let project, let recorded = plan.directory, project.path != recorded {
             notices.append("the experiment was made in \(recorded), and is repeated in \(project.path)")
         }
-        if plan.reportFolder != nil, plan.planText == nil {
+        if plan.invocation.reportFolder != nil, plan.invocation.planText == nil {
             notices.append("that version did not record the plan file, so today's is used")
         }
         if record.codeVersion != codeVersion {
@@ -102,7 +102,7 @@ package struct Reproduction: Sendable {
     /// Throws: `RunnerError.option` for a run whose command was not noted.
     package func arguments(out folder: String, home: String) throws -> [String] {
         // Earlier versions, and programs that set `command`, kept only the text.
-        let recorded = plan.words ?? ShellWords(parsing: plan.command)?.words
+        let recorded = plan.invocation.words ?? ShellWords(parsing: plan.command)?.words
         guard let words = recorded?.dropFirst().map({ project?.following($0) ?? $0 }), let name = words.first
         else {
             throw RunnerError.option(
@@ -123,7 +123,7 @@ package struct Reproduction: Sendable {
             command.set("--plan-copy", to: copy)
         }
         // The user's paper shows the latest results, and this may be an earlier plan.
-        if name == "sweep", plan.planText?.contains(#/paper["']?\s*:/#) == true {
+        if name == "sweep", plan.invocation.planText?.contains(#/paper["']?\s*:/#) == true {
             command.words.append("--no-paper")
         }
         command.set("--out", to: folder)
@@ -134,13 +134,13 @@ package struct Reproduction: Sendable {
         if name == "import-scores" { return command.words + operands }
         // Where a run has stopped depends on all its models, and on the metrics that it waited for.
         if let metrics {
-            let ids = (metrics + (plan.stopping?.metrics ?? [])).uniqued()
+            let ids = (metrics + (plan.hashed.stopping?.metrics ?? [])).uniqued()
             let names = ids.map { id in plan.metrics.first { $0.id == id }?.program ?? id }
             command.set("--metrics", to: names.joined(separator: ","))
         }
         // Features of scored videos would be taken from the run itself.
         if name == "score" { return command.words + ["--recompute"] + operands }
-        if let row, plan.stopping == nil, plan.systems.count(where: { $0.kind != .reference }) > 1 {
+        if let row, plan.hashed.stopping == nil, plan.systems.count(where: { $0.kind != .reference }) > 1 {
             command.set("--row", to: row)
         }
         if let given = command.value(of: "--systems") {
@@ -153,7 +153,7 @@ package struct Reproduction: Sendable {
     ///
     /// - Parameter folders: results folders. If none has a copy, the last one gets it.
     private func planCopy(insteadOf name: String, in folders: [String]) throws -> String? {
-        guard let recorded = plan.planText else { return nil }
+        guard let recorded = plan.invocation.planText else { return nil }
         let text = project?.following(recorded) ?? recorded
         func hasPlan(_ file: URL) -> Bool { (try? String(contentsOf: file, encoding: .utf8)) == text }
         let base = directory.map { URL(fileURLWithPath: $0, isDirectory: true) }

@@ -51,7 +51,7 @@ struct FrameNotes {
     }
 
     var all: [String] {
-        options + (plan.frameNotes ?? []) + ratesOfModels + removedBars + facts.compactMap(\.note)
+        options + (plan.findings.frameNotes ?? []) + ratesOfModels + removedBars + facts.compactMap(\.note)
     }
 
     /// - Parameter text: follows the names of the videos in the note.
@@ -66,7 +66,7 @@ struct FrameNotes {
 
     /// The options that were given, because numbers cannot be compared without knowing them.
     private var options: [String] {
-        guard let frames = plan.frames else { return [] }
+        guard let frames = plan.hashed.frames else { return [] }
         let groups = zip(plan.systems, frames.systems).filter { $0.0.kind != .reference }.grouped(by: \.1)
         let lines = groups.filter { !$0[0].1.isDefault }.map { group in
             let models = groups.count > 1 ? " of \(group.map(\.0.id).joined(separator: ", "))" : ""
@@ -141,8 +141,8 @@ extension FrameNotes {
     private var rateOfReference: [ScoreFact] {
         let compared = clipMetrics.filter { $0.inputs.contains(.referenceSet) }.map(\.id)
         let members = report.sets.first { compared.contains($0.score.metric) }?.details.reference ?? []
-        guard plan.cuts == nil, plan.frames?.shared.referenceStride == nil,
-            plan.isReferenceRateUnknown != true,
+        guard plan.hashed.cuts == nil, plan.hashed.frames?.shared.referenceStride == nil,
+            plan.findings.isReferenceRateUnknown != true,
             let theirs = Self.median(members.map(\.metadata.framesPerSecond))
         else { return [] }
         let different = modelRates.filter { FrameSelection.areDifferent($0.rate, theirs) }
@@ -223,7 +223,7 @@ extension FrameNotes {
     }
 
     private var removedBars: [String] {
-        guard plan.frames?.removesBars == true else { return [] }
+        guard plan.hashed.frames?.removesBars == true else { return [] }
         let cropped = having(\.croppedTo)
         guard !cropped.isEmpty else { return ["--crop auto removed no bars"] }
         let areas = PlanWarnings.listed(cropped.map(\.value.description).uniqued())

@@ -156,7 +156,7 @@ package struct ReportWriter {
         let commands = runs.flatMap { $0.earlierRuns.map(\.command) + [$0.plan.command] }
         try folder.write(commands.joined(separator: "\n") + "\n", as: "command.txt", in: .plan)
         for (index, run) in runs.enumerated() {
-            guard let text = run.plan.planText else { continue }
+            guard let text = run.plan.invocation.planText else { continue }
             try folder.write(text, as: index == 0 ? "plan.yaml" : "plan-\(index + 1).yaml", in: .plan)
         }
     }

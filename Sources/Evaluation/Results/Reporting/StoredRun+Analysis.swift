@@ -5,9 +5,9 @@ extension StoredRun {
     /// Takes other margins than the run's own.
     package mutating func judge(with margins: Margins) throws {
         try margins.check(against: plan.metrics)
-        var settings = plan.reportSettings ?? ReportSettings()
+        var settings = plan.hashed.reportSettings ?? ReportSettings()
         settings.margins = margins
-        plan.reportSettings = settings
+        plan.hashed.reportSettings = settings
     }
 }
 
@@ -20,7 +20,7 @@ extension SampleGrouping {
             own.imageHash = run.samplesByID[sample.id]?.imageHash ?? sample.imageHash
             return own
         }
-        self.init(samples, declared: { run.plan.declaredGroups?[run.ownNames[$0] ?? $0] })
+        self.init(samples, declared: { run.plan.inputs.declaredGroups?[run.ownNames[$0] ?? $0] })
         guard !groups.isEmpty else { return }
 
         if run.plan.metrics.contains(where: { $0.describesSets == true }) {

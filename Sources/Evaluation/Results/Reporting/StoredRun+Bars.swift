@@ -34,7 +34,7 @@ extension StoredRun {
 
     /// The videos from which `--crop auto` has removed bars; nil for none.
     var automaticCrops: [ReportContent.Crop]? {
-        guard plan.frames?.removesBars == true else { return nil }
+        guard plan.hashed.frames?.removesBars == true else { return nil }
         let crops = units.compactMap { unit -> ReportContent.Crop? in
             guard let file = unit.file, let area = findings(of: unit)?.croppedTo else { return nil }
             return ReportContent.Crop(

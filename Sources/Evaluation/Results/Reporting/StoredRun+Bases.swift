@@ -45,12 +45,13 @@ extension StoredRun {
         if let cut = cutsOfSystems[system] { return cut }
         // Paired metrics have always read only the frames beside a finished video, so those scores stay comparable.
         let isPairOfFinishedVideo = !isGenerating && metric.neededInputs.contains(.realClip)
-        return (plan.cuts == nil || plan.cuts?.areCutAlready == true) && isPairOfFinishedVideo ? nil : .uncut
+        return (plan.hashed.cuts == nil || plan.hashed.cuts?.areCutAlready == true) && isPairOfFinishedVideo
+            ? nil : .uncut
     }
 
     /// Identifies the reference videos together with their cuts.
     var hashOfReferenceClips: String? {
-        guard let files = plan.requestedReference?.hash else { return nil }
+        guard let files = plan.hashed.requestedReference?.hash else { return nil }
         let cuts = Set(cutsOfSystems.keys.compactMap { referenceClips?.models[$0].storedID }).sorted()
         return cuts.isEmpty ? files : SHA256.hex(of: ([files] + cuts).joined(separator: "\n").utf8)
     }
@@ -130,7 +131,7 @@ extension StoredRun {
             rule.order = rule.order.map { names[$0] ?? $0 }
             return rule
         }
-        let own = plan.stopping.map(renamed).map { rule in
+        let own = plan.hashed.stopping.map(renamed).map { rule in
             plannedIDs.indices.map { SampleSequence(rule, position: $0, among: plannedIDs) }
         }
         var found: [ReportContent.Column: SampleSequence] = [:]

@@ -16,7 +16,7 @@ extension StoredRun {
         let found = [
             try plan.files.map { counts in
                 var counts = counts
-                if plan.stopping != nil, areFinished, units.count < plan.videoCount {
+                if plan.hashed.stopping != nil, areFinished, units.count < plan.videoCount {
                     counts.note(
                         "the experiment stopped early and needed only \(units.count { !$0.isAbsent }) of them"
                     )

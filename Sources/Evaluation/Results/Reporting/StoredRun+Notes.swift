@@ -22,10 +22,11 @@ extension StoredRun {
             found.contains(.unitRange) && found.contains(.signedRange)
             ? ["some arrays were read as 0…1, others as −1…1; if all are −1…1, the former are wrong"] : []
         let ofSets = Set(sets.flatMap { $0.details.reading ?? [] }).sorted()
-        let warnings = plan.warningNotes + [plan.stoppingNote].compactMap(\.self) + (plan.designNotes ?? [])
+        let warnings =
+            plan.warningNotes + [plan.stoppingNote].compactMap(\.self) + (plan.findings.designNotes ?? [])
         let ofClips = referenceClips?.notes ?? []
         return warnings + ofClips + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
-            + metricAdvice + (plan.programs ?? []).flatMap(\.notes).uniqued() + repeatedVideos
+            + metricAdvice + (plan.inputs.programs ?? []).flatMap(\.notes).uniqued() + repeatedVideos
     }
 
     private var unevenSeeds: [String] {
@@ -128,7 +129,7 @@ extension StoredRun {
                 "Scores are computed from the stored files (\(plan.encoding)), not from the sampler's "
                     + "pixels.")
         }
-        let scoring = plan.scoringArithmetic + (plan.networkArithmetic.map { " (\($0))" } ?? "")
+        let scoring = plan.scoringArithmetic + (plan.hashed.networkArithmetic.map { " (\($0))" } ?? "")
         if plan.arithmetic != plan.scoringArithmetic {
             found.append(
                 "Videos were generated in \(plan.arithmetic), metrics computed in \(scoring).")
@@ -213,8 +214,8 @@ extension StoredRun {
     ///
     /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own suite.
     func published(all: Bool) -> PublishedResults? {
-        guard plan.stopping == nil, !plan.systems.contains(where: \.hasFastSampler) else { return nil }
-        guard all || plan.reportSettings?.omitsPublished != true else { return nil }
+        guard plan.hashed.stopping == nil, !plan.systems.contains(where: \.hasFastSampler) else { return nil }
+        guard all || plan.hashed.reportSettings?.omitsPublished != true else { return nil }
         var tables: [String] = []
         let ablation = PublishedResults.TableID.ablation
         // The tables are read only if they may be needed.

@@ -32,7 +32,7 @@ extension StoredRun {
     /// `; custom code: diffusers 0.35.2, torch 2.8.0`, or nothing.
     var packageText: String {
         get throws {
-            guard plan.programs != nil else { return "" }
+            guard plan.inputs.programs != nil else { return "" }
             let main = try store.packages(run: record.id).filter { Self.mainPackages.contains($0.name) }
             let versions = main.map { "\($0.name) \($0.version)" }.uniqued()
             return versions.isEmpty ? "" : "; custom code: \(versions.joined(separator: ", "))"
@@ -42,7 +42,7 @@ extension StoredRun {
     /// Says so if the results of one variant or metric were not all made with the same packages.
     var packageNotes: [String] {
         get throws {
-            guard plan.programs != nil else { return [] }
+            guard plan.inputs.programs != nil else { return [] }
             let mixed = try store.packages(run: record.id).grouped { [$0.user, $0.name] }.filter {
                 $0.count > 1
             }

@@ -12,10 +12,10 @@ extension StoredRun {
     func scoreFacts(with frames: FrameNotes) -> [ScoreFact] {
         // These were found before a report of several runs renamed the variants.
         let names = Dictionary(zip(plannedIDs, plan.systems.map(\.id))) { first, _ in first }
-        var facts = (plan.facts ?? plan.factsInSentences) + (referenceClips?.facts ?? [])
+        var facts = (plan.findings.facts ?? plan.factsInSentences) + (referenceClips?.facts ?? [])
         for index in facts.indices { facts[index].variants = facts[index].variants.map { names[$0] ?? $0 } }
 
-        if let systems = plan.wrongStarts {
+        if let systems = plan.findings.wrongStarts {
             facts.append(ScoreFact(.wrongStart, variants: systems.map { plan.systems[$0].id }))
         }
         if plan.suite.isSuperseded { facts.append(ScoreFact(.alteredDataset, note: plan.warningNotes.first)) }
@@ -23,7 +23,7 @@ extension StoredRun {
     }
 
     private var factsOfSets: [ScoreFact] {
-        guard plan.cuts == nil, !sets.isEmpty else { return [] }
+        guard plan.hashed.cuts == nil, !sets.isEmpty else { return [] }
         let videoSets = videoSets
         return sets.flatMap { score, details -> [ScoreFact] in
             guard let metric = MetricRegistry.sets.first(where: { $0.descriptor.id == score.metric }),
@@ -59,7 +59,8 @@ extension StoredRun {
         for unit in units.filter({ $0.file != nil }).uniqued(by: \.system) {
             let system = plan.systems[unit.system]
             // A script may return files of its own, which are kept as they are.
-            let known = plan.pixelStorage?[unit.system] ?? PixelStorage(nameOf: unit.file?.path ?? "")
+            let known =
+                plan.findings.pixelStorage?[unit.system] ?? PixelStorage(nameOf: unit.file?.path ?? "")
             storage[system.id] =
                 known ?? (system.kind == .generated && plan.encodesLosslessly ? .lossless : nil)
         }
@@ -76,9 +77,11 @@ extension RunPlan {
             "paired metrics assume equal rates": .pairedByIndex,
             "so the reference was cropped": .croppedReferences,
         ]
-        let altered = (datasetWarnings ?? []).filter { $0.contains("not comparable with published ones") }
+        let altered = (findings.datasetWarnings ?? []).filter {
+            $0.contains("not comparable with published ones")
+        }
         var facts = altered.map { ScoreFact(.alteredDataset, note: $0.withoutFullStop) }
-        for note in frameNotes ?? [] {
+        for note in findings.frameNotes ?? [] {
             guard let kind = ofPairs.first(where: { note.contains($0.key) })?.value else { continue }
             facts.append(ScoreFact(kind, metrics: metricIDs(reading: .realClip), note: note))
         }

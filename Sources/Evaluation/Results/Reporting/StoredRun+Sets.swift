@@ -92,7 +92,7 @@ extension StoredRun {
         let source = owner.ownNames.isEmpty ? owner : try StoredRun(alone: owner.record.id, in: owner.store)
         let sets = source.videoSets
         let stored = source.sets.first { $0.score.system == system && $0.score.metric == value.metric }
-        guard let stored, source.plan.stopping == nil, !sets.areImages(system) else { return nil }
+        guard let stored, source.plan.hashed.stopping == nil, !sets.areImages(system) else { return nil }
 
         let names = Dictionary(ownNames.map { ($1, $0) }) { first, _ in first }
         let videos = sets.videos(of: system, value.metric, without: stored.details.omittedSamples).map {
@@ -120,7 +120,7 @@ extension StoredRun {
     /// each sample; for unrelated videos, that does no harm.
     private func samples(ofReference real: [SetMember], system: Int, videos: [SetMember]) throws -> [String?]
     {
-        guard plan.cuts == nil else { return real.map(\.sample) }
+        guard plan.hashed.cuts == nil else { return real.map(\.sample) }
         let planned = plan.inOrderOfSets(units.filter { $0.system == system }).map(\.sample).uniqued()
         let finished = videos.compactMap(\.sample).uniqued()
         // A set has matched the files with its finished samples only, so their paths are matched again.

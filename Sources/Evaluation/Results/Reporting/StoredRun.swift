@@ -231,7 +231,7 @@ package struct StoredRun {
         var content = ReportContent(
             title: suite.title, suite: suite, systems: rows,
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
-            setValues: setValues, setGaps: setGaps, reference: plan.requestedReference?.title,
+            setValues: setValues, setGaps: setGaps, reference: plan.hashed.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
             notes: try notes + packageNotes + frames.all, provenance: provenance, files: try files()
@@ -241,8 +241,8 @@ package struct StoredRun {
         content.sampleGroups = grouping.groups
         content.groupingNotes = grouping.notes
         content.notes += grouping.notes
-        content.hasRecordedFactors = plan.designNotes != nil
-        content.stopping = plan.stopping
+        content.hasRecordedFactors = plan.findings.designNotes != nil
+        content.stopping = plan.hashed.stopping
         content.sequences = sequences
         content.timelines = try timelines()
         content.curves = content.curvesOfTimelines
@@ -252,17 +252,17 @@ package struct StoredRun {
         content.facts = scoreFacts(with: frames)
         content.pixelStorage = pixelStorage
         let advice = Set(content.pixelStorage.values).count > 1 ? plan.storageAdvice : nil
-        let furtherNotes = ((plan.facts ?? []).map(\.note) + [advice]).compactMap(\.self)
+        let furtherNotes = ((plan.findings.facts ?? []).map(\.note) + [advice]).compactMap(\.self)
         content.notes += furtherNotes.filter { !content.notes.contains($0) }
-        content.hasOtherReferences = plan.reference?.paths != nil && plan.cuts == nil
+        content.hasOtherReferences = plan.reference?.paths != nil && plan.hashed.cuts == nil
         content.videoForms = videoForms
         content.storedVideos = storedVideos
         content.crops = automaticCrops
         content.chosenCategories = plan.suite.chosenCategories ?? []
         content.mainMetrics = mainMetrics
-        content.addedDefaults = plan.defaultMetrics?.added ?? []
-        content.leftOutDefaults = plan.defaultMetrics?.leftOut ?? []
-        content.margins = plan.reportSettings?.margins
+        content.addedDefaults = plan.findings.defaultMetrics?.added ?? []
+        content.leftOutDefaults = plan.findings.defaultMetrics?.leftOut ?? []
+        content.margins = plan.hashed.reportSettings?.margins
         return content
     }
 }

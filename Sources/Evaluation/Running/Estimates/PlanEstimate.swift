@@ -52,10 +52,12 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
 
     /// - Parameters:
     ///   - shared: videos that earlier plans of the same command generate.
+    ///   - relatedStores: paths of other results whose scores the run takes.
+    ///   - spareFolders: other folders of the same results, from which deleted videos are restored.
     ///   - triesDevice: whether the device may be used to find its speed. There are no times without.
     package init(
         _ resolved: ResolvedPlan, store: Store?, others: [Store], jobs: Int?, shared: PlannedVideos.Shared,
-        triesDevice: Bool = true
+        relatedStores: [String] = [], spareFolders: [String] = [], triesDevice: Bool = true
     ) throws {
         let plan = resolved.plan
         samples = plan.selection.count
@@ -65,7 +67,9 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         let request = try resolved.request(RunEnvironment())
         let finishedRun = try store?.hasFinished(request) == true ? store?.run(of: request) : nil
         var stored = try finishedRun.flatMap { try store?.units(run: $0) } ?? store?.units(of: request) ?? []
-        let lost = try stored.indices.filter { try resolved.hasLost(stored[$0], in: store) }
+        let lost = try stored.indices.filter {
+            try resolved.hasLost(stored[$0], in: store, spareFolders: spareFolders)
+        }
         if lost.isEmpty, finishedRun != nil {
             (missingVideos, missingScores, disk, generationSeconds, scoringSeconds) = (0, 0, 0, 0, 0)
             return
@@ -77,7 +81,7 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         // A finished run that has stopped early needs only its own videos again, and has their scores.
         let lacking = known.filter { $0.status != .finished && !$0.isAbsent }
         missingVideos = finishedRun == nil ? videos - known.count { $0.status == .finished } : lacking.count
-        let open = finishedRun != nil ? [:] : try Self.unscored(resolved, known, store, shared)
+        let open = finishedRun != nil ? [:] : try Self.unscored(resolved, known, store, relatedStores, shared)
         missingScores = open.values.reduce(0, +)
         let scoring = try ScoringEstimate(resolved, unscored: open, store: store, others: others, jobs: jobs)
         let unmade: Unmade =
@@ -137,14 +141,13 @@ extension PlanEstimate {
     ///
     /// - Parameter known: the videos that the store has.
     private static func unscored(
-        _ resolved: ResolvedPlan, _ known: [RunUnit], _ store: Store?, _ shared: PlannedVideos.Shared
-    ) throws
-        -> [String: Int]
-    {
+        _ resolved: ResolvedPlan, _ known: [RunUnit], _ store: Store?, _ relatedStores: [String],
+        _ shared: PlannedVideos.Shared
+    ) throws -> [String: Int] {
         let missing = MissingScores(resolved)
         let inputs = PlannedInputs(resolved)
         let stored = try store.map {
-            try StoredScores($0, resolved.plan, relatedStores: resolved.relatedStores)
+            try StoredScores($0, resolved.plan, relatedStores: relatedStores)
         }
         func isStored(_ metric: MetricInfo, _ unit: RunUnit, _ video: ScoredFile?) throws -> Bool {
             if shared.scores[unit.video]?.contains(metric.column) == true { return true }

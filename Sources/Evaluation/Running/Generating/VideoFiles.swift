@@ -27,7 +27,7 @@ package struct VideoFiles {
         let plan = resolved.plan
         let system = plan.systems[unit.system]
         let hash = try system.generatorHash(arithmetic: plan.arithmetic)
-        let name = VideoFolder.name(of: resolved.firstNames[hash] ?? system.id)
+        let name = VideoFolder.name(of: run.assignment.folderNames[hash] ?? system.id)
         let folder = try VideoFolder(
             "\(videoRoot)/\(name)-\(hash.prefix(8))", fileExtension: resolved.encoding.fileExtension)
         let sample = run.member(unit)

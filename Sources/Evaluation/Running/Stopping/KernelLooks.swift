@@ -43,12 +43,12 @@ struct KernelLooks {
         let real = referenceMembers(for: system, metric)
         let partners = real.filter(isTaken)
         var members = all.members.filter(isTaken)
-        if resolved.plan.cuts != nil {
+        if resolved.plan.hashed.cuts != nil {
             let withClip = Set(partners.map(\.sample))
             members.removeAll { !withClip.contains($0.sample) }
         }
         let videos = all.replacing(members: members)
-        let isPaired = resolved.plan.cuts != nil || 2 * partners.count >= count
+        let isPaired = resolved.plan.hashed.cuts != nil || 2 * partners.count >= count
         let reference = sets.reference(isPaired ? partners : real)
         guard Set(videos.members.map(\.sample)).count >= Shortfall.fewestSamplesOfSets, !real.isEmpty,
             let distance = try metric.distance(

@@ -102,7 +102,7 @@ package struct StoppingProgress {
         let before = waiting
         open = open.filter { question in
             let metric = question.metric
-            let margins = plan.reportSettings?.margins
+            let margins = plan.hashed.reportSettings?.margins
             guard metric.standsFor == nil else {
                 // Earlier looks have not decided, so this one alone can.
                 guard let look = looks[metric.id]?[question.variant],

@@ -11,6 +11,7 @@ import Tensor
 /// A plan that a store has recorded, and the part of it that is this process's.
 package final class RecordedRun {
     package let resolved: ResolvedPlan
+    package let assignment: RunAssignment
     package let part: RunPart
     package let store: Store
     package let id: Int64
@@ -23,28 +24,39 @@ package final class RecordedRun {
     let storedScores: StoredScores
 
     /// Registers the plan, and gives it the videos and scores that the store has under their keys.
-    package init(_ resolved: ResolvedPlan, _ part: RunPart, in store: Store, _ environment: RunEnvironment)
+    package init(
+        _ resolved: ResolvedPlan, _ assignment: RunAssignment, _ part: RunPart, in store: Store,
+        _ environment: RunEnvironment
+    )
         throws
     {
         self.resolved = resolved
+        self.assignment = assignment
         self.part = part
         self.store = store
-        inputs = PlannedInputs(resolved)
+        let inputs = PlannedInputs(resolved)
+        self.inputs = inputs
         missing = MissingScores(resolved)
+
+        func registerWithVideos() throws -> Int64 {
+            let id = try resolved.register(
+                in: store, environment, as: assignment.role, borrowedChecks: assignment.borrowedChecks)
+            try Reuse(resolved, inputs, run: id, part: part, store: store).takeVideos()
+            return id
+        }
+
         try store.saveCode(of: resolved)
-        var id = try resolved.register(in: store, environment)
-        try Reuse(resolved, inputs, run: id, part: part, store: store).takeVideos()
+        var id = try registerWithVideos()
         // A deleted video may have been found again, with other bytes.
         if try store.run(id).state == .finished, try store.isSuperseded(run: id) {
-            id = try resolved.register(in: store, environment)
-            try Reuse(resolved, inputs, run: id, part: part, store: store).takeVideos()
+            id = try registerWithVideos()
         }
         self.id = id
         origin = Origin(
             run: id, engine: EngineRecord(code: environment.codeVersion, kernels: Compute.current.kernels))
         wasFinished = try store.run(id).state == .finished
         storedScores = try StoredScores(
-            store, resolved.plan, relatedStores: wasFinished ? [] : resolved.relatedStores)
+            store, resolved.plan, relatedStores: wasFinished ? [] : assignment.relatedStores)
         if !wasFinished {
             try Reuse(resolved, inputs, run: id, part: part, store: store).takeScores(storedScores)
         }
@@ -81,7 +93,7 @@ package final class RecordedRun {
     ///
     /// - Parameter ofAllSystems: whether those count that the command has not selected.
     package func outcome(after work: RunOutcome.Work, ofAllSystems: Bool = false) throws -> RunOutcome {
-        let units = try units().expected.filter { ofAllSystems || resolved.selects(system: $0.system) }
+        let units = try units().expected.filter { ofAllSystems || assignment.selects(system: $0.system) }
         var outcome = RunOutcome(run: id, planHash: try resolved.plan.hash)
         outcome.videos = units.count
         outcome.finishedVideos = units.count { $0.status == .finished }
@@ -102,12 +114,12 @@ package final class RecordedRun {
         outcome.failedScores = scores[.failed] ?? 0
         outcome.skippedScores = outcome.scores - outcome.finishedScores - open.reduce(0, +)
         outcome.failedSets = try store.setFailures(run: id).count {
-            !$0.isOmission && (ofAllSystems || resolved.selects(system: $0.system))
+            !$0.isOmission && (ofAllSystems || assignment.selects(system: $0.system))
         }
         outcome.unopenedFiles = [resolved.plan.files, resolved.plan.reference?.counts]
             .reduce(0) { $0 + ($1?.unopened ?? 0) }
         outcome.unavailableMetrics = resolved.plan.metrics.filter { $0.unavailable != nil }.map(\.id)
-        if let added = resolved.plan.defaultMetrics?.added {
+        if let added = resolved.plan.findings.defaultMetrics?.added {
             // No other default metric has sets or references that could fail.
             let ids = Set(lacking.joined().map(\.descriptor.id)).union(outcome.unavailableMetrics)
             outcome.lacksOnlyAddedMetrics =

@@ -66,7 +66,7 @@ package final class ReferenceReader {
     /// nil for a plan without cuts.
     private func clips(of planned: [ReferenceVideo], scoredOnly: Bool) throws -> [ReferenceVideo]? {
         let plan = run.resolved.plan
-        guard let cuts = plan.usedCuts else { return nil }
+        guard let cuts = plan.hashed.usedCuts else { return nil }
         let units = try run.units()
         let samples = Set<String?>(units.filter { !scoredOnly || $0.file != nil }.map(\.sample))
         let real = planned.uniqued(by: \.sample).filter { samples.contains($0.sample) }

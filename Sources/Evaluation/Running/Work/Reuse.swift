@@ -40,7 +40,9 @@ struct Reuse {
     /// nil if the run reads every frame as the file has it, and has no input image to compare them with.
     private func reading(of unit: RunUnit, image: String?) -> FrameReading? {
         let pairing = resolved.pairs?.pairing(of: unit) ?? FramePairing()
-        guard resolved.plan.frames != nil || pairing != FramePairing() || image != nil else { return nil }
+        guard resolved.plan.hashed.frames != nil || pairing != FramePairing() || image != nil else {
+            return nil
+        }
         return FrameReading(of: unit, resolved.plan.frameSelection(of: unit), pairing, image: image)
     }
 

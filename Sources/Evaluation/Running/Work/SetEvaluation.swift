@@ -124,18 +124,18 @@ package struct SetEvaluation {
         let known = try unsaved[key] ?? stored(descriptor.id, key: key)
         var value = try known?.renamed(to: videos.name) ?? computed(metric, videos, against: reference)
         unsaved[key] = NamedValue(value: value, name: videos.name)
-        if let rule = resolved.plan.stopping, let metric = metric as? UnpairedKernelMetric {
+        if let rule = resolved.plan.hashed.stopping, let metric = metric as? UnpairedKernelMetric {
             let looks = KernelLooks(rule, resolved, sets, references)
             value.looks = isFinal ? try looks.all(of: system, metric) : nil
         } else {
             value.looks = nil
         }
         var reading: [SetValue.Caution] = []
-        if let real, resolved.plan.cuts == nil {
+        if let real, resolved.plan.hashed.cuts == nil {
             reading += SetDifference.all(of: videos.members, from: real.members).map(\.caution)
         }
         if metric.isCompared { reading += references.cautions(for: descriptor) }
-        let withoutVideo = (omitted ?? []).filter { resolved.plan.cuts?.sources[$0] == nil }
+        let withoutVideo = (omitted ?? []).filter { resolved.plan.hashed.cuts?.sources[$0] == nil }
         if !withoutVideo.isEmpty {
             let subject = "\(CountText.text(withoutVideo.count, "sample")) without a real video"
             reading.append(
@@ -166,7 +166,7 @@ package struct SetEvaluation {
 
     /// Scenes that only one of the two sets has would count against the model. nil for none, and for a separate set of references.
     private func samplesWithoutClip(in videos: StoredFeatureSet, _ real: StoredFeatureSet?) -> [String]? {
-        guard resolved.plan.cuts != nil, let real else { return nil }
+        guard resolved.plan.hashed.cuts != nil, let real else { return nil }
         let withClip = Set(real.members.map(\.sample))
         let others = videos.members.compactMap(\.sample).uniqued().filter { !withClip.contains($0) }
         return others.isEmpty ? nil : others

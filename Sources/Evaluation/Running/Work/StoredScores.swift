@@ -36,7 +36,7 @@ struct StoredScores {
         related = relatedStores.compactMap { try? Source(Store(path: $0, access: .readOnly)) }
         identities = Dictionary(
             uniqueKeysWithValues: plan.metrics.map {
-                ($0.id, [$0.identity ?? ""] + plan.formerIdentities(of: $0))
+                ($0.id, [$0.identity ?? ""] + plan.hashed.formerIdentities(of: $0))
             })
     }
 

@@ -52,10 +52,10 @@ struct StoredVideos {
 
     /// The identity of the column of real clips covers the whole test set, but each clip depends only on its own source.
     private static func realClips(like system: Int, of plan: RunPlan, in store: Store) throws -> [Source] {
-        guard let cuts = plan.cuts else { return [] }
+        guard let cuts = plan.hashed.cuts else { return [] }
         let cut = RealClipColumn.cut(of: plan.systems[system])
         return try store.runs().compactMap { run in
-            guard let earlier = try? run.decodedPlan(), let real = earlier.cuts?.sources,
+            guard let earlier = try? run.decodedPlan(), let real = earlier.hashed.cuts?.sources,
                 let column = earlier.systems.first(where: {
                     $0.kind == .reference && RealClipColumn.cut(of: $0) == cut
                 })

@@ -1,0 +1,98 @@
+import Planning
+import Running
+import Store
+
+/// A plan of the command that waits for its turn.
+struct QueuedPlan {
+    /// With the variants that the command has selected.
+    let selected: ResolvedPlan
+    /// With all its variants.
+    let whole: ResolvedPlan
+    var assignment: RunAssignment
+}
+
+/// The plan that is run, and what the command has decided about it.
+struct AssignedPlan {
+    let resolved: ResolvedPlan
+    let assignment: RunAssignment
+}
+
+extension EvaluationDriver {
+    /// Gives each plan its place in the command's experiment.
+    ///
+    /// - Parameters:
+    ///   - plans: is emptied, so that the queue alone keeps their generators and networks in memory.
+    ///   - relatedStores: for each plan, the other results whose scores it may take.
+    func queue(
+        taking plans: inout [ResolvedPlan], relatedStores: [[String]], in store: Store,
+        _ observer: any RunObserver
+    ) throws -> [QueuedPlan] {
+        defer { plans.removeAll() }
+        let wholes = try zip(plans, requests).map(whole)
+        for plan in plans + wholes { try store.saveCode(of: plan) }
+        let experiment = try experiment(with: wholes.map(\.plan), in: store, observer)
+        let folderNames = try Self.folderNames(for: plans.map(\.plan))
+
+        return plans.indices.map { index in
+            var assignment = RunAssignment(role: .suite(of: experiment, hasAllVariants: true))
+            assignment.relatedStores = relatedStores[index]
+            assignment.folderNames = folderNames
+            return QueuedPlan(selected: plans[index], whole: wholes[index], assignment: assignment)
+        }
+    }
+
+    /// The plan with all its variants.
+    func whole(_ selected: ResolvedPlan, of request: Request) throws -> ResolvedPlan {
+        let configuration = request.configuration
+        guard !configuration.onlySystems.isEmpty, configuration.task.isGenerating else { return selected }
+        return try request.resolve(configuration.selecting(systems: []), context.resolver(mayWrite: true))
+    }
+
+    /// Suites may share a generator and call it differently. Whichever of them generates a video, it gets the same path: that of
+    /// the generator's first name.
+    private static func folderNames(for plans: [RunPlan]) throws -> [String: String] {
+        let names = try plans.flatMap { plan in
+            try plan.systems.map { (try $0.generatorHash(arithmetic: plan.arithmetic), $0.id) }
+        }
+        return Dictionary(names) { first, _ in first }
+    }
+
+    /// Chooses the plan to run when its turn has come, because that depends on what the store has by then.
+    func assignedPlan(for entry: QueuedPlan, _ request: Request, in store: Store) throws -> AssignedPlan {
+        var assignment = entry.assignment
+        let wider = try planWithEarlierVariants(for: entry, request, in: store)
+        if let systems = wider?.plan.systems {
+            let selectedIDs = Set(entry.selected.plan.systems.map(\.id))
+            assignment.selectedSystems = Set(systems.indices.filter { selectedIDs.contains(systems[$0].id) })
+        }
+
+        let plan = wider ?? entry.selected
+        if case .suite(let experiment, _) = assignment.role {
+            let hasAllVariants = plan.sources.count == entry.whole.sources.count
+            assignment.role = .suite(of: experiment, hasAllVariants: hasAllVariants)
+        }
+        return AssignedPlan(resolved: plan, assignment: assignment)
+    }
+
+    /// A run of selected variants also gets the other variants that have results, so that reports keep them. This returns nil if
+    /// the selected plan can run as it is.
+    private func planWithEarlierVariants(for entry: QueuedPlan, _ request: Request, in store: Store) throws
+        -> ResolvedPlan?
+    {
+        let selected = entry.selected.plan
+        let systems = entry.whole.plan.systems
+        // Where a run stops depends on all its variants, so a selection of them is a run of its own.
+        guard selected.systems.count < systems.count, selected.hashed.stopping == nil else { return nil }
+
+        let selectedIDs = Set(selected.systems.map(\.id))
+        let wholeRun = try entry.whole.request(RunEnvironment())
+        let started = Set(try store.units(of: wholeRun).filter { $0.status != .planned }.map(\.system))
+        let kept = systems.indices.filter { started.contains($0) || selectedIDs.contains(systems[$0].id) }
+        guard kept.count < systems.count, try store.run(of: wholeRun) == nil else { return entry.whole }
+        guard kept.count > selectedIDs.count else { return nil }
+
+        let names = kept.map { systems[$0] }.filter { $0.kind != .reference }.map(\.id)
+        return try request.resolve(
+            request.configuration.selecting(systems: names), context.resolver(mayWrite: true))
+    }
+}

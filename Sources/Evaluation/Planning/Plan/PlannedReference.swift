@@ -1,0 +1,27 @@
+import Benchmarks
+
+/// The reference set of a plan. Values of set metrics depend on it. The plan's hash takes only `hash` from it.
+public struct PlannedReference: Sendable, Hashable, Codable {
+    /// Where the real videos come from: the suite, files, or statistics of them.
+    package enum Kind: String, Sendable, Codable { case realClips = "real_clips", videos, statistics }
+
+    package var kind: Kind
+    /// A description, such as `32 real clips of the suite`, `videos in clips/` or a file name.
+    package var title: String
+    /// Hash of the videos or the file. Empty for the suite's own clips, which the suite's hash covers.
+    package var hash: String
+    /// Paths of statistics files; nil for videos.
+    package var files: [String]?
+    /// Full paths of the reference.
+    package var paths: [String]?
+    /// Numbers of files found, used and left out.
+    package var counts: FileCounts?
+
+    package init(
+        kind: Kind, title: String, hash: String, files: [String]? = nil, paths: [String]? = nil,
+        counts: FileCounts? = nil
+    ) {
+        (self.kind, self.title, self.hash) = (kind, title, hash)
+        (self.files, self.paths, self.counts) = (files, paths, counts)
+    }
+}

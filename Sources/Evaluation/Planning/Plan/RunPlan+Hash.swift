@@ -1,0 +1,97 @@
+import Analysis
+import Hashing
+import Store
+
+extension RunPlan.Hashed {
+    /// What the hash is computed from. Whether weights are on this machine today is not among it, so a run can be completed once
+    /// its weights have arrived.
+    private struct Essence: Codable {
+        var suite: String
+        var selection: [String]
+        var systems: [[String]]
+        var seeds: [UInt64]
+        var metrics: [String]
+        var weights: String
+        var encoding: String
+        var arithmetic: String
+        /// These are left out of the text when they are nil, so that plans without them keep their hash.
+        var reference: String?
+        var inputs: String?
+        var frames: PlannedFrames?
+        var stopping: [String]?
+        var networkArithmetic: String?
+        var cuts: String?
+        var imageWindows: [ImageWindow?]?
+        var sortsSets: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
+                reference, inputs, frames, stopping, networkArithmetic, cuts, imageWindows, sortsSets
+        }
+    }
+
+    /// The plan's hash.
+    func digest() throws -> String {
+        let generators = try systems.map { system in
+            [system.id, try system.generatorHash(arithmetic: arithmetic)]
+        }
+        var essence = Essence(
+            suite: suite.hash, selection: selection, systems: generators, seeds: seeds,
+            metrics: metrics.map { "\($0.id) \($0.version)" }, weights: weights, encoding: encoding,
+            arithmetic: arithmetic)
+        essence.reference = requestedReference?.hash.unlessEmpty
+        essence.inputs = ownInputsHash
+        essence.frames = frames
+        essence.stopping = stoppingConditions
+        essence.networkArithmetic = networkArithmetic
+        essence.cuts = usedCuts?.id
+        essence.imageWindows = imageWindows
+
+        let hasSetMetrics = metrics.contains { $0.describesSets == true }
+        if isDatasetLikeFolder && hasSetMetrics { essence.sortsSets = true }
+        return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
+    }
+
+    /// Everything that decides when a run stops early.
+    private var stoppingConditions: [String]? {
+        guard let stopping else { return nil }
+        let margins = reportSettings?.margins ?? Margins()
+        var conditions = stopping.metrics + [margins.text] + factors(awaitedBy: stopping)
+        if stopping.clearsMargin == true { conditions.append("clears the margin") }
+        for system in systems where system.isBaseline == true { conditions.append("baseline \(system.id)") }
+        return conditions
+    }
+
+    /// The factors that decide which comparisons a stopping rule waits for, apart from components. Earlier versions waited for all
+    /// pairs of their levels, which is another run.
+    private func factors(awaitedBy stopping: StoppingRule) -> [String] {
+        let awaited = Set(stopping.pairs.map { [$0.variant, $0.baseline] })
+        let steps = Design(systems).steps
+        guard awaited.count <= steps.count else { return [] }
+        return steps.filter { $0.component == nil }.map(\.factor).uniqued()
+    }
+
+    /// The reference set, unless it is only the test set's own videos, which nobody has asked for and no metric reads.
+    package var requestedReference: PlannedReference? {
+        let isUnused = cuts?.isImplied == true && usedCuts == nil
+        return isUnused ? nil : reference
+    }
+
+    /// A dataset without a published cut gets the numbers that its folder would get.
+    package var isDatasetLikeFolder: Bool { !suite.areUserFiles && cuts != nil && files == nil }
+}
+
+extension RunPlan {
+    package var version: ExperimentRequest.Version {
+        get throws {
+            // The weights count by their contents, in the generators and columns. Their path changes when the project moves.
+            var portable = self
+            portable.weights = ""
+            let columns = metrics.filter { $0.unavailable == nil }.map(\.column)
+            return try ExperimentRequest.Version(
+                key: SHA256.hex(of: ([portable.hash] + columns).joined(separator: "\n").utf8), planHash: hash,
+                columns: columns, generators: systems.map { try $0.generatorHash(arithmetic: arithmetic) },
+                plan: CanonicalJSON.text(self))
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import Analysis
+import Checkpoints
+import Hashing
+import Store
+
+extension RunPlan.Hashed {
+    var scoringArithmetic: String { metricArithmetic ?? arithmetic }
+
+    /// Fills in what follows from the other fields: the seeds and weights of each system, and the identity of each metric.
+    mutating func complete() {
+        for place in systems.indices {
+            if systems[place].kind == .generated { systems[place].seeds = seeds }
+            systems[place].weights = .worst(systems[place].generator?.weights ?? [])
+        }
+        for place in metrics.indices {
+            let components = metrics[place].components ?? []
+            // Stored plans may name the same weights by another file of theirs.
+            metrics[place].weights = .worst(components.map(\.weights.current))
+            metrics[place].identity = identity(of: metrics[place]) { $0.current.sha256 }
+        }
+    }
+
+    private func identity(of metric: MetricInfo, _ hash: (WeightIdentity) -> String) -> String? {
+        let parts =
+            (metric.components ?? []).map { "\($0.extractor) \($0.version) \(hash($0.weights))" }.sorted()
+            + [metric.counterpart].compactMap(\.self) + Self.ownArithmetic(of: metric.components ?? [])
+        return parts.isEmpty
+            ? nil : SHA256.hex(of: (parts + [scoringArithmetic]).joined(separator: "\n").utf8)
+    }
+
+    /// Identities that a metric's scores may have been stored under when the same weights counted as others.
+    package func formerIdentities(of metric: MetricInfo) -> [String] {
+        if let former = metric.formerComponent {
+            var earlier = metric
+            earlier.components = [former.component]
+            return [identity(of: earlier) { $0.sha256 }].compactMap(\.self)
+        }
+        let longest = (metric.components ?? []).map(\.weights.formerHashes.count).max() ?? 0
+        return (0..<longest).compactMap { place in
+            identity(of: metric) { weights in
+                let former = weights.formerHashes
+                return former.isEmpty ? weights.sha256 : former[min(place, former.count - 1)]
+            }
+        }
+    }
+
+    fileprivate var networks: [NetworkWeights] { metrics.flatMap { $0.components ?? [] } }
+
+    /// The exceptions from `scoringArithmetic`, such as `dino_vitb16 in tf32-cuda`; nil without any.
+    package var networkArithmetic: String? {
+        let exceptions = Self.ownArithmetic(of: networks)
+        return exceptions.isEmpty ? nil : exceptions.joined(separator: ", ")
+    }
+
+    private static func ownArithmetic(of networks: [NetworkWeights]) -> [String] {
+        let labels = networks.compactMap { network in
+            network.arithmetic.map { "\(network.extractor) in \($0)" }
+        }
+        return Set(labels).sorted()
+    }
+}
+
+extension RunPlan {
+    /// Whether the networks of another plan's metrics have the same weights and arithmetic.
+    package func scoresAlike(_ other: RunPlan) -> Bool {
+        let differsInArithmetic = hashed.networks.contains { own in
+            other.hashed.networks.contains {
+                $0.extractor == own.extractor && $0.arithmetic != own.arithmetic
+            }
+        }
+        return weights == other.weights && scoringArithmetic == other.scoringArithmetic
+            && !differsInArithmetic
+    }
+
+    /// `arithmetic`, with the networks that use another one.
+    package var arithmeticText: String {
+        guard let exceptions = hashed.networkArithmetic else { return arithmetic }
+        return "\(arithmetic) (\(exceptions))"
+    }
+}

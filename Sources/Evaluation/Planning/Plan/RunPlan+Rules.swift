@@ -1,0 +1,116 @@
+import Analysis
+import Benchmarks
+import Generators
+import Metrics
+import Store
+
+extension RunPlan {
+    /// Why scores on a dataset may not be comparable with published ones. Shown before the first video and in the report.
+    package var warnings: [String] {
+        let superseded =
+            "This run keeps the protocol of \(suite.title) version \(suite.version): FVD and FID compare with the "
+            + "first \(suite.settings.frames) consecutive frames of each video, not with a clip at stride 3 from the "
+            + "input frame. Its scores are not comparable with those of later versions or with published ones."
+        return (suite.isSuperseded ? [superseded] : []) + (findings.datasetWarnings ?? [])
+    }
+
+    /// The same as notes of the report, which adds the full stop itself.
+    package var warningNotes: [String] { warnings.map(\.withoutFullStop) }
+
+    /// The command of a report must not suggest a setting that no video has.
+    mutating func removeFromCommand(_ option: GivenSetting) {
+        guard var line = invocation.words.map({ ShellWords($0) }), !option.isForCustomModels else { return }
+        if case .flag = option.values[0].parsed {
+            line.words.removeAll { $0 == "--\(option.name)" }
+        } else {
+            line.remove("--\(option.name)")
+        }
+        invocation.words = line.words
+        command = line.text
+    }
+
+    /// What lists of runs call the test set: its name in a sweep, the name of a custom one, or the suite's id.
+    package var suiteName: String { invocation.reportFolder ?? suite.dataName ?? suite.id }
+
+    /// Total number of videos.
+    public var videoCount: Int { systems.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
+
+    /// The camera movement that a sample asks for.
+    package func movement(of sample: Sample) -> CameraMovement? {
+        inputs.movementsInPaths?[sample.id] ?? sample.requestedMovement
+    }
+
+    func place(of unit: RunUnit) -> VideoPlace {
+        VideoPlace(sample: unit.sample, system: folderName(of: unit.system), seed: unit.seed)
+    }
+
+    /// The name under which a system's videos were found. A report of several runs may have given it another id.
+    func folderName(of system: Int) -> String {
+        systems[system].generator?.settings[System.nameSetting] ?? System.unnamed
+    }
+
+    /// What a sample lacks for a metric; nil where it has everything, as far as that can be told without its files.
+    ///
+    /// - Parameter unit: one of its videos, which may have inputs of its own.
+    package func lack(of metric: MetricInfo, on sample: SampleRecord, unit: RunUnit? = nil) -> Reason? {
+        if suite.omits?[sample.category]?.contains(metric.id) == true {
+            return .otherSamples(suite: suite.title)
+        }
+        if let reason = lackOfCounterpart(for: metric, unit: unit) { return reason }
+        let given = unit?.inputs?.values ?? VideoInputs(sample)
+        let missing = metric.neededInputs.first { input in
+            switch input {
+            case .realClip, .referenceSet: false
+            case .cameraMovement where unit?.inputs == nil: movement(of: sample.sample) == nil
+            default: !given.has(input)
+            }
+        }
+        if missing == .prompt, let issue = inputs.promptIssues?[sample.id] { return .other(issue) }
+        if let missing { return .lacks(missing) }
+        guard let gaps = inputs.clipGaps?[sample.id], metric.neededInputs.contains(.realClip) else {
+            return nil
+        }
+        return (gaps[""] ?? unit.flatMap { gaps[place(of: $0).video] }).flatMap { Reason(parts: $0) }
+    }
+
+    /// A video with a generated first frame has nothing to do with its sample's input image or reference video.
+    ///
+    /// - Parameter unit: nil asks about the videos of all systems.
+    private func lackOfCounterpart(for metric: MetricInfo, unit: RunUnit?) -> Reason? {
+        let concerned = unit.map { [systems[$0.system]] } ?? systems
+        guard !concerned.isEmpty, concerned.allSatisfy({ $0.generator?.generatesFirstFrame == true }) else {
+            return nil
+        }
+        let needed = metric.neededInputs
+        guard needed.contains(.firstFrame) || needed.contains(.realClip) else { return nil }
+        return .other("the video starts from a generated first frame, not from the sample's image or video")
+    }
+
+    /// A metric that every sample skips does not miss its weights, unless it was asked for by its own name.
+    ///
+    /// - Parameter asked: names of metrics and groups.
+    mutating func waiveWeights(unusedBy samples: [SampleRecord], asked: [String]) {
+        let named = asked.filter { !MetricRegistry.isGroup($0) }.flatMap(MetricRegistry.ids)
+        for (place, metric) in metrics.enumerated()
+        where metric.unavailable != nil && !named.contains(metric.id) {
+            if samples.allSatisfy({ lack(of: metric, on: $0) != nil }) { metrics[place].unavailable = nil }
+        }
+    }
+}
+
+extension MetricInfo {
+    /// What the metric reads beside the video. Plans of earlier versions do not say.
+    package var neededInputs: [MetricInput] {
+        inputs ?? (try? MetricRegistry.metric(id).descriptor.inputs) ?? []
+    }
+
+    /// What its scores depend on beside the video. A custom metric gets prompt and image whether it asks for them or not.
+    package var readInputs: [MetricInput] { program == nil ? neededInputs : [.prompt, .firstFrame] }
+}
+
+extension Sample {
+    /// The camera movement that its prompt, its name or its video's path asks for.
+    var requestedMovement: CameraMovement? {
+        CameraMovement(requestedBy: [prompt, id, video].compactMap(\.self).joined(separator: "\n"))
+    }
+}

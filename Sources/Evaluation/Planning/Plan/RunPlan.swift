@@ -1,0 +1,166 @@
+import Analysis
+import Benchmarks
+import Metrics
+@_exported import Records
+
+/// Everything that the store keeps about a run before its first video, as plain values.
+///
+/// The place of a field says whether it can make two plans different runs. The plan's hash is computed from `hashed` alone,
+/// so the other three parts can change without starting a new run. The stored JSON is one flat object of all four parts.
+public struct RunPlan: Sendable, Hashable, Codable {
+    package var hashed: Hashed
+    package var inputs = Inputs()
+    package var findings = Findings()
+    package var invocation: Invocation
+
+    /// What is measured: the samples, models and metrics, and everything else that makes a plan another run.
+    ///
+    /// `digest()` says which details of each field count.
+    package struct Hashed: Sendable, Hashable, Codable {
+        package var suite: SuiteReference
+        package var selection: [String]
+        package var systems: [System]
+        package var seeds: [UInt64]
+        package var metrics: [MetricInfo]
+        package var weights: String
+        package var encoding: String
+        package var arithmetic: String
+        /// The arithmetic of the metrics' networks, if it is not `arithmetic`.
+        var metricArithmetic: String?
+        package var reference: PlannedReference?
+        /// How reference clips are cut from the samples' own videos. Plans with other references have none.
+        package var cuts: CutRules?
+        /// The part of the input images that metrics read, by the position of the system. Without it, they read whole images.
+        package var imageWindows: [ImageWindow?]?
+        /// Which frames are scored, if that differs from the defaults.
+        package var frames: PlannedFrames?
+        /// Hash of the inputs that single videos have instead of their sample's, if any video does.
+        package var ownInputsHash: String?
+        /// Set if the run stops when its comparisons are decided. It then uses only some of `selection`.
+        package var stopping: StoppingRule?
+        /// How the report is made, if that differs from the defaults. Only its margins count, and only with `stopping`, because
+        /// they decide when the run stops.
+        package var reportSettings: ReportSettings?
+        /// The numbers do not count. Whether there are any tells a folder from a dataset; see `isDatasetLikeFolder`.
+        package var files: FileCounts?
+
+        private enum CodingKeys: String, CodingKey {
+            case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
+                metricArithmetic, reference, cuts, imageWindows, frames, ownInputsHash, stopping,
+                reportSettings,
+                files
+        }
+    }
+
+    /// Where the samples and custom programs get their inputs. Videos and scores have these inputs in their own keys.
+    package struct Inputs: Sendable, Hashable, Codable {
+        package var promptSource: String?
+        /// The file that `--prompts` names.
+        package var promptsFile: WatchedFile?
+        /// Why samples have no prompt although there is a file of prompts, by sample.
+        package var promptIssues: [String: String]?
+        /// The manifest's column `group`, by sample.
+        package var declaredGroups: [String: String]?
+        /// Camera movements that only the path of one of a sample's videos asks for: the store keeps samples without paths.
+        var movementsInPaths: [String: CameraMovement]?
+        package var realClips: [String: String]?
+        /// Why videos have no real clip; see `VideoPairs.gaps`.
+        var clipGaps: [String: [String: [String]]]?
+        /// The custom models and metrics.
+        package var programs: [PlannedProgram]?
+    }
+
+    /// What planning has found out for the user and for the report. Plans of earlier versions lack the newer fields.
+    package struct Findings: Sendable, Hashable, Codable {
+        package var prescribed: SuiteProtocol?
+        /// What a reader must know about the scores.
+        package var facts: [ScoreFact]?
+        /// How the copy of a dataset differs from its release.
+        package var datasetWarnings: [String]?
+        /// Positions of the systems with videos that do not start from their input images.
+        package var wrongStarts: [Int]?
+        /// How finished videos keep their pixels, by the position of their system.
+        package var pixelStorage: [Int: PixelStorage]?
+        /// What the files' headers have shown about frame rates and sizes.
+        package var frameNotes: [String]?
+        /// True if some videos of the reference set state no frame rate.
+        package var isReferenceRateUnknown: Bool?
+        /// What was guessed about the models and their factors.
+        package var designNotes: [String]?
+        /// What became of the default metrics, unless the user or a dataset has chosen the metrics.
+        package var defaultMetrics: DefaultMetrics?
+        /// Ids of the distribution metrics that are left out because the run may stop early.
+        package var omittedSetMetrics: [String]?
+        /// What to tell the user before the run starts, but not the readers of its report. It is not stored.
+        package var notices: [String] = []
+
+        private enum CodingKeys: String, CodingKey {
+            case prescribed, facts, datasetWarnings, wrongStarts, pixelStorage, frameNotes,
+                isReferenceRateUnknown, designNotes, defaultMetrics, omittedSetMetrics
+        }
+    }
+
+    /// How the run was asked for, so that it can be repeated.
+    package struct Invocation: Sendable, Hashable, Codable {
+        package var command: String
+        /// The command as words, which `reproduce` starts from. Plans of earlier versions have none.
+        package var words: [String]?
+        package var directory: String?
+        /// The text of a sweep's plan file when the command was given.
+        package var planText: String?
+        /// The folder of the report below that of the store, if a sweep has one for each test set.
+        package var reportFolder: String?
+        /// The number of test sets in that sweep, for advice before the run. It is not stored, because the experiment lists them.
+        var suiteCount = 1
+
+        private enum CodingKeys: String, CodingKey { case command, words, directory, planText, reportFolder }
+    }
+
+    public init(
+        suite: SuiteReference, selection: [String], systems: [System], seeds: [UInt64],
+        metrics: [MetricInfo], weights: String, encoding: String, arithmetic: String,
+        scoringArithmetic: String? = nil, promptSource: String? = nil, command: String,
+        directory: String? = nil,
+        reference: PlannedReference? = nil, prescribed: SuiteProtocol? = nil, files: FileCounts? = nil
+    ) {
+        hashed = Hashed(
+            suite: suite, selection: selection, systems: systems, seeds: seeds, metrics: metrics,
+            weights: weights, encoding: encoding, arithmetic: arithmetic,
+            metricArithmetic: scoringArithmetic == arithmetic ? nil : scoringArithmetic, reference: reference,
+            files: files)
+        hashed.complete()
+        invocation = Invocation(command: command, directory: directory)
+        inputs.promptSource = promptSource
+        findings.prescribed = prescribed
+    }
+
+    init(
+        _ configuration: RunConfiguration, _ suite: SuiteReference, _ samples: [Sample], _ systems: [System],
+        _ metrics: [MetricInfo], weights: String
+    ) {
+        let areMade = systems.contains { $0.kind != .imported }
+        let scoring = configuration.compute.scoring.arithmeticLabel
+        let metrics = metrics.map { metric in
+            var metric = metric
+            metric.components = metric.components.map { TensorCores.labelled($0, for: configuration.compute) }
+            return metric
+        }
+        self.init(
+            suite: suite, selection: samples.map(\.id), systems: systems,
+            seeds: areMade ? configuration.seeds : [0],
+            metrics: metrics, weights: weights, encoding: areMade ? configuration.encoding.label : "as found",
+            arithmetic: areMade ? configuration.compute.arithmeticLabel : scoring, scoringArithmetic: scoring,
+            promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
+            directory: configuration.directory)
+
+        invocation.words = configuration.words
+        invocation.planText = configuration.planText
+        invocation.reportFolder = configuration.reportFolder
+        invocation.suiteCount = configuration.suiteCount
+        if configuration.reportSettings != ReportSettings() {
+            hashed.reportSettings = configuration.reportSettings
+        }
+        let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
+        inputs.promptIssues = Dictionary(issues) { first, _ in first }.unlessEmpty
+    }
+}
