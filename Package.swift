@@ -92,6 +92,10 @@ func tests(
         swiftSettings: testSettings(name))
 }
 
+func testSupport(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
+    .target(name: name, dependencies: dependencies, path: "Tests/\(name)", swiftSettings: testSettings(name))
+}
+
 let package = Package(
     name: "i2vbench",
     products: [
@@ -194,6 +198,8 @@ let package = Package(
                 "Records", "Files", "Hashing", "CProcess", .product(name: "GRDB", package: "GRDB.swift"),
                 .product(name: "GRDBSQLite", package: "GRDB.swift"),
             ]),
+
+        // The stages, each of which may use only those before it. A module also gets the dependencies of its dependencies.
         module(
             "Analysis", ["Records", "Statistics", "Files"],
             resources: [.copy("Content/Published/published-results.json")]),
@@ -215,14 +221,14 @@ let package = Package(
             "Results",
             ["Running", "Reports", "Studies", .product(name: "Yams", package: "Yams")]),
         module("Harness", ["Results"]),
+
         module(
             "Experiments",
             [
-                "Harness", "Records", "Accelerator", "Benchmarks", "DemoClips", "Generators", "KernelCases",
-                "Metrics", "Networks", "Checkpoints", "Downloads", "Media", "Tensor", "Hashing", "Store",
-                "SourceCommit", "Files", "CKernels", "CLibAV", "COpenSSL", "CZlib", "Workers", "Reports",
-                "Statistics", "Studies", .product(name: "Yams", package: "Yams"),
-            ], resources: [.copy("Study/Questions"), .copy("Sweep/Plans")]),
+                "Harness", "KernelCases", "CKernels", "CLibAV", "COpenSSL", "CZlib",
+                .product(name: "Yams", package: "Yams"),
+            ],
+            resources: [.copy("Study/Questions"), .copy("Sweep/Plans")]),
         module("I2VBenchKit", path: "Sources/I2VBenchKit", ["Harness", "Experiments"]),
         module(
             "Server",
@@ -259,14 +265,9 @@ let package = Package(
             swiftSettings: settings),
 
         .target(name: "PrivateHome", path: "Tests/PrivateHome"),
-        .target(
-            name: "TestSupport",
-            dependencies: ["Tensor", "Checkpoints", "Statistics", "Store", "PrivateHome"],
-            path: "Tests/TestSupport", swiftSettings: testSettings("TestSupport")),
+        testSupport("TestSupport", ["Tensor", "Checkpoints", "Statistics", "Store", "PrivateHome"]),
         // Inputs and helpers that `make test` has in common with the other tests.
-        .target(
-            name: "SharedCases", dependencies: ["KernelCases", "Metrics", "TestSupport"],
-            path: "Tests/SharedCases", swiftSettings: testSettings("SharedCases")),
+        testSupport("SharedCases", ["KernelCases", "Metrics", "TestSupport"]),
         // `make test` builds only this target, and `make test-all` all of them.
         tests(
             "InstallationTests",
@@ -294,11 +295,15 @@ let package = Package(
             ["Metrics", "Networks", "Records", "Statistics", "Tensor", "Media", "Checkpoints", "SharedCases"]),
         tests("BenchmarksTests", ["Benchmarks", "DemoClips", "Media", "Files", "Hashing", "Tensor"]),
         tests("StoreTests", ["Records", "Store", .product(name: "GRDB", package: "GRDB.swift")]),
-        tests("ReportsTests", ["Records", "Reports", "Statistics"], resources: [.copy("Fixtures")]),
-        .target(
-            name: "HarnessTestSupport", dependencies: ["I2VBenchKit", "TestSupport"],
-            path: "Tests/HarnessTestSupport", swiftSettings: testSettings("HarnessTestSupport")),
-        tests("HarnessTests", ["Harness", "HarnessTestSupport"], resources: [.copy("Fixtures")]),
+        testSupport("AnalysisTestSupport", ["Analysis"]),
+        tests("AnalysisTests", ["AnalysisTestSupport"]),
+        tests("ReportsTests", ["Reports", "AnalysisTestSupport"], resources: [.copy("Fixtures")]),
+        // The tests of the other stages share a small sweep, which needs all of them.
+        testSupport("HarnessTestSupport", ["I2VBenchKit", "TestSupport"]),
+        tests("PlanningTests", ["HarnessTestSupport"], resources: [.copy("Fixtures")]),
+        tests("RunningTests", ["HarnessTestSupport"]),
+        tests("ResultsTests", ["HarnessTestSupport"]),
+        tests("HarnessTests", ["HarnessTestSupport"]),
         tests("ExperimentsTests", ["Experiments", "HarnessTestSupport"]),
         // These start the program, but do not depend on it: every new link would compile them again.
         tests(

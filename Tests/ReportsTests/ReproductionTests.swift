@@ -1,3 +1,4 @@
+import AnalysisTestSupport
 import Reports
 import Statistics
 import Testing

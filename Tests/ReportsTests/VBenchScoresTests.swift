@@ -1,3 +1,4 @@
+import AnalysisTestSupport
 import Files
 import Foundation
 import Reports

@@ -1,24 +1,24 @@
+import Analysis
 import Foundation
-import Reports
 import Statistics
 
 /// Ablations and comparisons of models with scores that a test chooses.
-enum VerdictContent {
+package enum VerdictContent {
     /// The paper's four variants, and the full model without spatial conditioning alone.
-    static let fiveVariants = Ablation.paperRows + [Ablation(spatialConditioning: false)]
+    package static let fiveVariants = Ablation.paperRows + [Ablation(spatialConditioning: false)]
 
-    static func metric(_ id: String, _ direction: Direction = .higher) -> MetricInfo {
+    package static func metric(_ id: String, _ direction: Direction = .higher) -> MetricInfo {
         SampleContent.metric(id, id.uppercased(), direction, weights: nil)
     }
 
-    static func variants(_ rows: [Ablation], of model: String = "Model") -> [System] {
+    package static func variants(_ rows: [Ablation], of model: String = "Model") -> [System] {
         rows.map { System(id: $0.title(of: model), toggles: $0) }
     }
 
     /// - Parameters:
     ///   - categories: their number. The samples take turns.
     ///   - score: of a system, a metric and a sample; nil for a missing video.
-    static func make(
+    package static func make(
         _ systems: [System], metrics: [MetricInfo] = [metric("quality")], samples: Int, categories: Int = 1,
         score: (System, MetricInfo, Int) -> Double?
     ) -> ReportContent {
@@ -43,7 +43,7 @@ enum VerdictContent {
     }
 
     /// Adds a distribution metric, with 16 feature vectors for each video.
-    static func addDistance(to content: inout ReportContent, value: (System) -> Double) {
+    package static func addDistance(to content: inout ReportContent, value: (System) -> Double) {
         content.metrics.append(
             MetricInfo(id: "fid", version: 1, title: "FID", direction: .lower, scale: 1, source: "here"))
         let videos = content.suite.samples
@@ -56,32 +56,4 @@ enum VerdictContent {
                 blocks: [blocks], pairing: "same")
         }
     }
-}
-
-extension Report {
-    /// In all metrics and variants.
-    var allFindings: [String] {
-        for case .details("All findings", let blocks) in document.blocks {
-            for case .list(let items) in blocks { return items.map { $0.map(\.plain).joined() } }
-        }
-        return []
-    }
-
-    var findingsText: String { allFindings.joined(separator: " ") }
-
-    /// The first table whose caption begins with some words, folded or not.
-    func table(titled start: String) -> Table? {
-        let blocks = document.blocks.flatMap { block in
-            if case .details(_, let content) = block { content } else { [block] }
-        }
-        for case .table(let table) in blocks where table.title.first?.plain.hasPrefix(start) == true {
-            return table
-        }
-        return nil
-    }
-}
-
-extension Table {
-    /// The text of every cell, with what follows the number.
-    var cellTexts: [[String]] { rows.map { $0.map { $0.spans.map(\.plain).joined() + $0.suffix } } }
 }

@@ -1,5 +1,5 @@
+import Analysis
 import Metrics
-import Reports
 import Testing
 
 @Suite struct MetricTraitTests {

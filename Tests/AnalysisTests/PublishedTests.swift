@@ -1,5 +1,5 @@
+import Analysis
 import Foundation
-import Reports
 import TestSupport
 import Testing
 

@@ -1,4 +1,4 @@
-import Harness
+import Planning
 import Testing
 
 @Suite struct SampleOrderTests {

@@ -1,5 +1,6 @@
+import Analysis
+import AnalysisTestSupport
 import Foundation
-import Reports
 import Statistics
 import Testing
 

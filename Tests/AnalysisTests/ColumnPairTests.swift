@@ -1,5 +1,6 @@
+import Analysis
+import AnalysisTestSupport
 import Foundation
-import Reports
 import Statistics
 import Testing
 
@@ -62,7 +63,7 @@ struct ColumnPairTests {
         // What is unknown counts as equal.
         #expect(try gate(new, run("old")).outcome == .passed)
         let joined = try Report(#require(try ReportContent.joined([new, old])))
-        #expect(joined.allFindings.contains { $0.hasPrefix("Not scored alike. The models differ in ") })
+        #expect(joined.unlikeScores.contains { $0.hasPrefix("Not scored alike. The models differ in ") })
     }
 
     @Test func barsDifferFromFivePercentOfTheFrame() throws {

@@ -1,17 +1,17 @@
+import Analysis
 import Foundation
-import Reports
 import Statistics
 
 /// Contents for the tests: made-up numbers of a fixed stream.
-enum SampleContent {
-    static let ablation: [System] = [
+package enum SampleContent {
+    package static let ablation: [System] = [
         system("full", "ConsistI2V", (true, true, true)),
         system("no-frameinit", "w/o FrameInit", (false, true, true)),
         system("no-temporal", "w/o FrameInit, T.Cond.", (false, false, true)),
         system("no-spatial", "w/o FrameInit, T.Cond., S.Cond.", (false, false, false)),
     ]
 
-    static let metrics: [MetricInfo] = [
+    package static let metrics: [MetricInfo] = [
         metric("subject_consistency", "Subject consistency", .higher, weights: .synthetic),
         metric("temporal_flickering", "Temporal flickering", .higher, weights: nil),
         metric("clipsim", "CLIPSIM", .higher, weights: .synthetic),
@@ -19,14 +19,14 @@ enum SampleContent {
         metric("isim@decay", "ISIM decay", .lower, weights: .synthetic),
     ]
 
-    static func system(_ id: String, _ title: String, _ on: (Bool, Bool, Bool)) -> System {
+    package static func system(_ id: String, _ title: String, _ on: (Bool, Bool, Bool)) -> System {
         System(
             id: id, title: title,
             toggles: .init(frameInit: on.0, temporalConditioning: on.1, spatialConditioning: on.2),
             seeds: [0], weights: .synthetic)
     }
 
-    static func metric(
+    package static func metric(
         _ id: String, _ title: String, _ direction: Direction,
         weights: Provenance?
     ) -> MetricInfo {
@@ -42,7 +42,7 @@ enum SampleContent {
 
     /// Three awkwardly named categories, four samples, four systems, one failure, one skipped and one unavailable
     /// metric.
-    static var small: ReportContent {
+    package static var small: ReportContent {
         var content = make(
             categories: ["Animal|wild": 2, "Food_*": 1, "City 🌆": 1], metrics: Array(metrics.prefix(2)))
         content.metrics.append(unavailableMetric)
@@ -65,7 +65,7 @@ enum SampleContent {
         return content
     }
 
-    static var unavailableMetric: MetricInfo {
+    package static var unavailableMetric: MetricInfo {
         var metric = metric("overall_consistency", "Overall consistency", .higher, weights: nil)
         metric.unavailable = Unavailability(
             reason: "The file ViClip-InternVid-10M-FLT.pth is absent.",
@@ -74,7 +74,7 @@ enum SampleContent {
     }
 
     /// The size of the demo benchmark: 8 categories of 4 clips with 16 frames.
-    static var demo: ReportContent {
+    package static var demo: ReportContent {
         make(
             categories: [
                 "Portrait": 4, "Scenery": 4, "Pet": 4, "Food": 4, "Animation": 4, "Sports": 4, "Vehicle": 4,
@@ -82,7 +82,7 @@ enum SampleContent {
             ], metrics: metrics + [unavailableMetric], frames: 16)
     }
 
-    static func make(
+    package static func make(
         categories: KeyValuePairs<String, Int>, metrics: [MetricInfo], frames: Int = 4
     ) -> ReportContent {
         var random = SplitMix64(seed: 5)
@@ -130,7 +130,7 @@ enum SampleContent {
             ], provenance: provenance)
     }
 
-    static let costs: [ReportContent.Cost] = ablation.enumerated().map { place, system in
+    package static let costs: [ReportContent.Cost] = ablation.enumerated().map { place, system in
         ReportContent.Cost(
             system: system.id, videos: 4, secondsPerVideo: 2.5 - 0.25 * Double(place),
             peakMemory: 402_653_184, flopsPerForward: 0.0125e12, profiledFlopsPerForward: 0.0121e12,
@@ -143,13 +143,13 @@ enum SampleContent {
             ])
     }
 
-    static let scoringStages: [Timing] = [
+    package static let scoringStages: [Timing] = [
         .init(stage: "score", videos: 16, seconds: 0.75, peakMemory: 536_870_912),
         .init(stage: "extract.dino_vitb16", videos: 16, seconds: 0.5),
     ]
 
     /// A FrameInit grid of two by two settings and a row without: motion grows where subjects are kept less.
-    static var grid: ReportContent {
+    package static var grid: ReportContent {
         let points: [(Int?, Double?)] = [(850, 0.25), (850, 0.5), (700, 0.25), (700, 0.5), (nil, nil)]
         let values = [(6.0, 0.91), (5.0, 0.92), (5.5, 0.9), (3.0, 0.95), (8.0, 0.85)]
         var content = make(categories: ["Pet": 2], metrics: [])
@@ -179,7 +179,7 @@ enum SampleContent {
         return content
     }
 
-    static let provenance = ReportContent.Provenance(
+    package static let provenance = ReportContent.Provenance(
         weights: [
             .init(
                 component: "consisti2v", weightClass: .synthetic, name: "synthetic",
@@ -193,7 +193,7 @@ enum SampleContent {
 }
 
 extension ReportContent.SetValue {
-    init(
+    package init(
         system: String, metric: String, value: Double, videos: Int, vectors: Int,
         standardError: Double? = nil, biasCorrected: Double? = nil, blocks: [BlockValues] = [],
         pairing: String? = nil
@@ -204,16 +204,8 @@ extension ReportContent.SetValue {
     }
 }
 
-extension JSONRenderer {
-    func read(_ text: String) throws -> Record {
-        let decoder = JSONDecoder()
-        decoder.keyDecodingStrategy = .convertFromSnakeCase
-        return try decoder.decode(Record.self, from: Data(text.utf8))
-    }
-}
-
 extension MetricCorrelation {
-    static func all(in content: ReportContent) -> [MetricCorrelation] {
+    package static func all(in content: ReportContent) -> [MetricCorrelation] {
         all(in: content, pooled: content.rankedSystems.pooled)
     }
 }
