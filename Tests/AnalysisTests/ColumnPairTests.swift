@@ -63,7 +63,10 @@ struct ColumnPairTests {
         // What is unknown counts as equal.
         #expect(try gate(new, run("old")).outcome == .passed)
         let joined = try Report(#require(try ReportContent.joined([new, old])))
-        #expect(joined.unlikeScores.contains { $0.hasPrefix("Not scored alike. The models differ in ") })
+        let differences = joined.grid.caveats().compactMap { caveat -> BasisDifference.Kind? in
+            if case .unlike(let difference) = caveat.kind { difference.kind } else { nil }
+        }
+        #expect(differences == [kind])
     }
 
     @Test func barsDifferFromFivePercentOfTheFrame() throws {
