@@ -206,10 +206,11 @@ let package = Package(
         module(
             "Planning",
             [
-                "Analysis", "Accelerator", "Benchmarks", "Generators", "Metrics", "SourceCommit", "Store",
+                "Analysis", "Accelerator", "Benchmarks", "Downloads", "Generators", "Metrics", "SourceCommit",
+                "Store",
                 .product(name: "Yams", package: "Yams"),
             ]),
-        module("Running", ["Planning", "Downloads", "CZlib"]),
+        module("Running", ["Planning", "CZlib"]),
         module(
             "Reports", path: "Reports", ["Analysis", "Hashing"],
             resources: [

@@ -29,7 +29,7 @@ public struct FolderSuite: Suite {
         promptWarnings = found.warnings
         videoPatterns = found.videoPatterns
         var counts = found.counts
-        for note in Self.notes(on: "categories", samples.map(\.category)) { counts.note(note) }
+        for note in Self.notes(on: "categories", samples.map(\.category)) { counts.note(.routine(note)) }
         files = counts
         (self.definition, systems, videos) = (definition, [], nil)
     }
@@ -42,8 +42,10 @@ public struct FolderSuite: Suite {
         if !videos.vbenchDimensions.isEmpty { definition.restrict(toVBench: videos.vbenchDimensions) }
         self.definition = definition
         var counts = videos.counts
-        for note in Self.notes(on: "categories", videos.samples.map(\.category)) { counts.note(note) }
-        for note in Self.notes(on: "models", videos.systems.map(\.name)) { counts.note(note) }
+        for note in Self.notes(on: "categories", videos.samples.map(\.category)) {
+            counts.note(.routine(note))
+        }
+        for note in Self.notes(on: "models", videos.systems.map(\.name)) { counts.note(.routine(note)) }
         samples = videos.samples
         files = counts
         self.videos = videos

@@ -71,7 +71,7 @@ public struct Table: Sendable, Equatable {
 
     /// What stands behind a number. Formats with narrow columns set it smaller.
     struct Remarks: Sendable, Equatable {
-        /// Of the networks that made the number; none where no network took part.
+        /// Of the metric's networks; none for a metric without any. The caveats say what made the videos.
         var weights: [Provenance] = []
         /// Whether a sign tells these weights from those of other numbers.
         var marksWeights = false
@@ -276,14 +276,16 @@ extension Table {
         let warnings = Provenance.warnings.filter(kinds.contains)
         guard let first = warnings.first else { return "" }
         guard kinds.contains(where: { $0 != first }) else {
-            // A demo generator's videos may be scored by networks with official weights.
+            // A total of several metrics may depend on several kinds of weights.
             let isMixed = weights.joined().contains { $0 != first }
             weightsNote =
-                isMixed ? " Every value depends on some \(first.words)." : " All networks had \(first.words)."
+                isMixed
+                ? " Every value depends on some \(first.words)."
+                : " All metrics' networks had \(first.words)."
             return ""
         }
         changeCells { $0.remarks.marksWeights = true }
-        return " " + warnings.map { "\($0.mark) made with \($0.words)" }.joined(separator: ", ") + "."
+        return " " + warnings.map { "\($0.mark) scored with \($0.words)" }.joined(separator: ", ") + "."
     }
 
     private var saturationNote: String {

@@ -15,7 +15,7 @@ struct CaveatText {
     /// Caveats with the same topic share a sentence.
     private static func topic(of caveat: Caveat) -> [AnyHashable] {
         switch caveat.kind {
-        case .defect(let defect): [defect.kind, defect.disqualifies]
+        case .defect(let defect): [defect.subject, defect.disqualifies]
         case .unlike(let difference): [difference.kind]
         case .failed: [caveat.kind, caveat.variants]
         case .unequalSets: ["sets"]
@@ -94,17 +94,11 @@ struct CaveatText {
     }
 
     private func defects(_ alike: [Caveat], like first: ModelDefect) -> String {
-        let subject =
-            switch first.kind {
-            case .blank: "Blank videos"
-            case .frozen: "Frozen videos"
-            case .copy: "Copies of the reference videos"
-            }
         var owners: [String] = []
         for case .defect(let defect) in alike.map(\.kind).uniqued() {
             owners.append("\(name(defect.variant)) (\(defect.affected) of \(defect.inspected))")
         }
-        let fact = "\(subject): \(list(owners))."
+        let fact = "\(first.subject): \(list(owners))."
         let rewarding = Phrase.names(metrics(of: alike).filter(first.isRewarded))
         if rewarding.isEmpty { return fact }
         guard first.disqualifies else { return "\(fact) That can flatter \(rewarding)." }

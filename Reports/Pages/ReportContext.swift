@@ -125,7 +125,8 @@ extension ReportContext {
         // Real videos have none.
         let seeds = Set(content.systems.map(\.seeds.count)).subtracting([0]).sorted()
         let facts: [String?] = [
-            CountText.text(content.suite.samples, "sample") + (count > 1 ? " in \(count) categories" : ""),
+            ([content].trialPhrase ?? CountText.text(content.suite.samples, "sample"))
+                + (count > 1 ? " in \(count) categories" : ""),
             seeds.count > 1
                 ? "\(seeds[0]) to \(seeds[seeds.count - 1]) seeds"
                 : seeds.first.map { CountText.text($0, "seed") },
@@ -262,7 +263,7 @@ extension ReportContext {
     func number(
         _ text: String, _ metric: MetricInfo, _ system: System, category: String? = nil
     ) -> Table.Cell {
-        var cell = Table.Cell(text, weights: [system.weights, metric.weights])
+        var cell = Table.Cell(text, weights: [metric.weights])
         cell.address =
             category.map { address("categories", system, metric, "/\($0)") }
             ?? address("summary", system, metric)

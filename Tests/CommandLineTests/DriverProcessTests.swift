@@ -100,7 +100,7 @@ struct DriverProcessTests {
         let environment = ["I2VBENCH_MIRROR": mirror.address, "HF_ENDPOINT": mirror.address]
         let arguments = ["sweep", workspace.path("plan.yaml"), "--out", workspace.path("out")]
         let offline = try Tool.run(arguments + ["--offline"], environment: environment)
-        #expect(offline.errors.contains("motion_smoothness will not be computed"), "\(offline.errors)")
+        #expect(offline.errors.contains("weights missing: motion_smoothness"), "\(offline.errors)")
         #expect(mirror.requests.isEmpty)
         _ = try Tool.run(arguments, environment: environment)
         #expect(mirror.requests.contains { $0.target.hasSuffix("amt-s.pth") })

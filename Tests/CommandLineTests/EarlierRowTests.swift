@@ -160,10 +160,7 @@ struct EarlierRowTests {
             )
             #expect($0.changesCount == 1)
         }
-        _ = try Tool.run([
-            "score", workspace.path("list.csv"), "--metrics", "camera_motion", "--offline", "--out",
-            workspace.path("out"),
-        ])
+        _ = try score([workspace.path("list.csv")], "temporal_flickering")
         #expect(try status().record.id == 2 && causes(of: "camera_motion") == [nil])
     }
 
@@ -296,20 +293,20 @@ struct EarlierRowTests {
         )
     }
 
-    @Test func aRowThatStandsInForMissingWeightsSaysSo() throws {
+    @Test func aDemoRowDoesNotStandInForMissingWeights() throws {
         _ = try score(mine, "motion_smoothness")
         let result = try Tool.run(
             ["score"] + mine + [
                 "--metrics", "motion_smoothness", "--offline", "--out", workspace.path("out"),
             ])
-        #expect(result.status == 69 && result.output.contains("weights fetch"), "\(result)")
-        #expect(try status().report.content.metrics.map(\.weights) == [.demo])
+        #expect(result.status == 69 && result.errors.contains("weights fetch"), "\(result)")
+        #expect(try status().report.content.scores.allSatisfy { $0.value == nil })
     }
 
     @Test func aTrialWithOtherWeightsChangesNeitherStatisticsNorJoinedReports() throws {
         let real = ["--reference", workspace.path("real")]
         _ = try score(mine + real, "fid@clean", weights: "synthetic")
-        _ = try score(mine + real, "fid@inception-2015")
+        _ = try score(mine + real, "fid@inception-2015", weights: "demo,synthetic")
         let (out, other) = (workspace.path("out"), workspace.path("other"))
         #expect(try Tool.run(["report", out, "--formats", "npz"]).status == 0)
         let dimensions = try ["clean", "inception-2015"].map {

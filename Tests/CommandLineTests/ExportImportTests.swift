@@ -22,6 +22,6 @@ struct ExportImportTests {
         #expect(try !project.run(line: "import Mine right --suite B").errors.contains("warning"))
 
         try project.run(line: "run A --prompts texts.txt --generator none --systems Mine --metrics flicker")
-        #expect(try project.text("runs/folder/report.md").contains("2 of 2 videos of Mine do not start"))
+        #expect(try project.text("runs/folder/report.md").contains("videos of “Mine” do not start"))
     }
 }

@@ -26,7 +26,7 @@ struct FairComparisonTests {
             rows.map { $0.hasSuffix(",") ? $0 + "7" : $0 }.joined(separator: "\n"), to: "set.csv")
         let output = try project.run(score).output
         #expect(output.contains("by manifest group, the 12 samples form only 1 group"))
-        #expect(output.contains("12 samples form 10 independent groups"))
+        #expect(try project.run(["show", "out"]).output.contains("12 samples form 10 independent groups"))
     }
 
     @Test func aSmallerCopyPassesOnlyIfThatIsAllowed() throws {

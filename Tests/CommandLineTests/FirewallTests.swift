@@ -41,7 +41,7 @@ struct FirewallTests {
         let stopped = try run(command, proxy: proxy)
         #expect(stopped.status == 69)
         #expect(hub.requests.allSatisfy { $0.target == "/" || $0.target.contains("/unet/") })
-        for advice in ["weights import", "I2VBENCH_MIRROR", "--weights small"] {
+        for advice in ["weights import", "I2VBENCH_MIRROR", "--model small"] {
             #expect(stopped.errors.contains(advice), "\(stopped.errors)")
         }
         #expect(try run(command + ["--weights", "small"], proxy: proxy).status == 0)

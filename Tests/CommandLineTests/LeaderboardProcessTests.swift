@@ -89,8 +89,8 @@ import Testing
     }
 
     @Test func longVideosGetANote() throws {
-        #expect(
-            try score(clip, "--metrics", "temporal_flickering").output.contains("temporal_flickering@long"))
+        let result = try score(clip, "--metrics", "temporal_flickering", "--verbose")
+        #expect(result.output.contains("temporal_flickering@long"))
     }
 
     @Test func aTableOfTheUsersIsReadAndLabelled() throws {

@@ -53,7 +53,9 @@ struct MessageOptionTests {
     /// Messages in shared files that only some commands can cause, by their start.
     private static let narrower: KeyValuePairs<String, [String]> = [
         "--seeds: expected": generating,
-        "--generator-weights small": generating,
+        "--model small": generating,
+        "To try the built-in model": generating,
+        "note: for photographs": generating,
         "--shard: expected": ["sweep"],
         "--tau and --d0": ["grid"],
         "; skip such files with": ["score"],
@@ -67,7 +69,7 @@ struct MessageOptionTests {
         // These name the key of plans as well.
         "the result of … is not finite": ["run", "ablate", "grid"],
         "Generate with --lossless": ["run", "ablate", "grid", "generate"],
-        "a program under --generator": ["run", "ablate", "grid"],
+        "a program under --model": ["run", "ablate", "grid"],
         "Options of bundled models": generating,
     ]
 

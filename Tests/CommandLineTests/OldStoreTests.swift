@@ -83,14 +83,15 @@ struct OldStoreTests {
             let text = try String(contentsOfFile: workspace.path(file), encoding: .utf8)
             return text.withoutPadding.replacing("\\_", with: "_").split(separator: "\n").filter {
                 $0.contains(#/\| videos \| \d+ \| `/#) || $0.hasPrefix("**Note.**")
-                    || $0.contains(" of 9 videos") && !$0.hasPrefix("- **")
+                    || $0.contains(#/^- \d of 9 videos/#)
             }
         }
         let before = try lines("86022f7/faults/report.md")
         #expect(before.count > 5)
         // That version merged the decoder's messages about two files into one with ranges of numbers.
         let after = try lines("again/details.md")
-        #expect(after.filter { !$0.hasPrefix("| decode") } == before.filter { !$0.hasPrefix("| decode") })
+        let others = [before, after].map { $0.filter { !$0.hasPrefix("| decode") }.sorted() }
+        #expect(others[0] == others[1])
         #expect(after.count { $0.hasPrefix("| decode") } == 2)
         let store = try Store(path: workspace.path("86022f7/faults/store.sqlite"), access: .readOnly)
         let traits = try store.units(run: 1).flatMap { $0.file?.traits ?? [] }

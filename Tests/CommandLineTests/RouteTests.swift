@@ -26,7 +26,8 @@ struct RouteTests {
         #expect(try abs(mean("psnr", "bright", scored) - draw.psnrOfBright) < 0.01)
         if draw.readsImages, draw.offset == 0 { #expect(try mean("isim_first", "perfect", scored) > 0.99999) }
         let isSubset = draw.selected.count < draw.scenes.count
-        #expect(scored.content.facts.map(\.kind).map(isAboutSubset) == (isSubset ? [true] : []))
+        let facts = scored.content.facts.map(\.kind).filter { !isAboutOptions($0) }
+        #expect(facts.map(isAboutSubset) == (isSubset ? [true] : []))
 
         for route in Routes.Route.allCases where route != .score {
             let report = try routes.report(of: route)
@@ -57,10 +58,16 @@ struct RouteTests {
         if case .subset = fact { true } else { false }
     }
 
+    /// The routes select the same frames with different options.
+    private func isAboutOptions(_ fact: ScoreFact.Kind) -> Bool {
+        if case .condition(let text) = fact { text.hasPrefix("frames were selected with") } else { false }
+    }
+
     /// Without those that are true of one route alone.
     private func caveats(_ report: Report, on route: Routes.Route) -> Set<Caveat> {
         Set(report.grid.caveats()).filter { caveat in
             guard case .found(let fact) = caveat.kind else { return true }
+            if isAboutOptions(fact) { return false }
             return
                 !(route == .dataset && fact == .alteredDataset
                 || route == .scoreOfSome && isAboutSubset(fact))

@@ -54,7 +54,7 @@ struct ScoreProcessTests {
             result.output.split(separator: "\n").first { $0.hasPrefix("Temporal flickering") })
         #expect(line.split(separator: " ").compactMap { Double($0) }.first ?? 0 > 90)
         #expect(
-            result.output.contains(
+            result.errors.contains(
                 "not computed, weights missing: subject_consistency. Unset HF_HUB_OFFLINE and download them with "
                     + "`i2vbench weights fetch --metrics subject_consistency`"))
         #expect(!result.output.contains("https://"))
@@ -232,7 +232,7 @@ struct ScoreProcessTests {
         let first = try score(folders + ["--metrics", "temporal_flickering"])
         #expect(first.status == 0 && first.output.contains(#/mine +theirs/#))
         let second = try score(folders + ["--metrics", "motion_smoothness", "--weights", "demo"])
-        #expect(second.status == 0 && second.output.contains("temporal_flickering"))
+        #expect(second.status == 0 && second.output.contains("Temporal flickering"))
         let third = try score(
             folders + ["--metrics", "background_consistency", "--weights", "demo", "--verbose"])
         #expect(
@@ -250,14 +250,18 @@ struct ScoreProcessTests {
             #expect(fourth.output.contains(metric) && fifth.output.contains(metric))
         }
         #expect(fifth.output.contains(#/theirs +mine/#))
+        let cell = "\(workspace.path("out")):5:summary:mine/clipsim"
+        #expect(try Tool.run(["explain", cell]).output.contains("--metrics clipsim"))
 
-        // Rows of other weights stay, and are marked.
+        // Demo values do not join a run that has asked for other weights.
         let sixth = try score(folders + ["--metrics", "motion_smoothness", "--weights", "synthetic"])
-        let lines = sixth.output.split(separator: "\n")
+        #expect(!sixth.output.contains("CLIPSIM") && sixth.errors.contains("with other weights or inputs"))
+
+        // A run without a network has asked for none, so it shows both kinds with their marks.
+        let seventh = try score(folders + ["--metrics", "temporal_flickering"])
+        let lines = seventh.output.split(separator: "\n")
         #expect(lines.contains { $0.hasPrefix("Motion smoothness") && $0.contains("†") })
         #expect(lines.contains { $0.hasPrefix("CLIPSIM") && $0.contains("‡") })
-        let cell = "\(workspace.path("out")):6:summary:mine/clipsim"
-        #expect(try Tool.run(["explain", cell]).output.contains("--metrics clipsim"))
     }
 
     @Test("Why a metric was skipped is told as long as it is so")

@@ -49,8 +49,8 @@ import Testing
         }
         let suite = words.contains("--real-clips") ? "real" : "A"
         try project.write("{suites: [\(suite)], systems: [still]}", to: "plan.yaml")
-        try project.run(["sweep", "plan.yaml", "--out", "swept", "--generator"] + words)
-        try project.run(["run", suite, "--out", "single", "--generator"] + words)
+        try project.run(["sweep", "plan.yaml", "--out", "swept", "--model"] + words)
+        try project.run(["run", suite, "--out", "single", "--model"] + words)
 
         // A sweep makes the paths of its options absolute.
         let plan = """
@@ -71,7 +71,7 @@ import Testing
             return Set(help.matches(of: #/\n  (?:-., )?--([a-z0-9-]+)/#).map(\.1))
         }
         let shared = try options(of: "run").intersection(options(of: "sweep"))
-        let tried = ("--generator " + Self.lines.joined(separator: " ")).matches(of: #/--([a-z0-9-]+)/#).map(
+        let tried = ("--model " + Self.lines.joined(separator: " ")).matches(of: #/--([a-z0-9-]+)/#).map(
             \.1)
         let exempt = "\(Self.outsideThePlan) \(Self.ofNamedTestSets)".split(separator: " ")
         #expect(shared.symmetricDifference(tried + exempt).sorted() == [])

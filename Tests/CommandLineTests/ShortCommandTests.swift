@@ -159,7 +159,7 @@ struct FollowedAdviceTests {
 
     @Test func missingWeightsOfTheModel() throws {
         let clips = try ClipsProject(samples: 1)
-        let command = "sweep clips --steps 1 --frames 4 --metrics flicker,clipsim"
+        let command = "sweep clips --steps 1 --frames 4 --metrics flicker"
         let advice = try clips.run(command, status: 69).errors
         let option = try #require(advice.firstMatch(of: #/--[a-z-]+ small/#)).0
         try clips.run("\(command) \(option)")

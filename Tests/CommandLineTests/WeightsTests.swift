@@ -107,11 +107,13 @@ struct WeightsTests {
                     + arguments, environment: variables)
         }
         let offline = try score(["--offline"], environment(folder, hub))
-        #expect(offline.status == 2 && offline.output.contains("weights fetch --metrics motion_smoothness"))
+        #expect(offline.status == 2 && offline.errors.contains("weights fetch --metrics motion_smoothness"))
         #expect(hub.requests.isEmpty)
         // Without a network the rest is scored.
         let alone = try score([], environment(folder))
-        #expect(alone.status == 2 && alone.errors.contains("no connection"), "\(alone.errors)")
+        #expect(
+            alone.status == 2 && alone.errors.split(separator: "\n").count { $0.contains("weights") } == 1,
+            "\(alone.errors)")
         // The hub's file is not the published one, which its hash shows.
         let found = try score([], environment(folder, hub))
         #expect(found.errors.contains("downloading weights for motion_smoothness: 1 file"), "\(found.errors)")

@@ -31,6 +31,14 @@ struct CaveatTests {
         case ceiling = "cannot exceed 2"
         case notInSubset = "only for the whole test set"
         case inferenceOnly = "switched off at inference"
+        case condition = "transparency was ignored"
+        case mixedRanges = "others as −1…1"
+        case shortReferences = "too short for the reference clips"
+        case toyNetworks = "know only toy scenes"
+        case smallModel = "only moves the camera"
+        case demoModel = "draws only toy scenes"
+        case randomModel = "its videos are meaningless"
+        case emptyAblation = "built not to depend on its components"
 
         /// A new kind of caveat does not compile until it is tested.
         init(_ kind: Caveat.Kind) {
@@ -46,6 +54,14 @@ struct CaveatTests {
                 case .failed: .failed
                 case .found(.wrongStart): .wrongStart
                 case .found(.subset): .subset
+                case .found(.condition): .condition
+                case .found(.mixedRanges): .mixedRanges
+                case .found(.shortReferences): .shortReferences
+                case .found(.toyNetworks): .toyNetworks
+                case .found(.standIn(.small)): .smallModel
+                case .found(.standIn(.demo)): .demoModel
+                case .found(.standIn(.random)): .randomModel
+                case .found(.emptyAblation): .emptyAblation
                 case .storedDifferently: .storedDifferently
                 case .unlike(let difference): difference.kind == .size ? .size : .length
                 case .unequalSets: .unequalSets
@@ -105,8 +121,23 @@ struct CaveatTests {
                 content.scores[index].value = nil
                 content.scores[index].status = .failed
             }
-        case .wrongStart: content.facts = [ScoreFact(.wrongStart, variants: [faulty])]
-        case .subset: content.facts = [ScoreFact(.subset(samples: 12, total: 80, changesMix: true))]
+        case .wrongStart: content.add([.fact(ScoreFact(.wrongStart, variants: [faulty]))])
+        case .subset: content.add([.fact(ScoreFact(.subset(samples: 12, total: 80, changesMix: true)))])
+        case .condition:
+            content.add([
+                .routine("array read as T×H×W×C"), .changing(nil, of: [faulty], "transparency was ignored"),
+            ])
+        case .mixedRanges: content.add([.fact(ScoreFact(.mixedRanges, variants: [faulty]))])
+        case .shortReferences: content.add([.fact(ScoreFact(.shortReferences(videos: 2, total: 12)))])
+        case .toyNetworks:
+            content.suite.id = "folder"
+            for index in content.metrics.indices { content.metrics[index].weights = .demo }
+        case .smallModel, .emptyAblation:
+            for index in content.systems.indices { content.systems[index].isSmallModel = true }
+        case .demoModel, .randomModel:
+            for index in content.systems.indices {
+                content.systems[index].weights = fault == .demoModel ? .demo : .synthetic
+            }
         case .storedDifferently:
             for system in systems {
                 content.pixelStorage[system.id] = system.id == faulty ? .lossless : .compressed
@@ -123,7 +154,7 @@ struct CaveatTests {
         case .cropped:
             content.crops = [.init(video: content.scores[own[0]].video, area: "8x4+0+2", width: 8, height: 8)]
         case .assumption:
-            content.facts = [ScoreFact(.assumedStride(1), metrics: [flicker])]
+            content.add([.fact(ScoreFact(.assumedStride(1), metrics: [flicker]))])
         case .stoppedEarly:
             content.stopping = StoppingRule(
                 metrics: [flicker], systems: systems, seed: 0, order: (0..<samples).map { "s\($0)" })
@@ -152,7 +183,9 @@ struct CaveatTests {
         let caveats = report.grid.caveats().filter { Fault($0.kind) == fault }
         try #require(!caveats.isEmpty)
         func isTouched(_ table: String) -> Bool {
-            guard !caveats.contains(where: { $0.metric == nil }), fault != .stoppedEarly else { return true }
+            guard !caveats.contains(where: { $0.metric == nil }), fault != .stoppedEarly,
+                fault != .toyNetworks
+            else { return true }
             if table == "distribution-metrics" { return fault.isOfSets || [.blank, .frozen].contains(fault) }
             if table == "categories-isim-first" { return [.blank, .size, .sharedSamples].contains(fault) }
             return !fault.isOfSets
@@ -176,6 +209,21 @@ struct CaveatTests {
         guard !fault.isOfSets, fault != .stoppedEarly else { return }
         #expect(
             MarkdownRenderer().render(PaperDocument([report]).document).lowercased().contains(fault.rawValue))
+    }
+
+    @Test func thePageHasEveryNoteThatChangesNumbersAndNoRoutineOne() throws {
+        var content = Self.content(with: .condition)
+        let conditions = (1...5).map { "condition \($0) holds" }
+        content.add(conditions.map { .changing([Self.flicker], of: [], $0) })
+        let page = try WrittenPage(content)
+        let details = try #require(page.files["details.md"])
+        for condition in conditions {
+            #expect(page.text.contains(condition))
+            #expect(page.files["tables/summary.md"]?.contains(condition) == true)
+        }
+        #expect(!page.text.contains("array read as"))
+        #expect(details.contains("array read as"))
+        #expect(content.notes == ["array read as T×H×W×C", "transparency was ignored"] + conditions)
     }
 
     /// Between them, these experiments have every table.
@@ -309,9 +357,11 @@ struct CaveatTests {
     }
 
     @Test(arguments: [Fault.assumption, .wrongStart]) func itGoesWithItsHiddenVariant(fault: Fault) throws {
-        var content = Self.content(with: fault)
+        var content = Self.content(with: .noise)
         let ids = content.systems.map(\.id)
-        content.facts[0].variants = [ids[1]]
+        var fact = Self.content(with: fault).facts[0]
+        fact.variants = [ids[1]]
+        content.add([.fact(fact)])
         let grid = try PlantedScores.report(content).grid
         #expect(grid.caveats(in: .init(variants: [ids[0], ids[1]])).contains { Fault($0.kind) == fault })
         #expect(!grid.caveats(in: .init(variants: [ids[0], ids[2]])).contains { Fault($0.kind) == fault })

@@ -66,16 +66,14 @@ import Testing
         #expect(page.files["details.md"]?.contains("## By category") == true)
     }
 
-    @Test func aVariantHasOneNameAndEachNoteItsOwnLine() throws {
-        var content = ablation { toggles, _ in toggles.spatialConditioning ? 0 : 0.2 }
-        content.notes = (1...4).map { "Note \($0)" }
+    @Test func aVariantHasOneName() throws {
+        let content = ablation { toggles, _ in toggles.spatialConditioning ? 0 : 0.2 }
         let page = try WrittenPage(content)
         let names = page.tables[0][0].dropFirst()
         let summary = WrittenPage.tables(in: try #require(page.files["tables/summary.md"]))
         #expect(summary.flatMap { $0[0].dropFirst() } == Array(names))
         // Commands accept these names, too.
         #expect(names.map { content.system(called: $0)?.id } == content.systems.map(\.id))
-        #expect(page.text.contains("\n- Note 1.\n- Note 2.\n- Note 3.\n- The details have 1 more note.\n"))
     }
 
     @Test func anInteractionQualifiesTheAverage() throws {

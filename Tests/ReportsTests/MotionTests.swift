@@ -42,14 +42,16 @@ import Testing
         #expect(finding.plain.contains("move significantly more"))
     }
 
-    /// `new` flickers less, and its pixels change a quarter as much.
+    /// `new` is better in a metric that favours static videos, and its pixels change a quarter as much.
     ///
     /// - Parameter motion: how its dynamic degree differs; nil if that was not measured.
-    @Test(arguments: [nil, 0.0, -40]) func onlyFlowSaysThatAModelMovesLess(motion: Double?) throws {
-        let metrics = [Self.flicker] + (motion == nil ? [] : [Self.motion])
+    @Test(arguments: [nil, 0.0, -40], [flicker, "subject_consistency"]) func onlyFlowSaysThatAModelMovesLess(
+        motion: Double?, lead: String
+    ) throws {
+        let metrics = [lead] + (motion == nil ? [] : [Self.motion])
         var content = PlantedScores.content(metrics: metrics) { system, metric, _ in
             guard system.id == "new" else { return 0 }
-            return metric == Self.flicker ? 5 : motion
+            return metric == lead ? 5 : motion
         }
         content.timelines = content.scores.map(\.video).uniqued().map { video in
             let change = FrameSeries(
@@ -59,8 +61,10 @@ import Testing
                 series: [FrameSeries.motionMetric: change])
         }
         let page = try PlantedScores.page(content)
+        // Flickering is that change, so it is not flattered by it.
         let expected: [Double?: [Claim.Kind]] = [
-            nil: [.better, .lessChange], 0: [.better], -40: [.better, .lessMotion],
+            nil: lead == Self.flicker ? [.better] : [.better, .lessChange], 0: [.better],
+            -40: [.better, .lessMotion],
         ]
         #expect(page.statedKinds == expected[motion])
         #expect(page.findings[0].plain.contains("moves less") == (motion == -40))

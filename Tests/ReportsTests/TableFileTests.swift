@@ -77,7 +77,7 @@ import Testing
         for place in content.systems.indices { content.systems[place].weights = .demo }
         let text = MarkdownRenderer().render(try Report(content).document)
         #expect(text.contains("**Made with demo weights (the model).**"))
-        #expect(text.contains("only suits toy images"))
+        #expect(text.contains("draws only toy scenes"))
     }
 
     @Test func categoriesAreRowsAndMetricsAreColumns() throws {

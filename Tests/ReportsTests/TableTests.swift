@@ -77,10 +77,19 @@ import Testing
     }
 
     @Test func marksTellMixedWeightsApart() throws {
-        let mixed = content([[0.5], [0.6], [0.7]], weights: [.synthetic, .demo, .official])
-        #expect(try summary(mixed) == ["50.00†", "60.00‡", "70.00"])
+        var mixed = SampleContent.make(
+            categories: ["Pet": 2], metrics: Array(SampleContent.metrics.prefix(3)))
+        for (place, weights) in [Provenance.synthetic, .demo, .official].enumerated() {
+            mixed.metrics[place].weights = weights
+        }
         let text = MarkdownRenderer().render(try Report(mixed).document).withoutPadding
-        #expect(text.contains("† made with synthetic weights, ‡ made with demo weights."))
+        let firstVariant = try #require(rows(text, after: "## Ablation").dropFirst(2).first)
+        let marks = firstVariant.suffix(3).map { cell in ["†", "‡"].filter(cell.contains) }
+        #expect(marks == [["†"], ["‡"], []], "\(text)")
+
+        // The weights of the generators mark no cell.
+        let generators = content([[0.5], [0.6], [0.7]], weights: [.synthetic, .demo, .official])
+        #expect(try summary(generators) == ["50.00", "60.00", "70.00"])
         let clean = MarkdownRenderer().render(try Report(content([[0.5], [0.6]])).document).withoutPadding
         #expect(!clean.contains("†") && !clean.contains("synthetic") && !clean.contains("IMPORTANT"))
     }

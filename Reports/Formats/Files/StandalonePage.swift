@@ -12,6 +12,9 @@ package struct StandalonePage {
     /// By their paths from the page.
     private var pictures: [String: [UInt8]] = [:]
 
+    /// `4 of 15 samples` if the page shows a trial.
+    package var trialPhrase: String?
+
     private static let markStart = "<!-- i2vbench report "
 
     package var pictureCount: Int { pictures.count }

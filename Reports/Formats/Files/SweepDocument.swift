@@ -55,8 +55,11 @@ package struct SweepDocument {
         let ordered = parts.filter { $0.status != .outdated } + parts.filter { $0.status == .outdated }
         let all = ordered.flatMap(\.pages.report.content.systems).uniqued(by: \.id)
         systems = all.withShortTitles
-        design = Design(all)
+        design = Design(all).withShownNames(of: all)
     }
+
+    /// `4 of 15 samples` for a trial; nil for whole test sets.
+    package var trialPhrase: String? { parts.map(\.context.content).trialPhrase }
 
     private var hasOneSuite: Bool { parts.count + missing.count == 1 }
 

@@ -3,8 +3,10 @@ import Analysis
 extension ReportContent {
     /// The kinds of weights behind the videos and scores.
     var usedWeights: [Records.Provenance?] {
-        systems.map(\.weights) + metrics.map(\.weights) + curves.map(\.weights)
-            + provenance.weights.map(\.weightClass)
+        // The small model's files count as demo weights, but it has a caveat of its own.
+        let hasSmallModel = systems.contains { $0.standIn == .small }
+        let ofFiles = provenance.weights.map(\.weightClass).filter { $0 != .demo || !hasSmallModel }
+        return systems.map(\.namedWeights) + metrics.map(\.weights) + curves.map(\.weights) + ofFiles
     }
 
     /// Says which numbers come from demo or synthetic weights, and what follows from that; empty if none do.
@@ -28,16 +30,10 @@ extension ReportContent {
         ]
     }
 
-    /// What the scores of `--weights small` cannot show; nil if that model is not among the variants.
-    var smallModelLimit: String? {
-        guard systems.contains(where: { $0.isSmallModel == true }) else { return nil }
-        return "The small model only moves the camera and knows no objects."
-    }
-
     /// The generators and metrics that have this kind of weights.
     private func users(of kind: Records.Provenance) -> [String] {
         let generators = systems.filter { $0.weights != nil }
-        let titles = generators.filter { $0.weights == kind }.map(\.title)
+        let titles = generators.filter { $0.namedWeights == kind }.map(\.title)
         return (titles.count > 1 && titles.count == generators.count ? ["the model"] : titles)
             + metrics.filter { $0.weights == kind }.map(\.title)
     }
@@ -58,5 +54,15 @@ extension ReportContent {
             return folders.isEmpty ? suite.title : "videos in \(SettingsSummary.list(folders))"
         default: return "\(suite.title) (test set \(suite.id), version \(suite.version))"
         }
+    }
+}
+
+extension [ReportContent] {
+    /// `4 of 15 samples` for a trial with `--limit` or `--skip`; nil for whole test sets.
+    package var trialPhrase: String? {
+        guard contains(where: { $0.samplesBeforeLimit != nil }) else { return nil }
+        let used = map(\.suite.samples).reduce(0, +)
+        let total = map { $0.samplesBeforeLimit ?? $0.suite.samples }.reduce(0, +)
+        return "\(used) of \(CountText.text(total, "sample"))"
     }
 }

@@ -81,7 +81,7 @@ struct ChartSet {
 
     private mutating func overTime(_ measure: FrameMeasure) -> Chart? {
         guard report.drifts.contains(where: { $0.metric == measure.metric.id }) else { return nil }
-        let labels = Self.labels([measure.metric.weights] + report.content.systems.map(\.weights))
+        let labels = Self.labels([measure.metric.weights] + report.content.systems.map(\.namedWeights))
         let chart = DriftChart(measure, report, labels: labels)
         return Chart(chart, path: names.path("drift-" + measure.id))
     }
@@ -89,7 +89,7 @@ struct ChartSet {
     /// A heat map if two settings vary, and a curve if one ordered setting does.
     private mutating func overFactors(_ metric: MetricInfo) -> Chart? {
         let varied = report.design.variedSettings
-        let labels = Self.labels([metric.weights] + report.content.systems.map(\.weights))
+        let labels = Self.labels([metric.weights] + report.content.systems.map(\.namedWeights))
         if varied.count > 1,
             let map = FactorHeatMap(metric, rows: varied[0], columns: varied[1], report, labels: labels)
         {
@@ -123,7 +123,7 @@ struct ChartSet {
                 interceptError: value.limitError.map { $0 * scale })
         }
         guard !series.isEmpty else { return nil }
-        let labels = Self.labels([metric.weights] + found.map(\.system.weights))
+        let labels = Self.labels([metric.weights] + found.map(\.system.namedWeights))
         let hasLine = series.contains { $0.intercept != nil }
         let chart = ExtrapolationChart(
             title: "\(metric.title) and the number of videos",
@@ -153,7 +153,7 @@ struct ChartSet {
         let chart = CategoryChart(
             title: metric.title + " by category",
             subtitle: ChartSubtitle(
-                "means over videos", labels: Self.labels([metric.weights] + scored.map(\.weights))),
+                "means over videos", labels: Self.labels([metric.weights] + scored.map(\.namedWeights))),
             axisTitle: metric.titleWithUnit,
             description:
                 "Points: \(metric.title) of \(Phrase.quoted(scored.map(\.title))), by category and over all "
@@ -169,7 +169,7 @@ struct ChartSet {
         let first = curves[0]
         let systems = content.systems.filter { system in curves.contains { $0.system == system.id } }
         let used = content.curves.filter { $0.id == first.id }.map(\.weights)
-        let chart = DriftChart(curves, content, labels: Self.labels(used + systems.map(\.weights)))
+        let chart = DriftChart(curves, content, labels: Self.labels(used + systems.map(\.namedWeights)))
         return Chart(
             chart, path: names.path("curve-" + first.id),
             caption: "\(first.title): means over \(DriftChart.videos(curves.flatMap(\.counts))) per model.")

@@ -126,7 +126,7 @@ struct CostTradeOff {
                 y: (mean ?? .nan) * metric.scale)
         }
         let front = ParetoFront.places(points.map { (x: -$0.x, y: metric.sign * $0.y) })
-        let weights = ChartSet.labels([metric.weights] + entries.map(\.system.weights))
+        let weights = ChartSet.labels([metric.weights] + entries.map(\.system.namedWeights))
         let description =
             "Points: \(unit) per video, \(metric.title). "
             + points.map {

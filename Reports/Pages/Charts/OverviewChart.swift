@@ -102,7 +102,7 @@ extension OverviewChart {
         subtitle = ChartSubtitle(
             "Each row has its own scale; lines are \(report.confidence) confidence intervals"
                 + (noisy.isEmpty ? "" : "; without noisy metrics"),
-            labels: ChartSet.labels(content.metrics.map(\.weights) + content.systems.map(\.weights)))
+            labels: ChartSet.labels(content.metrics.map(\.weights) + content.systems.map(\.namedWeights)))
         description =
             "For every metric, the values of \(Phrase.quoted(ranked.map(content.title(of:)))) with their "
             + "intervals, better values to the right. The numbers are in the summary table."

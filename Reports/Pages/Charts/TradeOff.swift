@@ -80,7 +80,7 @@ struct TradeOff {
         let shapes = entries.compactMap { level($0, 1) }.uniqued()
         let places = [colours, shapes].map { Dictionary(uniqueKeysWithValues: zip($0, 0...)) }
         let labels = ChartSet.labels(
-            [motion.weights, consistency.weights] + entries.map(\.system.weights))
+            [motion.weights, consistency.weights] + entries.map(\.system.namedWeights))
         let legend = ChartSubtitle("the line is the Pareto front", labels: labels)
         let title = "\(consistency.title) against motion"
         let values = entries.map { entry in

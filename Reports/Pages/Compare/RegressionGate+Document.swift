@@ -5,26 +5,24 @@ extension RegressionGate {
     /// The conclusion and a table for each pair of models, short enough for a pull request.
     package var document: Document {
         let tables = checks.grouped { [$0.pair.system, $0.pair.baseline] }.map { Block.table(table(of: $0)) }
-        let notes = remarks + comparison.notices
+        let notes = remarks + comparison.notices + comparison.caveats
         return Document(
             [.paragraph([.strong(conclusion)])] + tables
                 + (notes.isEmpty ? [] : [.list(notes.map { [.text($0)] })]))
     }
 
     private func table(of checks: [Check]) -> Table {
-        let pair = checks[0].pair
-        let model = comparison.run.content.system(called: pair.system)
-        let baseline = comparison.baselineRun.content.system(called: pair.baseline)
+        let pair = comparison.shown(checks[0].pair)
         func row(_ check: Check, verdict: Assessment?) -> [Table.Cell] {
             let metric = check.metric
             let found = check.assessment
             return [
                 Table.Cell(metric.titleWithUnit),
                 Table.Cell(
-                    NumberFormat.cell(found?.mean, of: metric), weights: [model?.weights, metric.weights]),
+                    NumberFormat.cell(found?.mean, of: metric), weights: [metric.weights]),
                 Table.Cell(
                     NumberFormat.cell(found?.baselineMean, of: metric),
-                    weights: [baseline?.weights, metric.weights]),
+                    weights: [metric.weights]),
                 Table.Cell(NumberFormat.signed(found?.difference, of: metric)),
                 Table.Cell(NumberFormat.interval(found?.interval, of: metric)),
                 Table.Cell(check.samples.map(String.init) ?? NumberFormat.missing),

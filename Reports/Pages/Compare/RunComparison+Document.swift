@@ -10,11 +10,13 @@ extension RunComparison {
             [.paragraph([.text("Nothing was compared\(gaps.isEmpty ? ": \(reasonForNoFindings)" : "").")])]
         }
         let notices = unlikeScores + notices
+        let caveats = caveats
         return Document(
             [.heading(1, "Comparison of \(name(run)) with \(name(baselineRun))"), .paragraph([explanation])]
                 + (notices.isEmpty
                     ? []
                     : [.notice([.strong("The experiments differ. "), .text(notices.joined(separator: " "))])])
+                + (caveats.isEmpty ? [] : [.paragraph([.text(caveats.joined(separator: " "))])])
                 + (findings.isEmpty ? nothing() : pairs.flatMap(section)) + unpaired + provenance)
     }
 
@@ -47,10 +49,11 @@ extension RunComparison {
         let own = findings.filter { $0.system == pair.system && $0.baseline == pair.baseline }
         guard !own.isEmpty else { return [] }
         let metrics = run.content.metrics.filter { metric in own.contains { $0.metric == metric.id } }
-        var means = Table.numbers(pair.system, pair.baseline)
-        if pair.system == pair.baseline {
-            means = zip(Table.numbers("First", "Second"), ["First run", "Second run"]).map { $0.inCSV($1) }
-        }
+        let names = shown(pair)
+        let titles = names.system == names.baseline ? ["First", "Second"] : [names.system, names.baseline]
+        let inCSV =
+            pair.system == pair.baseline ? ["First run", "Second run"] : [pair.system, pair.baseline]
+        let means = zip(Table.numbers(titles), inCSV).map { $0.inCSV($1) }
         func table(
             csv: String, _ title: String, _ first: String, _ rows: [(String, PairedFinding, MetricInfo)]
         ) -> Block {
@@ -80,7 +83,7 @@ extension RunComparison {
         }
         return [
             .heading(
-                2, pair.system == pair.baseline ? pair.system : "\(pair.system) and \(pair.baseline)"),
+                2, [names.system, names.baseline].uniqued().joined(separator: " and ")),
             table(csv: "all-videos", "All videos.", "Metric", all),
         ] + totals(pair, means) + byCategory
     }
@@ -113,14 +116,12 @@ extension RunComparison {
     }
 
     private func cells(_ finding: PairedFinding, _ test: Assessment, _ metric: MetricInfo) -> [Table.Cell] {
-        func mean(_ value: Double, _ run: Report, _ title: String) -> Table.Cell {
-            let system = run.content.systems.first { $0.title == title }
-            return Table.Cell(
-                NumberFormat.cell(value, of: metric), weights: [system?.weights, metric.weights])
+        func mean(_ value: Double) -> Table.Cell {
+            Table.Cell(NumberFormat.cell(value, of: metric), weights: [metric.weights])
         }
         return [
-            mean(finding.mean, run, finding.system),
-            mean(finding.baselineMean, baselineRun, finding.baseline),
+            mean(finding.mean),
+            mean(finding.baselineMean),
             Table.Cell(
                 NumberFormat.signed(finding.difference, of: metric),
                 emphasis: test.verdict.isDifference ? .best : .none),

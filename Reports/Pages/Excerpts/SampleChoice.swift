@@ -152,7 +152,7 @@ package struct SampleChoice {
         if mixesSeeds { sentences.append("The \(context.noun)s have different seeds.") }
 
         let rankingWeights = roles.isEmpty ? [] : metrics.map(\.weights)
-        let weights = Provenance.warning(context.content.systems.map(\.weights)).map {
+        let weights = Provenance.warning(context.content.systems.map(\.namedWeights)).map {
             "Made with \($0.words)."
         }
         let ofRanking = Provenance.warning(rankingWeights).map { "Scored with \($0.words)." }

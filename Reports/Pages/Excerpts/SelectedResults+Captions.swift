@@ -30,7 +30,7 @@ extension SelectedResults {
         } else if let weights = table.weightWarnings {
             let hasQuotedRows = parts.contains { !$0.quoted.isEmpty }
             facts.append(
-                "Made with \(weights)\(hasQuotedRows ? ", so not comparable with quoted values" : "").")
+                "Scored with \(weights)\(hasQuotedRows ? ", so not comparable with quoted values" : "").")
         }
         if table.rows.joined().contains(where: { $0.remarks.count != nil }) {
             facts.append("(n=…): only so many videos have a value.")

@@ -221,7 +221,15 @@ extension CategoryResults {
         let alike = columns.filter {
             isOfOneModel || $0.metric == leading.metric && suite.haveSameBlock($0.system, leading.system)
         }
-        if isOfOneModel { return alike }
+        if isOfOneModel {
+            guard !hasFewCategories else { return alike }
+            // The table cannot be turned, so it keeps the metrics that matter most.
+            let wanted =
+                [leading.metric] + alike.filter { !$0.distinct.isEmpty }.map(\.metric)
+                + alike.map(\.metric).usualFirst
+            let fitting = wanted.uniqued().prefix(Self.mostColumns)
+            return alike.filter { fitting.contains($0.metric) }
+        }
         guard let first = leading.change else {
             let others = alike.filter { $0.metric != leading.metric || $0.system != leading.system }
             let omitted = others.dropFirst(Self.mostColumns - 1)
@@ -338,15 +346,33 @@ extension CategoryResults {
                 .paragraph(finding?.spans ?? [.text(conclusion(leading, ordered: ordered))]), .table(table),
             ]
         }
-        let distinct = shown.filter { !$0.distinct.isEmpty }.map { column in
-            "\(suite.name(column.metric)) in \(Phrase.list(column.distinct))"
+        let distinct = shown.filter { !$0.distinct.isEmpty }
+        guard !distinct.isEmpty else {
+            return [
+                .paragraph([.text("Even large gaps below may be chance: \(doubt)")]), .table(fitted(table)),
+            ]
         }
-        var verdict = "Even large gaps below may be chance: \(doubt)"
-        if !distinct.isEmpty {
-            verdict =
-                "Significantly different from the other categories: \(distinct.joined(separator: "; ")). The other rankings below may be chance."
+        let places = distinct.map { "\(suite.name($0.metric)) in \(Phrase.list($0.distinct))" }
+        let verdict =
+            "Significantly different from the other categories: \(places.joined(separator: "; ")). Other gaps below may be chance."
+        return [.paragraph([.text(verdict)]), .list(distinct.map(extremes)), .table(fitted(table))]
+    }
+
+    /// Whether a table of one model with a column for each category, and one for all, fits the page.
+    private var hasFewCategories: Bool { suite.content.suite.categories.count <= Self.mostColumns }
+
+    /// A table with more metrics than fit side by side is turned, so that the categories are its columns.
+    private func fitted(_ table: Table) -> Table {
+        let metricColumns = table.columns.count - 2
+        guard metricColumns > Self.mostColumns else { return table }
+        let categories = table.rows.map { $0[0].spans.map(\.plain).joined() }
+        let rows = table.columns.indices.dropFirst().map { column in
+            [Table.Cell(table.columns[column].title)] + table.rows.map { $0[column] }
         }
-        return [.paragraph([.text(verdict)]), .list(shown.map(extremes)), .table(table)]
+        return Table(
+            table.names, title: table.title, columns: Table.texts("Metric") + Table.numbers(categories),
+            rows: rows,
+            groupStarts: [1], note: table.note)
     }
 
     /// Where one model is strongest and weakest in a metric.

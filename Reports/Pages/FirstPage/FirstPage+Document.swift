@@ -59,7 +59,7 @@ extension FirstPage {
     }
 
     func document(chart: Chart?, animation: Animation?, links: Links) -> Document {
-        var blocks: [Block] = [.heading(1, title), .paragraph(Self.introduction(suites))]
+        var blocks: [Block] = [.heading(1, title), .paragraph(Self.opening(suites))]
         let opening = findings.filter { $0.part != .categories && !isBelowPaperTable($0) }
         if !opening.isEmpty { blocks.append(.list(opening.map(\.spans))) }
 

@@ -127,7 +127,11 @@ package struct FirstPage {
     package var mainEffects: [MainEffects] { requestedSuites.upToDate.compactMap(MainEffects.init) }
 
     /// Whether the page has a caveat among its first lines, or in the title of a metric.
-    static func isStatedElsewhere(_ caveat: Caveat) -> Bool { caveat.invalidates || caveat.kind == .noise }
+    static func isStatedElsewhere(_ caveat: Caveat) -> Bool {
+        // The number of samples leads the page. Only a changed mix of categories needs further words.
+        if case .found(.subset(_, _, let changesMix)) = caveat.kind { return changesMix != true }
+        return caveat.invalidates || caveat.isAboutStandIn || caveat.kind == .noise
+    }
 
     /// Those of the findings, then those that only a mark shows.
     package var claims: [Claim] {
@@ -189,22 +193,29 @@ package struct FirstPage {
         return first
     }
 
+    /// The first paragraph of the page: N, and what stands in for published models and networks.
+    static func opening(_ suites: [PageSuite]) -> [Span] {
+        let caveats = suites.caveats { !$0.isAboutStandIn }
+        return introduction(suites) + (caveats.isEmpty ? [] : [" ", .strong(caveats.joined(separator: " "))])
+    }
+
     /// N, and a warning about demo or random weights.
     static func introduction(_ suites: [PageSuite]) -> [Span] {
         let counts = suites.map(\.content.suite.samples).sorted()
         let samples = [counts[0], counts[counts.count - 1]].uniqued().map(String.init).joined(
             separator: " to ")
+        let trial = suites.map(\.content).trialPhrase.map { ", together \($0)" } ?? ""
         let size =
             suites.count == 1
-            ? suites[0].context.countPhraseInFull : "\(suites.count) test sets of N = \(samples) samples"
+            ? suites[0].context.countPhraseInFull
+            : "\(suites.count) test sets of N = \(samples) samples\(trial)"
         let used = suites.flatMap(\.content.usedWeights)
         let kinds = Provenance.warnings.filter(used.contains)
         guard !kinds.isEmpty else { return [.text(size + ".")] }
         let names = kinds.map { $0 == .synthetic && kinds.count > 1 ? "random synthetic weights" : $0.words }
         let start = Set(used.compactMap(\.self)).count > kinds.count ? "Partly made" : "Made"
-        var meaning =
+        let meaning =
             kinds == [.synthetic] ? "such numbers are meaningless." : "do not compare with published numbers."
-        if let limit = suites.compactMap(\.content.smallModelLimit).first { meaning += " " + limit }
         return [
             .text(size + ". "), .strong("\(start) with \(Phrase.list(names.reversed())):"),
             .text(" " + meaning),

@@ -144,10 +144,20 @@ extension PageSuite {
         // A blank model, say, has no test, so equivalence cannot be claimed for all.
         if questions.isEmpty { text = "The tested pairs are equivalent, but not every pair could be tested." }
         let isChoiceOfModel = factor.kind == .model && !isBlock
-        let title =
+        var title =
             isChoiceOfModel
             ? "Which \(context.noun) is better is undecided." : "\(subject(factor)): undecided."
+        if !equivalent.isEmpty, !questions.isEmpty {
+            let open = questions.map(\.metric)
+            title =
+                "\(subject(factor)): no practical difference in \(namesOrCount(equivalent))\(samples); "
+                + "\(namesOrCount(open)) \(open.count == 1 ? "is" : "are") undecided."
+        }
         return Finding(kind: .undecided, title: title, text: text, claims: claims)
+    }
+
+    private func namesOrCount(_ metrics: [MetricInfo]) -> String {
+        metrics.count > 3 ? "\(metrics.count) metrics" : names(metrics)
     }
 
     private struct Gap {

@@ -134,7 +134,7 @@ extension [PageSuite] {
     /// not judge them.
     var videosWithEvents: Finding? {
         var counts: [EventSummary.Count] = []
-        var kinds: [VideoEvent.Kind] = []
+        var kinds: [String] = []
         var examples: [String] = []
         for suite in self {
             // A model whose videos are nearly all blank or frozen has a line at the top.
@@ -145,32 +145,33 @@ extension [PageSuite] {
             guard let events = suite.context.report.events else { continue }
             counts += events.counts.filter { variants.contains($0.variant) }
             let found = events.found.filter { variants.contains($0.video.system) }
-            kinds += found.map(\.kind)
+            kinds += found.map(\.phrase)
 
             guard let event = found.grouped(by: \.video.system).max(by: { $0.count < $1.count })?.first else {
                 continue
             }
             let owner = suite.design.variants.count > 1 ? " of \(suite.labels[event.video.system])" : ""
             let testSet = suite.name.map { " in \($0)" } ?? ""
-            examples.append("\(suite.content.name(of: event.video))\(owner)\(testSet), frame \(event.frame)")
+            let frame = event.isZoom ? "" : ", frame \(event.frame)"
+            examples.append("\(suite.content.name(of: event.video))\(owner)\(testSet)\(frame)")
         }
         guard let example = examples.first else { return nil }
 
         let affected = counts.compactMap(\.affected).reduce(0, +)
         let videos = CountText.text(counts.map(\.inspected).reduce(0, +), "video")
         let byFrequency = kinds.grouped(by: \.self).sorted { $0.count > $1.count }
-        let phrases = Phrase.list(byFrequency.map(\.[0].phrase), last: affected == 1 ? "and" : "or")
+        let phrases = Phrase.list(byFrequency.map(\.[0]), last: affected == 1 ? "and" : "or")
         return Finding(
             kind: .events, title: "\(affected) of \(videos) \(affected == 1 ? "has" : "have") \(phrases)",
             text: "(\(kinds.count == 1 ? "" : "such as ")\(example)).")
     }
 }
 
-extension VideoEvent.Kind {
+extension EventSummary.Row {
     /// What a video has.
     fileprivate var phrase: String {
-        switch self {
-        case .freeze: "a freeze"
+        switch kind {
+        case .freeze: isZoom ? "only a steady zoom" : "a freeze"
         case .cut: "a scene cut"
         case .glitch: "a glitch"
         case .blank: "blank frames"
@@ -262,7 +263,8 @@ extension PageSuite {
 
     /// Noise raises the change of the pixels as motion does, so this cannot say which of the two is lower.
     private func lessChange(behind lead: Lead) -> String? {
-        guard lead.metric.favoursStaticVideos else { return nil }
+        // Flickering measures just that change, so a lead in it is no illusion.
+        guard lead.metric.favoursStaticVideos, !lead.metric.measuresPixelChange else { return nil }
         let movesAsMuch = context.scoredMetrics.filter(\.measuresMotion).contains { metric in
             test(lead.contrast, metric)?.excludesChange(withSign: -1) == true
         }

@@ -10,7 +10,7 @@ extension PageSuite {
 
     /// The end of a subtitle. A chart may be seen without its page.
     var chartLabels: [String] {
-        [name].compactMap(\.self) + ChartSet.labels(metrics.map(\.weights) + systems.map(\.weights))
+        [name].compactMap(\.self) + ChartSet.labels(metrics.map(\.weights) + systems.map(\.namedWeights))
     }
 
     /// Quality against cost, a curve over an ordered setting, the effects of the compared changes, the means of several models, or the drift of one.
@@ -200,7 +200,7 @@ extension PageSuite {
         let complete = ordered.filter { sample in columns.allSatisfy { videos[$0]?[sample] != nil } }
         let samples = complete.isEmpty ? ordered : complete
         guard !samples.isEmpty else { return nil }
-        let remark = Provenance.warning(systems.map(\.weights))?.words ?? ""
+        let remark = Provenance.warning(systems.map(\.namedWeights))?.words ?? ""
         let faulty = content.timelines.filter {
             columns.contains($0.video.system) && $0.events?.isEmpty == false
         }

@@ -287,3 +287,13 @@ extension ReproducedTable.Row {
         return (printed > published ? "+" : "") + text(printed - published)
     }
 }
+
+extension ScoreFact.Kind {
+    /// Whether a page that compares with the paper says it among the reasons against that comparison.
+    fileprivate var isSaidByComparability: Bool {
+        switch self {
+        case .alteredDataset, .otherReferenceSize, .subset: true
+        default: false
+        }
+    }
+}

@@ -10,7 +10,6 @@ struct SetUp {
     private let command: String
 
     private static let mostEntries = 12
-    private static let mostNotes = 3
     /// In characters. Longer ones, which list many folders, are only in the details.
     private static let longestCommand = 400
 
@@ -31,7 +30,7 @@ struct SetUp {
         let facts: KeyValuePairs = [
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
-            "Videos": videos, "Reference clips": referenceClips, "Cost": costs,
+            "Videos": videos, "Metrics": omissions, "Reference clips": referenceClips, "Cost": costs,
             "Tests": tests,
             "Weight checks": suites.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
             "Device checks": suites.flatMap { $0.content.provenance.deviceChecks ?? [] }.summary,
@@ -40,9 +39,9 @@ struct SetUp {
             [Span.strong($0 + ":"), .text(" \($1).".withSingleFullStops)]
         }
         let files =
-            [Span.reference("Intervals, tests, costs and provenance", to: links.details)]
+            [Span.reference("Intervals, tests, costs, notes and provenance", to: links.details)]
             + links.files.flatMap { [Span.text(" · "), $0] }
-        return [.heading(2, "Set-up"), .list([data(links)] + items)] + notes
+        return [.heading(2, "Set-up"), .list([data(links)] + items)]
             + (command.isEmpty || command.count > Self.longestCommand ? [] : [.literal(command)])
             + (links.isStandalone ? [] : [.paragraph(files)])
     }
@@ -51,7 +50,7 @@ struct SetUp {
     private static func isWorthNaming(_ row: SettingsSummary.Row) -> Bool {
         // The page begins with a warning about such weights.
         if row.name == VariantSetting.weights,
-            Provenance.warnings.map(\.rawValue).contains(row.values[0].text)
+            (Provenance.warnings.map(\.rawValue) + [StandInModel.small.rawValue]).contains(row.values[0].text)
         {
             return false
         }
@@ -80,6 +79,10 @@ struct SetUp {
 
     private func place(_ suite: PageSuite) -> String { suite.name.map { " in \($0)" } ?? "" }
 
+    private var omissions: String {
+        listed(suites.flatMap { suite in suite.content.omissions.map { $0 + place(suite) } })
+    }
+
     private var referenceClips: String {
         listed(suites.flatMap { suite in suite.content.referenceCuts.map { $0 + place(suite) } })
     }
@@ -106,7 +109,10 @@ struct SetUp {
                 !suite.context.scoredMetrics.contains($0) && !suite.content.leftOutDefaults.contains($0.id)
             }
         }
-        let unscored = absent.isEmpty ? [] : ["no values for \(Phrase.names(absent.uniqued(by: \.id)))"]
+        let unscored = absent.uniqued(by: \.id).grouped { $0.unavailable == nil }.map { metrics in
+            "no values for \(Phrase.names(metrics))"
+                + (metrics[0].unavailable == nil ? "" : " (weights missing)")
+        }
         let hasFailedSets = suites.flatMap(\.content.setGaps).contains(where: \.isFailure)
         let forms = suites.flatMap(\.content.videoForms).uniqued()
         let form = forms.isEmpty ? [] : [Phrase.list(forms, atMost: 3, of: "format")]
@@ -129,19 +135,5 @@ struct SetUp {
         return
             "\(method) by sample and seed. The chance of any false difference, over all \(scope), is at most "
             + "\(NumberFormat.short(100 * Comparison.level)) %"
-    }
-
-    private var notes: [Block] {
-        var all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
-        let said = suites.flatMap(\.content.facts).filter {
-            $0.kind.isSaidByCaveat || isOfPaper && $0.kind.isSaidByComparability
-        }
-        all.removeAll(where: said.compactMap(\.note).contains)
-        var texts = all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 60) }
-        if all.count > Self.mostNotes {
-            texts.append("The details have \(CountText.text(all.count - Self.mostNotes, "more note"))")
-        }
-        guard !texts.isEmpty else { return [] }
-        return [.paragraph([.strong("Notes:")]), .list(texts.map { [.text("\($0).".withSingleFullStops)] })]
     }
 }

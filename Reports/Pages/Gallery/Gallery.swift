@@ -66,10 +66,7 @@ extension Gallery {
         let metrics = content.metrics.filter { scored.contains($0.id) }
         let categories = content.suite.categories.map(\.name)
         // A warning that all numbers share stands at the top of the page.
-        let kinds = systems.flatMap { system in
-            metrics.filter { system.weights != nil || $0.weights != nil }
-                .map { Provenance.warning([system.weights, $0.weights]) }
-        }
+        let kinds = metrics.compactMap(\.weights).map { Provenance.warning([$0]) }
         let isMixed = Set(kinds).count > 1
         let timelines = Dictionary(content.timelines.map { ($0.video, $0) }) { first, _ in first }
         let measures = metrics.map { metric in report.frameMeasures.first { $0.metric.id == metric.id } }
@@ -85,7 +82,7 @@ extension Gallery {
                 "system": place, "seed": clip.seed.map { "\($0)" }, "path": HTMLText.address(clip.path),
                 "values": metrics.map { metric in own.first { $0.metric == metric.id }?.value },
                 "marks": metrics.map {
-                    isMixed ? Provenance.warning([systems[place].weights, $0.weights])?.mark ?? "" : ""
+                    isMixed ? Provenance.warning([$0.weights])?.mark ?? "" : ""
                 },
                 "loss": worstCases.losses[video].map { ($0.deviations * 1000).rounded() / 1000 },
                 "timeline": timelines[video].map { GalleryTimeline($0, measures: measures) },

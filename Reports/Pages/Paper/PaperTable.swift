@@ -212,7 +212,7 @@ extension PaperTable {
                 var cell = Table.Cell($0.text)
                 if isRanked($0) { marks?.mark(&cell, of: $0.member.system.id) }
                 cell.remarks.margin = style.hasIntervals ? $0.margin : nil
-                cell.remarks.weights = [$0.member.system.weights, $0.metric.weights].compactMap(\.self)
+                cell.remarks.weights = [$0.metric.weights].compactMap(\.self)
                 cell.remarks.count = $0.result.lacksVideos ? $0.result.videos : nil
                 return cell
             }
@@ -392,7 +392,7 @@ struct PaperRow {
     var source: String {
         members.map { member in
             let content = member.run.content
-            let weights = Provenance.warning([member.system.weights] + content.metrics.map(\.weights))
+            let weights = Provenance.warning([member.system.namedWeights] + content.metrics.map(\.weights))
             return "\(content.suite.title), N = \(member.videos)"
                 + (weights.map { ", \($0.words)" } ?? "")
         }.joined(separator: "; ")

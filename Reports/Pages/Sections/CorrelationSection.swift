@@ -63,7 +63,7 @@ struct VarianceSection: ReportSection {
             func deviation(_ value: Double) -> Table.Cell {
                 Table.Cell(
                     NumberFormat.fixed(value, decimals: metric.decimals + 1, scale: metric.scale),
-                    weights: [system.weights, metric.weights])
+                    weights: [metric.weights])
             }
             let split = scatter.split
             return [

@@ -18,7 +18,7 @@ struct SampleSection: ReportSection {
     var blocks: [Block] {
         guard !content.pictures.isEmpty else { return [] }
         let weights = Provenance.warnings.compactMap { weights -> String? in
-            let titles = content.systems.filter { $0.weights == weights }.map(\.title)
+            let titles = content.systems.filter { $0.namedWeights == weights }.map(\.title)
             // The top of the report says what holds for all.
             return titles.isEmpty || titles.count == content.systems.count(where: \.competes)
                 ? nil : "Made with \(weights.words): \(Phrase.quoted(titles))."
@@ -83,14 +83,16 @@ struct DistributionSection: ReportSection {
         table.add(notes: reasons)
         table.scope.metrics = [metric.id]
         return [.heading(3, metric.title), .table(table.explained(report.emphasisRule))]
-            + warnings(found.map { ($0.title, $1.result.cautions) })
+            + warnings(found.map { ($0, $1.result.cautions) })
             + figure(charts.extrapolations[metric.id])
     }
 
     /// Every warning once, behind the sets that it is about.
-    private func warnings(_ found: [(title: String, cautions: [SetValue.Caution])]) -> [Block] {
+    private func warnings(_ found: [(system: System, cautions: [SetValue.Caution])]) -> [Block] {
         let all = found.flatMap { set in
-            set.cautions.map { (subject: $0.subject ?? set.title, matter: $0.matter) }
+            set.cautions.map {
+                (subject: $0.subject.map(set.system.shown) ?? set.system.title, matter: $0.matter)
+            }
         }
         return all.grouped(by: \.matter).map { alike in
             let subjects = Phrase.quoted(alike.map(\.subject).uniqued())

@@ -272,7 +272,7 @@ extension FactorSection {
                     let verdict = isFlattered ? Span.text(found.span.plain) : found.span
                     return Table.Cell(
                         [.text(NumberFormat.signed(found.difference, of: metric) + " "), verdict],
-                        weights: [baseline?.weights, metric.weights])
+                        weights: [metric.weights])
                 }
         }
         let legend = VerdictLegend(tests, of: content, metrics: metrics)

@@ -25,15 +25,7 @@ struct SummarySection: ReportSection {
 
     var weightsNotice: [Block] {
         let label = content.weightsLabel
-        guard !label.isEmpty else { return [] }
-        var limits = ""
-        if content.systems.contains(where: \.isToyModel), !DemoSuites.ids.contains(content.suite.id) {
-            limits +=
-                " The demo model was trained on toy clips and only suits toy images: it turns photos into toy "
-                + "scenes within a few frames. The weights “small” keep them."
-        }
-        if let limit = content.smallModelLimit { limits += " " + limit }
-        return [.notice(label + [.text(limits)])]
+        return label.isEmpty ? [] : [.notice(label)]
     }
 
     /// The table that answers first: a row for each metric, by family, and a column for each system.
@@ -124,12 +116,16 @@ struct SubjectSection: ReportSection {
             ])
         ] + (files.isEmpty ? [] : [.list(files)])
             + (content.suite.reading.map { [.paragraph([.text($0)])] } ?? [])
-            + (content.notes.isEmpty
-                ? []
-                : [
-                    .paragraph([.strong("These affect the numbers:")]),
-                    .list(content.notes.map { [.text($0 + ".")] }),
-                ])
+            + noteBlocks
+    }
+
+    private var noteBlocks: [Block] {
+        func list(_ title: String, _ notes: [Note]) -> [Block] {
+            notes.isEmpty ? [] : [.paragraph([.strong(title)]), .list(notes.texts.map { [.text($0 + ".")] })]
+        }
+        let notes = content.typedNotes
+        return list("These affect the numbers:", notes.filter { $0.fact != nil })
+            + list("Further notes:", notes.filter { $0.fact == nil })
     }
 }
 
@@ -191,7 +187,7 @@ struct IntervalSection: ReportSection {
         var table = bySystem(names, metrics) { metric, system in
             let mean = context.group(system, metric)?.termWeightedMean
             return mean.map {
-                Table.Cell(NumberFormat.cell($0, of: metric), weights: [system.weights, metric.weights])
+                Table.Cell(NumberFormat.cell($0, of: metric), weights: [metric.weights])
             }
                 ?? Table.Cell(NumberFormat.missing)
         }

@@ -81,8 +81,7 @@ struct TotalsSection: ReportSection {
                     + VBenchTotals.Part.allCases.map { part in
                         cell(
                             totals[part],
-                            weights: weights
-                                + content.systems.filter { $0.id == totals.system }.map(\.weights))
+                            weights: weights)
                     }
             },
             note: found.filter { !$0.missing.isEmpty }.map { totals in

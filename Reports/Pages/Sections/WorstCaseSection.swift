@@ -53,7 +53,7 @@ struct WorstCaseSection: ReportSection {
             let worstFirst = byName.sorted { metric.sign * ($0.value ?? 0) < metric.sign * ($1.value ?? 0) }
             for score in worstFirst.prefix(max(2, Self.lowestScores / metrics.count)) {
                 let numbers = [score.value, context.group(model, metric)?.summary.mean].map {
-                    Table.Cell(NumberFormat.cell($0, of: metric), weights: [model.weights, metric.weights])
+                    Table.Cell(NumberFormat.cell($0, of: metric), weights: [metric.weights])
                 }
                 let events = content.timelines.first { $0.video == score.video }?.events ?? []
                 let frame = report.worstCases.worstFrame(of: score.video, in: metric.id)
@@ -99,14 +99,13 @@ struct WorstCaseSection: ReportSection {
     }
 
     private func lossCells(_ worst: WorstCase) -> [Table.Cell] {
-        guard let loss = worst.loss, var metric = content.metrics.first(where: { $0.id == loss.metric }),
-            let system = context.systemsByID[worst.video.system]
+        guard let loss = worst.loss, var metric = content.metrics.first(where: { $0.id == loss.metric })
         else { return [Table.Cell](repeating: Table.Cell(NumberFormat.missing), count: 3) }
         metric.decimals = report.videoDecimals[metric.id] ?? metric.decimals
         let difference = NumberFormat.signed(loss.value - loss.baselineValue, of: metric)
         return [
             Table.Cell(content.title(of: loss.baseline)), Table.Cell(metric.titleWithUnit),
-            Table.Cell(difference, weights: [system.weights, metric.weights]),
+            Table.Cell(difference, weights: [metric.weights]),
         ]
     }
 

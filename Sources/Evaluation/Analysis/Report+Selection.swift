@@ -83,8 +83,8 @@ extension ReportContent {
     /// The selected part, under the names that tables show.
     func showing(_ selection: Selection) -> ReportContent {
         var content = self
-        content.systems = selection.chosen(systems.withShortTitles, by: \.id).map {
-            $0.renamed(by: selection.names)
+        content.systems = selection.chosen(systems.withLabels, by: \.id).map {
+            $0.renamed(by: selection.names).withShownTitle
         }
         content.suite.title = selection.names.suite ?? suite.title
         content.chosenCategories = chosenCategories.map(selection.title)

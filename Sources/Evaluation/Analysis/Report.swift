@@ -173,6 +173,7 @@ public struct Report: Sendable {
     package var titled: Report {
         var report = self
         report.content = shown
+        report.shownDesign = design.withShownNames(of: content.systems)
         let whole = withAllVariants
         for (place, metric) in content.metrics.enumerated() {
             report.videoDecimals[metric.id] = metric.decimals
@@ -182,6 +183,9 @@ public struct Report: Sendable {
         if selection.metrics == nil { report.content = report.content.withCarriedMetricsLast }
         return report
     }
+
+    /// The name under which the system with a title is shown.
+    package func shownName(_ title: String) -> String { content.system(called: title)?.shown(title) ?? title }
 
     /// Says which models were not scored alike.
     package var unlikeScores: [String] { UnlikeScores.sentences(unlike, among: content.metrics) }

@@ -128,21 +128,14 @@ extension ReportContent {
         reference = contents.lazy.compactMap(\.reference).first
         referenceHash = contents.lazy.compactMap(\.referenceHash).first
         referenceCuts = contents.flatMap(\.referenceCuts).uniqued()
-        facts = contents.flatMap { content in
-            // What holds for all variants of one run does not hold for those of the others.
-            content.facts.map { fact in
-                var fact = fact
-                if fact.variants.isEmpty { fact.variants = content.systems.map(\.id) }
-                return fact
-            }
-        }.uniqued()
         hasOtherReferences = contents.contains(where: \.hasOtherReferences)
         for content in contents { pixelStorage.merge(content.pixelStorage) { first, _ in first } }
-        notes = contents.flatMap(\.notes).uniqued()
+        takeNotes(of: contents)
+        omissions = contents.flatMap(\.omissions).uniqued()
         if Set(contents.map { ($0.margins ?? Margins()).text }).count > 1 {
             margins = nil
-            notes.append(
-                "The experiments have different margins, so the default is used; choose one with --margin")
+            let conflict = "the experiments have different margins, so the default is used"
+            add([.changingAll("\(conflict.withCapital); choose one with --margin", brief: conflict)])
         }
         let haveSameFiles = contents.allSatisfy { $0.files == files }
         files = contents.flatMap { content in
@@ -204,7 +197,9 @@ extension ReportContent {
         return contents.map { content in
             let ids = content.addedDefaults.filter { conflicting[$0] != nil }
             var rest = content.removing(metrics: Set(ids))
-            rest.notes += ids.map { "\($0) is left out, because the experiments computed it differently" }
+            let omissions = ids.map { "\($0) is left out, because the experiments computed it differently" }
+            rest.add(omissions.map(Note.routine))
+            rest.omissions += omissions
             return rest
         }
     }

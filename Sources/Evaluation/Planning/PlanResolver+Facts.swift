@@ -43,8 +43,8 @@ extension PlanResolver {
         for alike in models.grouped(by: \.abilities?.frameStride) {
             guard let stride = alike[0].abilities?.frameStride, stride != Double(prescribed) else { continue }
             let kind = ScoreFact.Kind.otherStride(stride)
-            let owners =
-                alike.count < models.count ? " of \(PlanWarnings.listed(alike.map(\.system.title)))" : ""
+            let titles = alike.map(\.system.withShownTitle.title)
+            let owners = alike.count < models.count ? " of \(PlanWarnings.listed(titles))" : ""
             let note = "the protocol cuts at stride \(prescribed), but \(kind.text(owners: owners))"
             facts.append(ScoreFact(kind, variants: alike.map(\.system.id), metrics: metrics, note: note))
         }

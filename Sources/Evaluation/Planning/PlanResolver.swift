@@ -60,9 +60,19 @@ public struct PlanResolver: Sendable {
             let plan = try plan(of: suite, sources, clips, features, configuration)
             return try resolved(plan, sources, members, clips, features, configuration)
         }
-        let metrics = sources.selection.metrics
-        if configuration.addsMainMetrics { return try withMainMetrics(beside: metrics, plan: completed) }
-        return try withChosenMetrics(metrics, names: configuration.metrics ?? [], plan: completed)
+        let result = try withMetrics(
+            sources.selection.metrics, of: configuration, Draft(features: features, complete: completed))
+        try result.plan.requireOneStride()
+        return result
+    }
+
+    private func withMetrics(_ metrics: [any Metric], of configuration: RunConfiguration, _ draft: Draft)
+        throws -> ResolvedPlan
+    {
+        if let names = configuration.metrics { return try withChosenMetrics(metrics, names: names, draft) }
+        if configuration.addsMainMetrics { return try withMainMetrics(beside: metrics, draft) }
+        return try configuration.untilDecided.isEmpty
+            ? withMetricsOfSuite(metrics, draft) : draft.complete(metrics)
     }
 
     private func members(of sources: RunSources, for systems: [PlannedSystem]) throws -> [SampleRecord] {
@@ -94,12 +104,13 @@ public struct PlanResolver: Sendable {
         for option in sources.generators?.unusedOptions ?? [] { plan.removeFromCommand(option) }
 
         plan.files = sources.files
-        for note in sources.selection.notes + (clips.pairs?.notes ?? []) { plan.files?.note(note) }
+        let matching = (clips.pairs?.notes ?? []).map(Note.routine)
+        for note in sources.selection.notes + matching { plan.files?.note(note) }
         if let summary = sources.matchSummary { plan.files?.replaceExplanations(with: summary) }
         try addFacts(to: &plan, sources, clips)
         let notes = sources.notes + clips.variants.notes
-        plan.findings.designNotes = notes
-        plan.findings.notices = try versionNotices(for: sources.suite) + notes
+        plan.findings.add(designNotes: notes)
+        plan.findings.notices = try versionNotices(for: sources.suite) + notes.texts
 
         if columns.contains(where: \.readsImageWindow) {
             let windows = try clips.findImageWindows()
@@ -131,9 +142,15 @@ public struct PlanResolver: Sendable {
             plan: plan, suite: sources.suite, members: members, sources: clips.variants.systems,
             metrics: available, features: features, encoding: configuration.encoding,
             reference: reference.source)
-        resolved.settingWarnings = (sources.generators?.warnings ?? []) + resolved.programWarnings
+        resolved.settingWarnings =
+            (sources.generators?.warnings ?? []) + resolved.programWarnings + clips.frames.unusedOptions
+            + FrameOptionEffects(plan).unused
         resolved.clipWarnings = sources.warnings + (referenceClips?.warnings ?? []) + plan.avoidableFacts
-        resolved.hasOnlyShortReferences = referenceClips?.hasOnlyShortVideos ?? false
+        resolved.hasShortReferences = referenceClips?.hasShortVideos ?? false
+        if let referenceClips, referenceClips.hasOnlyShortVideos {
+            let advice = referenceClips.adviceOnShortVideos.map { "; \($0)" } ?? ""
+            resolved.referenceObstacle = "the reference videos are too short" + advice
+        }
         resolved.videoTable = sources.finished.selected
         resolved.pairs = clips.pairs
         resolved.matchPairs = clips.matchPairs
@@ -150,7 +167,7 @@ public struct PlanResolver: Sendable {
     }
 
     /// The metric as a column; without its weights, the reason and the remedy.
-    private static func column(_ metric: any Metric, _ features: FeatureExtractors) throws -> MetricInfo {
+    static func column(_ metric: any Metric, _ features: FeatureExtractors) throws -> MetricInfo {
         var column = metric.descriptor.info
         column.describesSets = metric is any SetMetric
         column.inputs = metric.descriptor.inputs.isEmpty ? nil : metric.descriptor.inputs

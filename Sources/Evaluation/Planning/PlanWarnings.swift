@@ -78,11 +78,7 @@ package struct PlanWarnings {
             guard let gap = metric.unavailable, gap.cause == .otherWeights else { return nil }
             return Problem(metric: metric.id, text: "will not be computed: \(gap.reason) \(gap.remedy)")
         }
-        let ids = absent.filter { $0.unavailable?.cause != .otherWeights }.map(\.id)
-        guard !ids.isEmpty else { return Self.sentences(misfits) }
-        return Self.sentences(misfits) + [
-            Notice("\(ids.joined(separator: ", ")) will not be computed: weights are missing")
-        ]
+        return Self.sentences(misfits) + [Notice(missingWeightsOf: absent)].compactMap(\.self)
     }
 
     private func missingInputs(of metric: MetricInfo) -> [Problem] {

@@ -200,8 +200,10 @@ public struct ResolvedPlan: Sendable {
     package var settingWarnings: [String] = []
     /// Whether the user chose the metrics, instead of taking the suite's.
     package var areMetricsChosen = false
-    /// Whether no real video is long enough for the reference clips of some variant.
-    var hasOnlyShortReferences = false
+    /// Set if no real video is long enough for the reference clips of some variant. It says so, with advice if there is any.
+    var referenceObstacle: String?
+    /// Whether some of them are too short, which a warning says before the first video.
+    package var hasShortReferences = false
     /// Whether the user said that there are no input images.
     package var excludesImages = false
     /// How `Runner` records the plan when a program runs it by itself. The plans of a `Sweep` belong to one experiment.

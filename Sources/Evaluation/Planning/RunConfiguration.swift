@@ -168,6 +168,26 @@ public struct ChosenGenerator: Sendable, Hashable {
     }
 }
 
+extension ChosenGenerator {
+    /// The name of the built-in model that only moves the camera.
+    package static let smallModel = "small"
+
+    /// That model is ConsistI2V's code with weights of its own, which leave the metrics' networks as they are.
+    package static func small(place: Place? = nil) -> ChosenGenerator {
+        ChosenGenerator(ConsistI2VGenerator.id, weights: smallModel, place: place)
+    }
+
+    /// Alone, the small model is stored as `ConsistI2V`, like the videos of `--generator-weights small`. Beside that model, it needs
+    /// another name.
+    package func named(beside all: [ChosenGenerator]) -> ChosenGenerator {
+        let hasNamesake = all.contains { $0.id == id && $0.name == nil && $0.weights == nil }
+        guard weights == Self.smallModel, name == nil, hasNamesake else { return self }
+        var named = self
+        named.name = "small model"
+        return named
+    }
+}
+
 extension ChosenGenerator: ExpressibleByStringLiteral {
     public init(stringLiteral id: String) { self.init(id) }
 }

@@ -20,8 +20,8 @@ package struct SampleGrouping {
 
     /// The group of each sample that is not alone.
     package private(set) var groups: [String: String] = [:]
-    /// What was decided, without full stops.
-    package var notes: [String] = []
+    /// What was decided.
+    package var notes: [Note] = []
 
     package static let stoppingNote =
         "early stopping ignores the groups, so its verdicts hold for this test set only"
@@ -42,16 +42,18 @@ package struct SampleGrouping {
                 used.append(source.name)
             } else {
                 notes.append(
-                    "by \(source.name), the \(samples.count) samples form only \(CountText.text(count(joined), "group")), "
-                        + "and a test needs \(needed); intervals and tests ignore this grouping, so they say nothing about other \(source.name)s"
-                )
+                    .changingAll(
+                        "by \(source.name), the \(samples.count) samples form only \(CountText.text(count(joined), "group")), "
+                            + "and a test needs \(needed); intervals and tests ignore this grouping, so they say nothing about other \(source.name)s",
+                        brief: "intervals and tests ignore that samples share their \(source.name)"))
             }
         }
         guard !used.isEmpty else { return }
 
         notes.append(
-            "samples with the same \(used.joined(separator: " or ")) are resampled together: "
-                + "\(samples.count) samples form \(count(groups)) independent groups")
+            .routine(
+                "samples with the same \(used.joined(separator: " or ")) are resampled together: "
+                    + "\(samples.count) samples form \(count(groups)) independent groups"))
     }
 
     private static func sources(of samples: [SampleRecord], _ declared: (String) -> String?) -> [Source] {

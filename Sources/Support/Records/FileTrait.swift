@@ -26,6 +26,23 @@ extension FileTrait: CustomStringConvertible {
     }
 }
 
+extension FileTrait {
+    private static let layoutPrefix = "array read as "
+
+    /// Says in which order the axes of an array were read, such as `T×H×W×C`.
+    package static func arrayLayout(_ axes: String) -> FileTrait { .other(layoutPrefix + axes) }
+
+    /// Whether it only says how a file was read, and leaves the meaning of its scores as it is.
+    package var isRoutine: Bool {
+        switch self {
+        case .setOfImages, .unitRange, .signedRange: true
+        case .variableFrameRate, .whiteTransparency, .droppedTransparency: false
+        // The enum is released and can gain no case, so a layout is stored as its words.
+        case .other(let text): text.hasPrefix(Self.layoutPrefix)
+        }
+    }
+}
+
 extension FileTrait: ExpressibleByStringInterpolation {
     public init(stringLiteral text: String) { self = .other(text) }
 }

@@ -42,7 +42,10 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     }
 
     /// The options that give this selection, such as `--fps 32 --crop right`. Keys of scores contain this text.
-    package var text: String {
+    package var text: String { options.map { "\($0.option.flag) \($0.value)" }.joined(separator: " ") }
+
+    /// The options that are set.
+    package var options: [(option: FrameOptions.Option, value: String)] {
         let values: KeyValuePairs<FrameOptions.Option, String?> = [
             .fps: rate.map(Self.text), .crop: crop?.description, .align: alignment?.rawValue,
             .referenceOffset: offset.map(String.init),
@@ -51,8 +54,7 @@ package struct FrameSelection: Sendable, Hashable, Codable {
             .referenceFPS: referenceRate.map(Self.text), .referenceCrop: referenceCrop?.description,
             .referenceStride: referenceStride.map(Self.text), .referenceFit: referenceFit?.rawValue,
         ]
-        return values.compactMap { option, value in value.map { "\(option.flag) \($0)" } }
-            .joined(separator: " ")
+        return values.compactMap { option, value in value.map { (option, $0) } }
     }
 
     private static func text(_ number: Double) -> String {

@@ -220,9 +220,6 @@ extension System {
     /// Whether it is tested and ranked. Real videos and controls are shown for orientation only.
     package var competes: Bool { isReal != true && isControl != true }
 
-    /// Whether its generator knows only the toy scenes of the demo.
-    package var isToyModel: Bool { weights == .demo && isSmallModel != true }
-
     /// The last part of the folder's path.
     public var folderName: String? { folder?.split(separator: "/").last.map(String.init) }
 

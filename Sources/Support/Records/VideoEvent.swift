@@ -22,6 +22,10 @@ package struct VideoEvent: Sendable, Hashable, Codable {
     package var lastFrame: Int
     /// For a freeze and for blank frames, the duration in seconds. For the others, the change in 8-bit pixel values.
     package var strength: Double
+    /// Whether a freeze is a steady zoom into one image. It is not stored, because it follows from the video's motion.
+    package var isZoom = false
+
+    private enum CodingKeys: String, CodingKey { case kind, frame, lastFrame, strength }
 
     package init(_ kind: Kind, frames: ClosedRange<Int>, strength: Double) {
         self.kind = kind
@@ -34,7 +38,8 @@ package struct VideoEvent: Sendable, Hashable, Codable {
 
     /// `cut at frame 11`, `freeze in frames 9–15`.
     package var text: String {
-        kind.title + (frame == lastFrame ? " at frame \(frame)" : " in frames \(frame)–\(lastFrame)")
+        if isZoom { return "only a steady zoom" }
+        return kind.title + (frame == lastFrame ? " at frame \(frame)" : " in frames \(frame)–\(lastFrame)")
     }
 }
 

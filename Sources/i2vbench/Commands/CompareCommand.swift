@@ -238,7 +238,7 @@ struct CompareCommand: ExampleCommand {
                 + "\n"
         }
         return
-            (tables + gate.comparison.notices
+            (tables + gate.comparison.notices + gate.comparison.caveats.map(\.withoutControlCharacters)
             + (gate.remarks + [gate.conclusion]).map(\.withoutControlCharacters)).joined(separator: "\n")
     }
 
@@ -246,7 +246,7 @@ struct CompareCommand: ExampleCommand {
         of pair: RunComparison.Pair, in comparison: RunComparison, _ first: String, _ second: String
     ) -> String {
         func name(_ model: String, _ run: Report) -> String {
-            model + (run.content.provenance.reference.map { " (\($0))" } ?? "")
+            run.shownName(model) + (run.content.provenance.reference.map { " (\($0))" } ?? "")
         }
         return
             "\(first): \(name(pair.system, comparison.run)); \(second): \(name(pair.baseline, comparison.baselineRun))"
@@ -284,7 +284,8 @@ struct CompareCommand: ExampleCommand {
             ? [comparison.reasonForNoFindings] : []
         return
             (tables + comparison.legend + nothing
-            + (comparison.unlikeScores + comparison.unpairedModels).map(\.withoutControlCharacters)
+            + (comparison.caveats + comparison.unlikeScores + comparison.unpairedModels).map(
+                \.withoutControlCharacters)
             + comparison.notices
             + comparison.apart.map { "not compared: \($0.system) and \($0.baseline): \($0.reason)" }
             + comparison.gaps.map { "not compared: \($0.metric): \($0.reason)" })

@@ -33,8 +33,11 @@ struct GenerateCommand: ExampleCommand {
     @Option(help: "Text prompt; optional for some models.")
     var prompt: String?
 
-    @Option(help: "Id of the model; see `i2vbench list generators`.")
-    var generator = ConsistI2VGenerator.id
+    @Option(name: .model, help: "small, or the id of a model; see `i2vbench list generators`.")
+    var model = ConsistI2VGenerator.id
+
+    private var isSmall: Bool { model == ChosenGenerator.smallModel }
+    private var generator: String { isSmall ? ConsistI2VGenerator.id : model }
 
     @Option(help: "Negative prompt.")
     var negativePrompt = ""
@@ -84,6 +87,8 @@ struct GenerateCommand: ExampleCommand {
         try require(
             image != nil || generatesFirstFrame || hasLayoutVideo,
             "--image is missing. Give an image, a --layout-video, or --first-frame generate.")
+        try require(
+            !isSmall || weights == "official", "--model small has its own weights; leave out --weights.")
         try require(!generatesFirstFrame || prompt != nil, "--first-frame generate needs a --prompt.")
         try require(
             !generatesFirstFrame || image == nil, "--image cannot be combined with --first-frame generate.")
@@ -120,7 +125,7 @@ struct GenerateCommand: ExampleCommand {
         if seconds > PlanText.longWork {
             messages.note("generating takes about \(ProgressReporter.duration(seconds)) on this machine")
         }
-        let smallModel = generator == ConsistI2VGenerator.id ? "--weights small" : nil
+        let smallModel = generator == ConsistI2VGenerator.id ? "--model small" : nil
         if computing.device == .cpu,
             let advice = PlanText.gpuAdvice(secondsOnCPU: seconds, smallModel: smallModel)
         {
@@ -139,7 +144,8 @@ struct GenerateCommand: ExampleCommand {
         var options = sampling.values
         if image == nil, !generatesFirstFrame { options["layout-first-frame"] = .flag(true) }
         let setup = GeneratorSetup(
-            weights: WeightChoice(weights), locator: .standard, size: size, options: options,
+            weights: WeightChoice(isSmall ? ChosenGenerator.smallModel : weights), locator: .standard,
+            size: size, options: options,
             batch: sharing.batch)
         // An image that cannot be read is reported before gigabytes are downloaded.
         let firstFrame = try image.map { path in

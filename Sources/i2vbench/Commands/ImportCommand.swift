@@ -10,7 +10,7 @@ struct ImportCommand: ExampleCommand {
         discussion: """
             Videos are matched to samples by a manifest (columns sample, video and optionally seed), by \
             the sample's id (ID.mp4, ID-0.mp4, ID-seed0.mp4), or by VBench's names (PROMPT-0.mp4). Then \
-            `i2vbench run SUITE --systems NAME` scores them. Add --generator none there to score only \
+            `i2vbench run SUITE --systems NAME` scores them. Add --model none there to score only \
             imported models.
 
             `i2vbench suite export` writes the input images and prompts that the model needs. A warning names \
@@ -30,7 +30,7 @@ struct ImportCommand: ExampleCommand {
         cp -R my-videos seine-videos
         i2vbench import SEINE seine-videos --suite my-videos
         i2vbench import SEINE-small seine-videos --suite my-videos --protocol consisti2v-256
-        i2vbench run my-videos --systems SEINE --generator none --weights demo --metrics clipsim
+        i2vbench run my-videos --systems SEINE --model none --weights demo --metrics clipsim
         """
 
     @Argument(help: "Display name of the model, e.g. SEINE.")

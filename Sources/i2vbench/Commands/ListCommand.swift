@@ -5,6 +5,7 @@ import Foundation
 import Generators
 import Metrics
 import Networks
+import Planning
 import Reports
 
 struct ListCommand: ExampleCommand {
@@ -40,7 +41,7 @@ struct ListCommand: ExampleCommand {
         case .generators:
             try messages.show(
                 ["id", "model", "description", "networks", "sizes"],
-                GeneratorRegistry.all.map { Listed($0) })
+                GeneratorRegistry.all.map { Listed($0) } + [.smallModel])
         case .adapters:
             try messages.show(
                 ["name", "description", "file"], WorkerProgram.adapterNames.map { Listed(adapter: $0) })
@@ -98,8 +99,34 @@ extension Listed {
         details = ["version: \(metric.version)", "unit: \(metric.unit)", "source: \(metric.source)"]
     }
 
+    /// How the list describes a model.
+    private struct ModelText {
+        var id: String
+        var title: String
+        var summary: String
+        var source: String
+        var sizes: [String]
+    }
+
+    /// It has ConsistI2V's code and options, with weights of its own.
+    fileprivate static var smallModel: Listed {
+        let about = ModelText(
+            id: ChosenGenerator.smallModel, title: "small model",
+            summary: "built in and quick, but only moves the camera", source: "this project", sizes: ["small"]
+        )
+        return Listed(ConsistI2VGenerator.self, about)
+    }
+
     fileprivate init(_ generator: any BundledGenerator.Type) {
-        let (about, sizes) = (generator.descriptor, GeneratorSize.allCases.map(\.rawValue))
+        let own = generator.descriptor
+        let about = ModelText(
+            id: own.id, title: own.title, summary: own.summary, source: own.source,
+            sizes: GeneratorSize.allCases.map(\.rawValue))
+        self.init(generator, about)
+    }
+
+    private init(_ generator: any BundledGenerator.Type, _ about: ModelText) {
+        let networks = generator.descriptor.networks
         let options = generator.options.map { option -> JSONObject in
             [
                 "name": "--" + option.name, "value": "\(option.kind)", "help": option.help,
@@ -108,11 +135,11 @@ extension Listed {
         }
         json = [
             "id": about.id, "title": about.title, "summary": about.summary, "source": about.source,
-            "networks": about.networks, "sizes": sizes, "options": options,
+            "networks": networks, "sizes": about.sizes, "options": options,
         ]
         cells = [
-            about.id, about.title, about.summary, about.networks.joined(separator: ", "),
-            sizes.joined(separator: ", "),
+            about.id, about.title, about.summary, networks.joined(separator: ", "),
+            about.sizes.joined(separator: ", "),
         ]
         details =
             ["source: \(about.source)"]

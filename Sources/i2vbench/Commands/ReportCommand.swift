@@ -316,7 +316,8 @@ extension ReportCommand {
         let document = SweepDocument(
             title: only?.title ?? "Results by test set", command: results[0].experiment?.command, suites,
             paperTables: only?.paperTables ?? [:])
-        if let page = try document.standalonePage(at: file, animate: { try reports[$0]?.animation(of: $1) }) {
+        if var page = try document.standalonePage(at: file, animate: { try reports[$0]?.animation(of: $1) }) {
+            page.trialPhrase = document.trialPhrase
             return page
         }
         return StandalonePage(
@@ -327,7 +328,8 @@ extension ReportCommand {
         try page.write(note: printToStandardError)
         let pictures =
             " and \(CountText.text(page.pictureCount, "picture")) in \(page.pictureFolder.relativePath)/"
-        print("Wrote \(out ?? "")\(page.pictureCount > 0 ? pictures : "")".withoutControlCharacters)
+        let trial = page.trialPhrase.map { " (\($0))" } ?? ""
+        print("Wrote \(out ?? "")\(trial)\(page.pictureCount > 0 ? pictures : "")".withoutControlCharacters)
     }
 }
 

@@ -15,7 +15,7 @@ struct RunCommand: ShortHelpCommand {
             """, shouldDisplay: false)
 
     static let commonOptions = [
-        "--dry-run", "--out", "--limit", "--metrics", "--weights", "--generator", "--ablate", "--vary",
+        "--dry-run", "--out", "--limit", "--metrics", "--weights", "--model", "--ablate", "--vary",
         "--prompts", "--seeds", "--steps", "--device",
     ]
 

@@ -42,8 +42,8 @@ struct SweepCommand: ShortHelpCommand {
             """)
 
     static let commonOptions = [
-        "--dry-run", "--out", "--limit", "--metrics", "--weights", "--seeds", "--steps", "--device", "--vary",
-        "--data", "--table", "--print-plan",
+        "--dry-run", "--out", "--model", "--limit", "--metrics", "--weights", "--seeds", "--steps",
+        "--device", "--vary", "--data", "--table",
     ]
     static let firstDetail: String? = "Further keys"
 

@@ -28,9 +28,10 @@ struct GenerationOptions: ParsableArguments {
     var annotations: String?
 
     @Option(
+        name: .model,
         help: .value(
             "a,b",
-            "Models to run, separated by commas: ids from `i2vbench list generators`, custom models "
+            "Models to run, separated by commas: small, ids from `i2vbench list generators`, custom models "
                 + "such as my_model.py, or none to score only imported models."))
     var generator = ConsistI2VGenerator.id
 
@@ -44,7 +45,7 @@ struct GenerationOptions: ParsableArguments {
 
     func validate() throws {
         try require(
-            !HarnessOptions.list(generator).isEmpty, "--generator is empty; see `i2vbench list generators`.")
+            !HarnessOptions.list(generator).isEmpty, "--model is empty; see `i2vbench list generators`.")
         if let path, PathKind(at: path) == nil, !MetricRegistry.ids(named: path).isEmpty {
             throw ValidationError(OptionCheck.adviceOnCommas(before: path))
         }
@@ -57,7 +58,12 @@ struct GenerationOptions: ParsableArguments {
         let ids = HarnessOptions.list(generator).map { name in
             PathKind(at: name) == .file ? name : GeneratorRegistry.ids.spelt(like: name) ?? name
         }
-        return ids == [RunConfiguration.noGenerator] ? [] : ids.uniqued().map { ChosenGenerator($0) }
+        guard ids != [RunConfiguration.noGenerator] else { return [] }
+        let choices = ids.uniqued().map { id -> ChosenGenerator in
+            let isSmall = Spelling(id) == Spelling(ChosenGenerator.smallModel) && PathKind(at: id) != .file
+            return isSmall ? .small() : ChosenGenerator(id)
+        }
+        return choices.map { $0.named(beside: choices) }
     }
 
     /// Where results go unless told otherwise: every data set and folder of files has its own.
@@ -112,4 +118,9 @@ struct ModelOptions: ParsableArguments {
             throw ValidationError("--generator-option: expected name=value, found “\(odd)”.")
         }
     }
+}
+
+extension NameSpecification {
+    /// `--generator` is the released name of `--model`.
+    static var model: NameSpecification { [.customLong("model"), .customLong("generator")] }
 }

@@ -18,7 +18,7 @@ struct OptionCheck {
         "--rows full,frameinit": ["--only", "--toggle", "--component", "--components", "--without"],
         "--rows paper": ["--ablate", "--ablation", "--ablations"],
         "--vary tau=700,850": ["--set", "--grid"],
-        "--generator consisti2v,my_model.py": ["--model", "--models", "--systems"],
+        "--model consisti2v,my_model.py": ["--models", "--systems"],
         "--table worst-cases": ["--worst", "--worst-cases"],
     ]
 
@@ -72,7 +72,9 @@ struct OptionCheck {
     /// - Throws: `UsageError` if it has an option under the name that another program uses.
     func requireOwnNames() throws {
         let known = I2VBench.helpMessage(for: command, includeHidden: true, columns: 10_000)
-            .matches(of: #/\n  (?:-., )?(--[a-z0-9-]+)/#).map { String($0.1) }
+            .matches(of: #/\n  (?:-., )?(--[a-z0-9-]+(?:, --[a-z0-9-]+)?)/#).flatMap {
+                $0.1.split(separator: ", ").map(String.init)
+            }
         for given in options where !known.contains(given.option) {
             let guess = Self.guesses.first { $0.value.contains(given.option) }?.key
             let example = guess.flatMap { text in known.contains { text.hasPrefix($0 + " ") } ? text : nil }

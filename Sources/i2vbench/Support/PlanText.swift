@@ -166,7 +166,8 @@ struct PlanText {
 
     /// What would be skipped or fail.
     var problems: [String] {
-        (preview?.warnings ?? []) + plan.warnings + [plan.stoppingNote].compactMap(\.self)
+        [emptyAblation.map { _ in ScoreFact.Kind.emptyAblation.text() }].compactMap(\.self)
+            + (preview?.warnings ?? []) + plan.warnings + [plan.stoppingNote].compactMap(\.self)
     }
 
     private static func open(_ count: Int) -> String { count == 0 ? "" : ", \(count) still to do" }
@@ -215,12 +216,12 @@ struct PlanText {
         return (generating ?? 0) + (scoring ?? 0)
     }
 
-    /// The option that replaces a full-size ConsistI2V by the small one; nil if the plan has none.
+    /// The option that replaces a full-size ConsistI2V by the small one; nil if the plan has none, or is an ablation.
     var optionForSmallModel: String? {
         let hasLargeModel = plan.systems.contains {
             $0.generator?.id == ConsistI2VGenerator.id && $0.weights != .demo
         }
-        return hasLargeModel ? "--generator-weights small" : nil
+        return hasLargeModel && !isAblation ? "--model small" : nil
     }
 
     /// nil for work of an hour or less.
@@ -241,15 +242,20 @@ struct PlanText {
         return warnings + notes + advice.map(Notice.init(note:))
     }
 
+    private var isAblation: Bool { Set(plan.systems.compactMap(\.toggles)).count > 1 }
+
+    /// An ablation of the small model is in vain, which comes before anything else.
+    var emptyAblation: Notice? {
+        guard plan.systems.standInFacts.contains(where: { $0.kind == .emptyAblation }) else { return nil }
+        return Notice(note: ScoreFact.Kind.emptyAblation.text()).prefixed("warning: ")
+    }
+
     private var advice: [String] {
         var lines: [String] = []
-        if !DemoSuites.ids.contains(plan.suite.id), plan.systems.contains(where: \.isToyModel) {
-            lines.append("note: the demo model knows only toy scenes; for photographs use --weights small")
-        }
-        if plan.systems.contains(where: { $0.isSmallModel == true }) {
-            let isAblation = Set(plan.systems.compactMap(\.toggles)).count > 1
-            let limit = isAblation ? "hardly depends on its components" : "knows no objects"
-            lines.append("note: the small model only moves the camera and \(limit)")
+        if !DemoSuites.ids.contains(plan.suite.id), !isAblation,
+            plan.systems.contains(where: { $0.standIn == .demo })
+        {
+            lines.append("note: for photographs, use --model small instead of the demo model")
         }
         if let rule = plan.hashed.stopping, rule.order.count <= SequentialTest.samplesForEstimatedBound {
             lines.append(
@@ -266,7 +272,7 @@ struct PlanText {
         let seconds = (estimate.generationSeconds ?? 0) + (estimate.scoringSeconds ?? 0)
         guard isGenerating || seconds > Self.longWork else { return nil }
 
-        var facts = [CountText.text(estimate.samples, "sample")]
+        var facts = [plan.trialPhrase ?? CountText.text(estimate.samples, "sample")]
         if isGenerating {
             facts.append(
                 plan.seeds.count == 1 && plan.seeds != [0]
@@ -278,7 +284,7 @@ struct PlanText {
             facts.append(
                 "\(plan.hashed.stopping == nil ? "about" : "at most") \(ProgressReporter.duration(seconds))")
         }
-        let models = variants.count == 1 ? variants[0].title : "\(variants.count) variants"
+        let models = variants.count == 1 ? variants[0].withShownTitle.title : "\(variants.count) variants"
         let subject =
             isGenerating
             ? "\(models) on \(plan.suiteName)" : "Scoring \(CountText.text(estimate.videos, "video"))"
@@ -307,6 +313,7 @@ struct PlanText {
         guard system.kind == .generated else { return "" }
         if system.isControl == true { return " (control)" }
         if preview?.hasStandInGenerator == true, system.weights == .synthetic { return Self.awaited }
+        if system.standIn == .small { return " (the small model, not the published one)" }
         return " (\(system.weights?.rawValue ?? "external") weights)"
     }
 
@@ -314,5 +321,15 @@ struct PlanText {
         if preview?.downloads.metrics.contains(metric.id) == true { return Self.awaited }
         if let unavailable = metric.unavailable { return " unavailable: " + unavailable.reason }
         return metric.weights.map { " (\($0.rawValue) weights)" } ?? ""
+    }
+}
+
+extension RunPlan {
+    /// `4 of 15 samples` for a trial with `--limit` or `--skip`.
+    fileprivate var trialPhrase: String? {
+        for fact in findings.facts ?? [] {
+            if case .subset(let samples, let total, _) = fact.kind { return "\(samples) of \(total) samples" }
+        }
+        return nil
     }
 }

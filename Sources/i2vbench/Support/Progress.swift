@@ -222,6 +222,7 @@ final class ConsoleObserver: NoticeObserver {
     /// Prints what will be done and how long it takes, once for each test set.
     @Sendable func announce(_ plan: RunPlan, _ estimate: PlanEstimate) {
         let text = PlanText(plan: plan, estimate: estimate)
+        if let warning = text.emptyAblation, !Self.hasAnnounced(warning.topic) { receive(warning) }
         let topic = Notice.Topic.plan(plan.suiteName)
         guard !Self.hasAnnounced(topic), let headline = text.headline else { return }
         receive(Notice(headline, about: topic))

@@ -1,4 +1,3 @@
-import Downloads
 import Foundation
 import I2VBenchKit
 import Reports
@@ -18,13 +17,13 @@ struct RunTables {
 
     /// What to know about the files and the failures of the run. It goes before the table.
     ///
-    /// - Parameter isDetailed: whether it also has the events, and counts files of which none was skipped.
+    /// - Parameter isDetailed: whether it also has the routine notes and the events, and counts files of which none was skipped.
     func remarks(isDetailed: Bool) -> [Notice] {
         let files = (content.files ?? []).flatMap { files in
             (isDetailed || !files.leftOut.isEmpty ? ["\(files.subject): \(files.summary)"] : []) + files.notes
         }
         let others = (isDetailed ? events : []) + report.unlikeScores
-        return files.map(Notice.init(note:)) + notes + others.map { Notice($0) }
+        return files.map(Notice.init(note:)) + notes(isDetailed: isDetailed) + others.map { Notice($0) }
     }
 
     private var events: [String] {
@@ -72,7 +71,7 @@ struct RunTables {
             guard let system = content.systems.first(where: { $0.id == video.system }) else { continue }
             let values = metrics.map { metric in
                 let value = scores[video]?.first { $0.metric == metric.id }?.value
-                return NumberFormat.cell(value, of: metric) + (value == nil ? "" : marks.mark(metric, system))
+                return NumberFormat.cell(value, of: metric) + (value == nil ? "" : marks.mark(metric))
             }
             let seed = seeded ? [video.seed.map(String.init) ?? ""] : []
             table.rows.append([video.sample] + (several ? [system.title] : []) + seed + values)
@@ -94,9 +93,12 @@ struct RunTables {
             + "If the experiment was interrupted, repeat its command to resume."
     }
 
-    private var notes: [Notice] {
-        var notes = content.notes.map { Notice(note: $0).prefixed("note: ") }
-        notes += unavailable.map { Notice($0) } + skips
+    private func notes(isDetailed: Bool) -> [Notice] {
+        let shown = content.typedNotes.filter {
+            isDetailed || $0.fact != nil || content.omissions.contains($0.text ?? "")
+        }
+        var notes = shown.texts.map { Notice(note: $0).prefixed("note: ") }
+        notes += unavailable + skips
         if let pending { notes.append(Notice(pending)) }
         return notes + failures.map { Notice($0) }
     }
@@ -121,27 +123,21 @@ struct RunTables {
     }
 
     /// Metrics without weights, by what helps: a download, which one command does for all of them, or another file.
-    private var unavailable: [String] {
-        let absent = content.metrics.filter { !content.leftOutDefaults.contains($0.id) }.compactMap {
-            metric in
-            metric.unavailable.map { (id: metric.id, cause: $0.cause, text: "\($0.reason) \($0.remedy)") }
+    private var unavailable: [Notice] {
+        func reason(_ metric: MetricInfo) -> String {
+            metric.unavailable.map { "\($0.reason) \($0.remedy)" } ?? ""
         }
-        let misfits = absent.filter { $0.cause == .otherWeights }
-        let missing = absent.filter { $0.cause != .otherWeights }
-        var lines = misfits.grouped(by: \.text).map { alike in
-            "not computed: \(alike.map(\.id).joined(separator: ", ")). \(alike[0].text)"
+        let absent = content.metrics.filter {
+            $0.unavailable != nil && !content.leftOutDefaults.contains($0.id)
         }
-        guard !missing.isEmpty else { return lines }
-        let ids = missing.map(\.id)
-        // The command names them all.
-        let names = ids.count > 3 ? "\(ids.count) metrics" : ids.joined(separator: ", ")
-        let offline = DownloadSettings.offlineVariable(in: ProcessInfo.processInfo.environment)
-        lines.append(
-            "not computed, weights missing: \(names). "
-                + (offline.map { "Unset \($0) and download" } ?? "Download") + " them with "
-                + "`i2vbench weights fetch --metrics \(ids.joined(separator: ","))`, or use --weights demo to try the "
-                + "program.")
-        return lines + (listsFailures ? missing.map(\.text).uniqued() : [])
+        let misfits = absent.filter { $0.unavailable?.cause == .otherWeights }
+        let missing = absent.filter { $0.unavailable?.cause != .otherWeights }
+
+        var lines = misfits.grouped(by: reason).map { alike in
+            Notice("not computed: \(alike.map(\.id).joined(separator: ", ")). \(reason(alike[0]))")
+        }
+        if let line = Notice(missingWeightsOf: missing) { lines.append(line) }
+        return lines + (listsFailures ? missing.map(reason).uniqued().map { Notice($0) } : [])
     }
 
     /// Sets without a value, then scores that were skipped, by reason.

@@ -38,7 +38,7 @@ struct ShortHelp {
         let sections = Self.sections(in: lines[(usage + 1)...])
         let entries = sections.flatMap(\.entries)
         let common = command.commonOptions.compactMap { name in
-            entries.first { $0.split(maxSplits: 1, whereSeparator: \.isWhitespace).first == name[...] }
+            entries.first { $0.split(maxSplits: 1) { $0.isWhitespace || $0 == "," }.first == name[...] }
         }
         guard common.count == command.commonOptions.count else { return nil }
 

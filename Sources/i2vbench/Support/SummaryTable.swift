@@ -76,9 +76,8 @@ struct SummaryTable {
             switch caveat.kind {
             // Commands print these above the table.
             case .status, .unlike, .failed: true
-            // The other facts are among their notes.
-            case .found(.wrongStart), .found(.assumedStride), .found(.assumedCut): false
-            case .found: true
+            case .found(.assumedStride), .found(.assumedCut): false
+            case .found(let kind): isPrintedAsNote(kind)
             // These are left to the report.
             case .ceiling, .smallSet, .inferenceOnly: !isDetailed
             case .noise:
@@ -86,6 +85,13 @@ struct SummaryTable {
             default: false
             }
         }
+    }
+
+    /// Whether a note above the table or before the videos has said it already.
+    private func isPrintedAsNote(_ kind: ScoreFact.Kind) -> Bool {
+        let facts = main.measures.uniqued(by: \.suite).flatMap { main.report(of: $0).content.facts }
+        return facts.contains { $0.kind == kind && $0.note != nil }
+            || ConsoleObserver.hasAnnounced(.note(kind.text()))
     }
 
     private var omitted: [String] { main.omitted.map { ["\($0) in `i2vbench show FOLDER`."] } ?? [] }
@@ -230,7 +236,7 @@ struct SummaryTable {
         }
         let isBest = marksBest && main.cell(measure, system).emphasis == .best
         var cell = Cell(value: NumberFormat.cell(result.mean, of: measure.metric))
-        cell.marks = weights.mark(measure.metric, system) + (isBest ? "*" : "")
+        cell.marks = weights.mark(measure.metric) + (isBest ? "*" : "")
         if !main.isUntested(measure), let mark = main.mark(measure, system) {
             cell.marks += gap + mark.rawValue
         }
@@ -282,27 +288,21 @@ struct SummaryTable {
     }
 }
 
-/// Says which numbers come from demo or random weights: in one line, and in the cells only if kinds of weights are mixed.
+/// Says which metrics' networks had demo or random weights: in one line, and in the cells only if kinds of weights are mixed.
 struct WeightMarks {
     /// The kinds that need a warning, the most misleading first.
     private let kinds: [Provenance]
     private let marksCells: Bool
 
     init(_ contents: [ReportContent]) {
-        let cells = contents.flatMap { content in
-            content.metrics.filter { $0.unavailable == nil }.flatMap { metric in
-                content.systems.map { [metric.weights, $0.weights] }
-            }
-        }
-        // A value that depends on no network, such as flickering of finished videos, is of no kind.
-        let found = Set(cells.filter { $0.contains { $0 != nil } }.map(Provenance.warning))
-        kinds = [Provenance.synthetic, .demo].filter { found.contains($0) }
+        // A metric without a network, such as flickering, is of no kind.
+        let weights = contents.flatMap(\.metrics).filter { $0.unavailable == nil }.compactMap(\.weights)
+        let found = Set(weights.map { Provenance.warning([$0]) })
+        kinds = Provenance.warnings.filter { found.contains($0) }
         marksCells = found.count > 1
     }
 
-    func mark(_ metric: MetricInfo, _ system: System) -> String {
-        marksCells ? Provenance.warning([metric.weights, system.weights])?.mark ?? "" : ""
-    }
+    func mark(_ metric: MetricInfo) -> String { marksCells ? metric.weights?.mark ?? "" : "" }
 
     var legend: [String] {
         kinds.map { kind in

@@ -33,9 +33,10 @@ struct SweepOptions: ParsableArguments {
     var annotations: [String] = []
 
     @Option(
+        name: .model,
         help: .value(
             "a,b",
-            "Models to run instead of consisti2v or the plan's: ids, scripts or folders of videos. With a custom model, the paper's Table 5 is skipped."
+            "Models to run instead of consisti2v or the plan's: small (built in; only moves the camera), ids, scripts or folders of videos. With a custom model, the paper's Table 5 is skipped."
         ))
     var generator: String?
 
@@ -72,7 +73,7 @@ struct SweepOptions: ParsableArguments {
     func validate() throws {
         if numericRate == nil, let problem = rate.problem { throw ValidationError(problem) }
         try require(
-            generator.map(HarnessOptions.list) != [], "--generator is empty; see `i2vbench list generators`.")
+            generator.map(HarnessOptions.list) != [], "--model is empty; see `i2vbench list generators`.")
         if let odd = tables.first(where: { Int($0) == nil }) {
             throw ValidationError("--table: expected numbers such as 3 or 1,2, found “\(odd)”.")
         }

@@ -20,7 +20,7 @@ import Testing
         let again = try Tool.run(DemoRun.arguments(out))
         #expect(again.status == 0)
         #expect(again.output.contains("Temporal flickering") && again.output.hasSuffix("/out/report.md\n"))
-        #expect(again.output.contains("Computed with demo weights"))
+        #expect(again.output.contains("draws only toy scenes"))
         #expect(!again.errors.contains("generating") && !again.errors.contains("scoring"))
         #expect(try DemoRun.videoStamps(out) == stamps)
         #expect(try DemoRun.contents(out) == before)

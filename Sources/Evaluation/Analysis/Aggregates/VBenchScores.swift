@@ -149,11 +149,10 @@ extension Report {
         return vbenchScores.isEmpty || content.metrics.contains { own.contains($0.id) } ? totals : []
     }
 
-    /// The weights of the metrics and the generator behind a score.
+    /// The weights of the metrics behind a score.
     package func weights(of part: VBenchScores.Part, in scores: VBenchScores) -> [Provenance?] {
         let ids = VBenchScores.dimensions(of: part).map { content.metric(for: $0, scores.mode, aggregates) }
         return content.metrics.filter { ids.contains($0.id) }.map(\.weights)
-            + content.systems.filter { $0.id == scores.system }.map(\.weights)
     }
 
     /// The leaderboard's scores for a terminal: a line for each model and protocol, then what limits their meaning.

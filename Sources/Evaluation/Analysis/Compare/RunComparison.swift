@@ -128,11 +128,16 @@ package final class RunComparison: Sendable {
             }
         }
         guard !works.isEmpty else {
+            let hasOtherModels = [one, other].contains { $0.systems.count(where: \.competes) > 1 }
             throw ReportError.incomparable(
                 what: "the models of the two experiments", expected: "the same protocol and kind of weights",
-                found: apart.map { "“\($0.system)” and “\($0.baseline)”: \($0.reason)" }
-                    .joined(separator: "; "),
-                advice: "Name other models with --system and --baseline.")
+                found: apart.map {
+                    "“\(run.shownName($0.system))” and “\(baseline.shownName($0.baseline))”: \($0.reason)"
+                }
+                .joined(separator: "; "),
+                advice: hasOtherModels
+                    ? "Name other models with --system and --baseline."
+                    : "Repeat one of the experiments with the other's settings.")
         }
         self.apart = apart
         pairs = works.map(\.pair)
@@ -243,8 +248,8 @@ extension RunComparison {
             throw ReportError.incomparable(
                 what: "the models of the two experiments",
                 expected: "models with the same name, or a single model each",
-                found: Phrase.quoted(systems.map(\.title)) + " and "
-                    + Phrase.quoted(others.map(\.title)),
+                found: Phrase.quoted(systems.map(\.withShownTitle.title)) + " and "
+                    + Phrase.quoted(others.map(\.withShownTitle.title)),
                 advice: "Name two of them with --system and --baseline.")
         }
         return [(systems[0], others[0])]

@@ -74,7 +74,11 @@ package struct VideoDefect: Sendable, Encodable {
             videos(pair.system, comparison.run), videos(pair.baseline, comparison.baselineRun))
         guard !matches.isEmpty else { return nil }
         // A scene that comes to rest has a freeze, too. So freezes in a part of a video need clearer evidence.
-        let frozen = newEvents("is frozen for most of", in: matches, tolerance: 1) {
+        let freezes = matches.flatMap { $0.timeline.events ?? [] }.filter { $0.kind == .freeze }
+        let frozen = newEvents(
+            freezes.allSatisfy(\.isZoom) ? "only zooms in" : "is frozen for most of", in: matches,
+            tolerance: 1
+        ) {
             $0.kind == .freeze && 2 * $0.frames.count > $1
         }
         let texts: [Kind: String?] = [

@@ -9,6 +9,9 @@ extension MetricInfo {
 
     package var traits: MetricTraits { declaredTraits ?? ReleasedTraits.traits(of: self) }
 
+    /// Whether it is temporal flickering, in any of its variants: the mean change of the pixels from frame to frame.
+    package var measuresPixelChange: Bool { name == "temporal_flickering" }
+
     /// `fvd` of `fvd@i3d-tats`.
     var name: String { String(id.prefix { $0 != "@" }) }
 

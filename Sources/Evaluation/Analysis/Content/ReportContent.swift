@@ -54,6 +54,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var addedDefaults: [String] = []
     /// Ids of the default metrics that a note names as left out.
     package var leftOutDefaults: [String] = []
+    /// Says which default metrics were left out, and why.
+    package var omissions: [String] = []
     /// The categories to which the test set was limited; empty for all.
     package var chosenCategories: [String] = []
     /// Ids of the distribution metrics that have values only for more categories than those.
@@ -64,8 +66,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var videoForms: [String] = []
     /// How the samples' own videos were cut to reference clips; empty for other references.
     package var referenceCuts: [String] = []
-    /// What the run has found about its scores. `notes` has their notes.
-    package var facts: [ScoreFact] = []
+    /// What those notes affect that change numbers, also among the notes of `files`. `add(_:)` fills this and `notes`.
+    package private(set) var facts: [ScoreFact] = []
     /// Whether the references were given apart from the test set.
     package var hasOtherReferences = false
     /// By the id of the system, as far as it is known.
@@ -126,6 +128,45 @@ public struct ReportContent: Sendable, Codable, Equatable {
         (self.curves, self.costs, self.scoringStages) = (curves, costs, scoringStages)
         (self.published, self.pictures, self.failures) = (published, pictures, failures)
         (self.notes, self.provenance) = (notes, provenance)
+    }
+}
+
+extension ReportContent {
+    /// The notes with what they affect. Those that a program has put into `notes` count as routine.
+    package var typedNotes: [Note] { [Note](texts: notes, facts: facts) }
+
+    /// The only way in which this package adds notes, so that each says what it affects.
+    package mutating func add(_ added: [Note]) {
+        let ofFiles = Set((files ?? []).flatMap(\.notes))
+        notes = (notes + added.texts.filter { !ofFiles.contains($0) }).uniqued()
+        facts = (facts + added.facts).uniqued()
+    }
+
+    /// Takes the notes of several runs in place of its own. What holds for all variants of one run does not hold for the others.
+    mutating func takeNotes(of contents: [ReportContent]) {
+        notes = contents.flatMap(\.notes).uniqued()
+        facts = contents.flatMap { content in
+            content.facts.map { fact in
+                var fact = fact
+                if fact.variants.isEmpty { fact.variants = content.systems.map(\.id) }
+                return fact
+            }
+        }.uniqued()
+    }
+
+    /// What follows from the weights of the models and networks. It needs no note, so it also holds for results of earlier versions.
+    package var standInFacts: [ScoreFact] {
+        let toyMetrics = metrics.filter { $0.weights == .demo && $0.unavailable == nil }.map(\.id)
+        guard !toyMetrics.isEmpty, !DemoSuites.ids.contains(suite.id) else { return systems.standInFacts }
+        return systems.standInFacts + [ScoreFact(.toyNetworks, metrics: toyMetrics)]
+    }
+
+    /// The number of samples in the whole test set, if `--limit` or `--skip` has chosen some of them.
+    package var samplesBeforeLimit: Int? {
+        for fact in facts {
+            if case .subset(let samples, let total, _) = fact.kind, samples == suite.samples { return total }
+        }
+        return nil
     }
 }
 
@@ -387,8 +428,11 @@ extension [System] {
     }
 
     /// The names that tables show. Variants of an ablation are called by what they lack, `w/o FrameInit` beside `ConsistI2V`,
-    /// and a control is labelled.
-    package var withShortTitles: [System] {
+    /// a control is labelled, and a built-in model has its own name.
+    package var withShortTitles: [System] { withLabels.map(\.withShownTitle) }
+
+    /// The same with the stored names of built-in models.
+    var withLabels: [System] {
         let full = filter { $0.ablation == Ablation() }
         return map { system in
             var short = system

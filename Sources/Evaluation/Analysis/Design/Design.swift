@@ -335,3 +335,19 @@ extension Design {
         }
     }
 }
+
+extension Design {
+    /// The same with the names under which built-in models are shown. A model keeps its name if only some of its variants are built in.
+    package func withShownNames(of systems: [System]) -> Design {
+        var selection = Selection()
+        for alike in variants.grouped(by: \.model) {
+            let model = alike[0].model
+            let ids = Set(alike.map(\.id))
+            let names = Set(systems.filter { ids.contains($0.id) }.map { $0.shown(model) })
+            if names.count == 1, !names.contains(model) { selection.names.models[model] = names.first }
+        }
+        guard !selection.names.models.isEmpty else { return self }
+        selection.names.factors = titles
+        return showing(selection)
+    }
+}

@@ -303,7 +303,7 @@ extension ReportContent {
         if !hasRecordedFactors {
             let guess = FactorGuess(systems)
             content.systems = guess.systems
-            content.notes += guess.notes
+            content.add(guess.notes.map(Note.routine))
         }
         content.systems = content.systems.inOrderOfTables
         return content

@@ -51,8 +51,18 @@ package struct Caveat: Sendable, Hashable {
     /// Whether a reader has to know it before any result.
     package var invalidates: Bool {
         switch kind {
-        case .status, .failed, .found(.wrongStart), .storedDifferently, .unlike, .unequalSets: true
+        case .status, .failed, .found(.wrongStart), .found(.mixedRanges), .storedDifferently, .unlike,
+            .unequalSets:
+            true
         case .defect(let defect): defect.disqualifies
+        default: false
+        }
+    }
+
+    /// Whether it says that a model or a network is not the published one.
+    package var isAboutStandIn: Bool {
+        switch kind {
+        case .found(.toyNetworks), .found(.standIn), .found(.emptyAblation): true
         default: false
         }
     }
@@ -104,7 +114,7 @@ struct CaveatSearch {
 
     private var facts: [Caveat] {
         let blank = aggregates.defects.filter { $0.kind == .blank }.map(\.variant)
-        return content.facts.flatMap { fact -> [Caveat] in
+        return (content.standInFacts + content.facts).flatMap { fact -> [Caveat] in
             if fact.kind == .blankFrames, fact.variants.allSatisfy(blank.contains) { return [] }
             guard let metrics = fact.metrics else {
                 return [Caveat(kind: .found(fact.kind), variants: fact.variants)]

@@ -10,10 +10,29 @@ package struct ModelDefect: Sendable, Hashable {
     /// Numbers of videos.
     package var affected: Int
     package var inspected: Int
+    /// How many of the affected videos only look as if they had the defect: a frozen one zooms, and a copy has blank frames that its
+    /// reference has too. The metrics reward them in the same way, so that changes only the words.
+    var lookalikes = 0
     /// Whether the variant has no rank in the metrics that reward the defect.
     package var disqualifies = false
     /// Ids of the metrics to which it does not apply, because only a carried metric has revealed it.
     private(set) var sparedMetrics: Set<String> = []
+
+    /// What the affected videos are called.
+    package var subject: String {
+        let areAllLookalikes = lookalikes == affected
+        switch kind {
+        case .blank: return "Blank videos"
+        case .frozen where lookalikes == 0: return "Frozen videos"
+        case .frozen:
+            return areAllLookalikes ? "Videos that only zoom" : "Videos that are frozen or only zoom"
+        case .copy where lookalikes == 0: return "Copies of the reference videos"
+        case .copy:
+            return areAllLookalikes
+                ? "Blank frames that the reference videos have too"
+                : "Copies of the reference videos, or blank frames in both"
+        }
+    }
 
     package func isRewarded(by metric: MetricInfo) -> Bool {
         guard !sparedMetrics.contains(metric.id) else { return false }
@@ -49,9 +68,12 @@ package struct ModelDefect: Sendable, Hashable {
         for variant in variants {
             let inspected = timelines[variant, default: []].filter { $0.events != nil }
             for kind in [Kind.blank, .frozen] {
-                let affected = inspected.count { defect(of: $0) == kind }
+                let affected = inspected.filter { defect(of: $0) == kind }
+                let zooming = affected.count { $0.events?.contains(where: \.isZoom) == true }
                 found.append(
-                    ModelDefect(kind: kind, variant: variant, affected: affected, inspected: inspected.count))
+                    ModelDefect(
+                        kind: kind, variant: variant, affected: affected.count, inspected: inspected.count,
+                        lookalikes: zooming))
             }
         }
         found.removeAll { Shortage.tolerates($0.affected, of: $0.inspected) }
@@ -96,10 +118,16 @@ package struct ModelDefect: Sendable, Hashable {
 
         let timelines = Dictionary(grouping: content.timelines, by: \.video)
         for scores in content.scores.filter({ $0.metric == metric.id }).grouped(by: \.video.system) {
-            let affected = scores.count { isCopy($0, in: metric, motion: timelines[$0.video]?.first?.motion) }
+            let affected = scores.filter {
+                isCopy($0, in: metric, motion: timelines[$0.video]?.first?.motion)
+            }
+            let blank = affected.count { score in
+                timelines[score.video]?.first?.events?.contains { $0.kind == .blank } == true
+            }
             found.append(
                 ModelDefect(
-                    kind: .copy, variant: scores[0].video.system, affected: affected, inspected: scores.count)
+                    kind: .copy, variant: scores[0].video.system, affected: affected.count,
+                    inspected: scores.count, lookalikes: blank)
             )
         }
         return found.uniqued(by: \.variant)

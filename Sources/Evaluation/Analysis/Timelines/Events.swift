@@ -9,6 +9,10 @@ package struct EventSummary: Sendable, Codable, Equatable {
         /// The time of `frame`.
         var seconds: Double
         var strength: Double
+        /// See `VideoEvent.isZoom`. Files for programs have only the kind.
+        package var isZoom = false
+
+        private enum CodingKeys: String, CodingKey { case video, kind, frame, lastFrame, seconds, strength }
     }
 
     package struct Count: Sendable, Codable, Equatable {
@@ -40,7 +44,8 @@ package struct EventSummary: Sendable, Codable, Equatable {
                 (timeline.events ?? []).map {
                     Row(
                         video: timeline.video, kind: $0.kind, frame: $0.frame, lastFrame: $0.lastFrame,
-                        seconds: Double($0.frame) / timeline.framesPerSecond, strength: $0.strength)
+                        seconds: Double($0.frame) / timeline.framesPerSecond, strength: $0.strength,
+                        isZoom: $0.isZoom)
                 }
             }
         }

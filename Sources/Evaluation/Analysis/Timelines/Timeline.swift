@@ -16,8 +16,19 @@ extension ReportContent {
             self.video = video
             self.frames = frames
             self.framesPerSecond = framesPerSecond
-            self.events = events
             self.series = series
+            self.events = events?.map { event in
+                var event = event
+                event.isZoom = event.kind == .freeze && event.frames.count == frames - 1 && isMoving
+                return event
+            }
+        }
+
+        /// Only two kinds of video are frozen from their first frame to their last: a still image, and a steady zoom into one.
+        /// The pixels of a still image change by less than this fraction of an 8-bit value, even after compression.
+        private var isMoving: Bool {
+            let changes = (motion?.values ?? []).sorted()
+            return !changes.isEmpty && changes[changes.count / 2] >= 0.1
         }
 
         package var seconds: Double { Double(frames) / framesPerSecond }

@@ -66,7 +66,8 @@ extension PlanOverrides {
     }
 
     private var hasCustomGenerator: Bool {
-        generators.contains { GeneratorRegistry.ids.spelt(like: $0) == nil }
+        let builtIn = GeneratorRegistry.ids + [ChosenGenerator.smallModel]
+        return generators.contains { builtIn.spelt(like: $0) == nil }
     }
 
     /// The plan with the keys of the command line. `MergedSettings` writes the settings of models.

@@ -51,7 +51,7 @@ public struct PlanOverrides: Sendable {
         for (name, value) in options.sorted(by: { $0.key < $1.key }) {
             words += value == .flag(true) ? ["--\(name)"] : PlanOption.words("--\(name)", value.text)
         }
-        if !generators.isEmpty { add("--generator", [generators.joined(separator: ",")]) }
+        if !generators.isEmpty { add("--model", [generators.joined(separator: ",")]) }
         add("--generator-option", modelOptions)
         add("--vary", vary)
         if let ablations { add("--rows", [ablations]) }

@@ -338,12 +338,16 @@ extension SweepPlanReader {
                 generators.append(generator(known, at: id.line, own))
             } else if case let paths = VideoArgument.expanding(path(id.value)), !paths.isEmpty {
                 folders += words(of: paths, id, own)
+            } else if Spelling(id.value) == Spelling(ChosenGenerator.smallModel) {
+                generators.append(smallModel(at: id.line, own))
             } else {
-                problems.addUnknown(
-                    "model", id.value, GeneratorRegistry.ids + WorkerProgram.adapterNames, at: id.line)
+                let known = GeneratorRegistry.ids + [ChosenGenerator.smallModel] + WorkerProgram.adapterNames
+                problems.addUnknown("model", id.value, known, at: id.line)
             }
         }
         nameByDifferences(&generators)
+        let choices = generators.map(\.choice)
+        for index in generators.indices { generators[index].choice = choices[index].named(beside: choices) }
         checkNames(generators, systems)
         return Systems(generators: generators, imported: systems, folders: folders)
     }
@@ -383,6 +387,17 @@ extension SweepPlanReader {
             generator.choice.name = name.value
         }
         return generator
+    }
+
+    private func smallModel(at line: Int, _ own: PlanFields?) -> NamedGenerator {
+        if let weights = own?.node("weights") {
+            problems.add(
+                "systems: “small” has its own weights; remove “weights”, or write “consisti2v”",
+                at: weights.line)
+        }
+        var small = generator(ConsistI2VGenerator.id, at: line, own)
+        small.choice.weights = ChosenGenerator.smallModel
+        return small
     }
 
     private func imported(_ name: Placed<String>, _ own: PlanFields?, _ systems: inout [Imported]) {

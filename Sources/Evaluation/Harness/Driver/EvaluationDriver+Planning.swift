@@ -24,7 +24,7 @@ package struct PlanPreview: Sendable {
     package var hasStandInGenerator: Bool
     /// Everything that would be skipped or fail.
     package var warnings: [String]
-    /// The plan's notices as they will be after the downloads, and what the dry run has found itself.
+    /// The plan's notices, and what the dry run has found itself.
     package var notes: [String]
     /// Empty if nothing is generated, or the dataset is missing.
     package var firstRequests: [RequestPreview]
@@ -165,11 +165,6 @@ extension EvaluationDriver {
         }
         let awaited = draft.downloads.metrics
         let complete = try asIfDownloaded(draft, request, resolver)
-        var notes = draft.resolved.plan.findings.notices
-        if !context.isOffline, let omissions = draft.resolved.plan.findings.defaultMetrics?.note {
-            // Metrics whose weights will be downloaded are not left out.
-            notes = notes.compactMap { $0 == omissions ? complete.plan.findings.defaultMetrics?.note : $0 }
-        }
         var warnings = (outline.map { [$0.warning] } ?? []) + draft.resolved.settingWarnings
         if context.isOffline, !draft.downloads.isEmpty {
             let effect = draft.hasStandInGenerator ? "the command would fail" : "they would not be used"
@@ -184,7 +179,7 @@ extension EvaluationDriver {
         if outline == nil { warnings += PlanWarnings.ofReferenceVideos(draft.resolved) }
         let bars = try BarSurvey(draft.resolved, store: store)
         warnings += bars.warnings
-        notes += bars.notes + reuse.notes
+        let notes = draft.resolved.plan.findings.notices + bars.notes + reuse.notes
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let inputs = try UnderstoodInputs(draft.resolved, request.configuration)
         warnings += inputs.warnings

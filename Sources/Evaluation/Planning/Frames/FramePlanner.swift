@@ -19,7 +19,9 @@ struct FramePlanner: Sendable {
     }
 
     private(set) var frames = PlannedFrames()
-    private(set) var notes: [String] = []
+    private var notes: [Note] = []
+    /// Names the frame options for models that this test set does not have.
+    private(set) var unusedOptions: [String] = []
     private(set) var videos: [Video]
     /// The format of generated videos.
     let settings: SuiteProtocol
@@ -64,7 +66,7 @@ struct FramePlanner: Sendable {
         var pictures: [String: FrameCrop.Window] = [:]
         for member in members { pictures[member.id] = member.pictureOfInput(in: suite, decoder: decoder) }
         frames.inputPictures = pictures.isEmpty ? nil : pictures
-        if let note = frames.noteOnInputBars { notes.append(note) }
+        if let note = frames.noteOnInputBars { notes.append(.routine(note)) }
     }
 
     static func videos(
@@ -104,7 +106,7 @@ struct FramePlanner: Sendable {
             guard configuration.reportFolder != nil else {
                 throw RunnerError.unknownName(kind: "model", model, names)
             }
-            notes.append(
+            unusedOptions.append(
                 "the frame options for “\(model)” have no effect: this test set has no model of that name")
         }
         guard configuration.reference.isEmpty, suite.definition.prescribesClips
@@ -145,15 +147,15 @@ struct FramePlanner: Sendable {
             if let content = try? FileHash.of(path) { frames.referenceRates[content] = rate }
         }
         guard replaced > 0 else { return }
-        notes.append(
-            "the manifest's column “fps” replaces the frame rate that \(CountText.text(replaced, "file")) "
-                + (replaced == 1 ? "states" : "state"))
+        let files = CountText.text(replaced, "file states", "files state")
+        notes.append(.routine("the manifest's column “fps” replaces the frame rate that \(files)"))
     }
 
     /// Adds the selections to a plan, and to the reference videos of its distribution metrics.
     func complete(_ plan: inout RunPlan, reference: inout ReferenceSource, pairNotes: [String]) {
         plan.hashed.frames = frames.isDefault ? nil : frames
-        plan.findings.frameNotes = (notes + pairNotes).isEmpty ? nil : notes + pairNotes
+        plan.findings.frameNotes = (notes.texts + unusedOptions + pairNotes).unlessEmpty
+        plan.findings.facts? += notes.facts
         guard plan.hashed.cuts == nil, case .videos(var videos) = reference else { return }
         let readsSet = plan.metrics.contains { $0.neededInputs.contains(.referenceSet) }
         for index in videos.indices where videos[index].clip == nil {

@@ -32,7 +32,7 @@ package struct GivenReferences {
         let common = contents.count { $0.map(scored.contains) == true }
         if common > 0 {
             let all = CountText.text(files.count, "reference video")
-            counts.note("\(common) of \(all) \(common == 1 ? "is" : "are") also scored")
+            counts.note(.changingAll("\(common) of \(all) \(common == 1 ? "is" : "are") also scored"))
         }
         source = .videos(files)
         planned = PlannedReference(

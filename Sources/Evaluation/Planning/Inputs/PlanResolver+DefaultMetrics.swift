@@ -16,6 +16,12 @@ package struct DefaultMetrics: Sendable, Hashable, Codable {
 }
 
 extension PlanResolver {
+    /// A plan that lacks only its metrics.
+    struct Draft {
+        var features: FeatureExtractors
+        var complete: ([any Metric]) throws -> ResolvedPlan
+    }
+
     private struct Omission {
         var metric: MetricInfo
         var reason: String
@@ -35,68 +41,87 @@ extension PlanResolver {
         var withNote: ResolvedPlan {
             guard let note else { return resolved }
             var noted = resolved
-            noted.plan.findings.designNotes?.append(note)
+            noted.plan.findings.add(designNotes: [.routine(note)])
+            noted.plan.findings.omittedMetrics = note
             noted.plan.findings.notices.append(note)
             return noted
         }
     }
 
     /// Plans the main metrics too, as far as the inputs support them.
-    ///
-    /// - Parameter plan: completes the plan with some metrics.
-    func withMainMetrics(beside defaults: [any Metric], plan: ([any Metric]) throws -> ResolvedPlan) throws
-        -> ResolvedPlan
-    {
+    func withMainMetrics(beside defaults: [any Metric], _ draft: Draft) throws -> ResolvedPlan {
         let main = try MetricInfo.usualIDs.map(MetricRegistry.metric)
         let all = (main + defaults).uniqued(by: \.descriptor.id)
         let added = main.filter { metric in !defaults.contains { $0.descriptor.id == metric.descriptor.id } }
 
-        var supported = try planSupported(all, optional: added, plan: plan)
+        var supported = try planSupported(all, optional: added, draft)
         let addedIDs = added.map(\.descriptor.id)
-        supported.omissions += Self.emptyColumns(of: supported.resolved, added: addedIDs)
+        supported.omissions += Self.emptyColumns(of: supported.resolved)
         var resolved = supported.withNote
         resolved.plan.findings.defaultMetrics = DefaultMetrics(
             added: addedIDs, leftOut: supported.omissions.map(\.metric.id), note: supported.note)
         return resolved
     }
 
+    /// Plans the metrics of a built-in test set or a dataset. Like those of a folder, its distribution metrics are left out if they
+    /// would fail, as with too few samples.
+    func withMetricsOfSuite(_ metrics: [any Metric], _ draft: Draft) throws -> ResolvedPlan {
+        let resolved = try draft.complete(metrics)
+        let omissions = try metrics.filter { $0 is any SetMetric }.compactMap { metric -> Omission? in
+            // A metric that is skipped for want of references keeps its column, and fails nothing.
+            if case .none = resolved.reference, metric.descriptor.inputs.contains(.referenceSet) {
+                return nil
+            }
+            return try omission(of: metric, from: resolved)
+        }
+        guard !omissions.isEmpty, omissions.count < metrics.count else { return resolved }
+        return try plan(metrics, without: omissions, draft).withNote
+    }
+
     /// Plans the metrics that the user has chosen. Like the defaults, the group `main` has only those distribution metrics that
     /// the inputs support.
     ///
     /// - Parameter names: the metrics and groups as the user wrote them.
-    func withChosenMetrics(
-        _ metrics: [any Metric], names: [String], plan: ([any Metric]) throws -> ResolvedPlan
-    ) throws -> ResolvedPlan {
+    func withChosenMetrics(_ metrics: [any Metric], names: [String], _ draft: Draft) throws -> ResolvedPlan {
         let otherNames = names.filter { $0.lowercased() != "main" }
-        guard otherNames.count < names.count else { return try plan(metrics) }
+        guard otherNames.count < names.count else { return try draft.complete(metrics) }
 
         let onlyOfGroup = Set(MetricInfo.usualIDs).subtracting(otherNames.flatMap(MetricRegistry.ids))
         let optional = metrics.filter { $0 is any SetMetric && onlyOfGroup.contains($0.descriptor.id) }
-        return try planSupported(metrics, optional: optional, plan: plan).withNote
+        return try planSupported(metrics, optional: optional, draft).withNote
     }
 
-    private func planSupported(
-        _ all: [any Metric], optional: [any Metric], plan: ([any Metric]) throws -> ResolvedPlan
-    ) throws -> SupportedPlan {
-        let omissions: [Omission]
-        do {
-            let resolved = try plan(all)
-            let unsupported = try optional.compactMap { metric in
-                try obstacle(to: metric, in: resolved).map {
-                    Omission(metric: metric.descriptor.info, reason: $0)
-                }
-            }
-            if unsupported.isEmpty { return SupportedPlan(resolved: resolved, omissions: []) }
-            omissions = unsupported
-        } catch let error as any UserFacingError {
-            // An error that these metrics have not caused comes again without them.
-            omissions = optional.map {
-                Omission(metric: $0.descriptor.info, reason: "\(error)".withoutFullStop)
+    /// Each optional metric is left out for its own obstacle, and takes no other with it.
+    private func planSupported(_ all: [any Metric], optional: [any Metric], _ draft: Draft) throws
+        -> SupportedPlan
+    {
+        // No plan can be made with a metric whose file of weights is damaged, so these go first.
+        let unusable = try optional.compactMap { metric -> Omission? in
+            do {
+                _ = try Self.column(metric, draft.features)
+                return nil
+            } catch let error as any UserFacingError {
+                return Omission(metric: metric.descriptor.info, reason: "\(error)".withoutFullStop)
             }
         }
+        let first = try plan(all, without: unusable, draft)
+        let planned = Set(first.resolved.plan.metrics.map(\.id))
+        let unsupported = try optional.filter { planned.contains($0.descriptor.id) }.compactMap {
+            try omission(of: $0, from: first.resolved)
+        }
+        return unsupported.isEmpty ? first : try plan(all, without: unusable + unsupported, draft)
+    }
 
-        let supported = all.filter { metric in !omissions.contains { $0.metric.id == metric.descriptor.id } }
-        return SupportedPlan(resolved: try plan(supported), omissions: omissions)
+    private func plan(_ all: [any Metric], without omissions: [Omission], _ draft: Draft) throws
+        -> SupportedPlan
+    {
+        let omitted = Set(omissions.map(\.metric.id))
+        let supported = all.filter { !omitted.contains($0.descriptor.id) }
+        return SupportedPlan(resolved: try draft.complete(supported), omissions: omissions)
+    }
+
+    private func omission(of metric: any Metric, from resolved: ResolvedPlan) throws -> Omission? {
+        try obstacle(to: metric, in: resolved).map { Omission(metric: metric.descriptor.info, reason: $0) }
     }
 
     /// Why a distribution metric would have no value for some model; nil if nothing is known against it.
@@ -104,7 +129,11 @@ extension PlanResolver {
         let plan = resolved.plan
         if metric.descriptor.inputs.contains(.referenceSet) {
             if case .none = resolved.reference { return MetricInput.referenceSet.lack }
-            if resolved.hasOnlyShortReferences { return "the reference videos are too short" }
+            if let obstacle = resolved.referenceObstacle { return obstacle }
+            if resolved.plan.hasStridesForSeparateSet {
+                return
+                    "--reference-stride differs between the models, which share one reference set; give one value"
+            }
         }
 
         let demands = metric.demands(framesPerSecond: plan.suite.settings.framesPerSecond)
@@ -134,13 +163,10 @@ extension PlanResolver {
         return nil
     }
 
-    /// These stay in the plan: programs expect their keys, and weights may still arrive.
-    private static func emptyColumns(of resolved: ResolvedPlan, added: [String]) -> [Omission] {
+    /// These stay in the plan, because programs expect their keys.
+    private static func emptyColumns(of resolved: ResolvedPlan) -> [Omission] {
         let plan = resolved.plan
         return plan.metrics.compactMap { metric in
-            if added.contains(metric.id), metric.unavailable != nil {
-                return Omission(metric: metric, reason: "no weights yet")
-            }
             let lacks = Set(resolved.members.map { plan.lack(of: metric, on: $0) })
             guard plan.hashed.ownInputsHash == nil, lacks.count == 1, case .lacks(let input)?? = lacks.first
             else {

@@ -46,15 +46,16 @@ extension PlanResolver {
         var sources = RunSources(
             suite: suite, selection: selection, weights: weights, finished: finished, references: references,
             matching: ClipMatching(own.isEmpty ? references.videos : [], with: suite.samples, configuration),
-            files: suite.files, notes: finished.summary, groups: RunSources.groups(of: samples))
+            files: suite.files, notes: finished.summary.map(Note.routine),
+            groups: RunSources.groups(of: samples))
         sources.files?.select(samples.count)
-        sources.notes += (suite as? DatasetSuite)?.notes ?? []
-        sources.notes += patterns.unusedPatterns(among: finished.listed)
+        sources.notes += ((suite as? DatasetSuite)?.notes ?? []).map(Note.routine)
+        sources.notes += patterns.unusedPatterns(among: finished.listed).map(Note.routine)
         let hasVideos = samples.contains { $0.image == nil && $0.video != nil }
         if hasVideos,
             let warning = try reader(of: [], configuration).warningAboutRepeatedClips(among: samples)
         {
-            sources.files?.note(warning)
+            sources.files?.note(.changingAll(warning, brief: "some clips are in the test set more than once"))
             sources.warnings.append(warning)
         }
         sources.generators = generators

@@ -17,7 +17,7 @@ struct RunSources {
     /// The user's files, of which those of the selected samples count as used.
     var files: FileCounts?
     /// What was guessed while matching, to tell before the run.
-    var notes: [String] = []
+    var notes: [Note] = []
     /// What is wrong with the test set.
     var warnings: [String] = []
     /// Replaces what `files` says about single matches.

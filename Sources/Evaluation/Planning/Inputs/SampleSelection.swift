@@ -8,7 +8,7 @@ struct SampleSelection {
     var metrics: [any Metric]
     var places: [PlanResolver.Place]
     /// What was decided about samples and input images.
-    var notes: [String] = []
+    var notes: [Note] = []
     var stopping: StoppingPlanner?
     /// nil unless `--limit` or `--skip` leaves samples out.
     var subset: ScoreFact.Kind?
@@ -32,24 +32,30 @@ extension PlanResolver {
         let all = try metrics(usual + ofImages, timeLimit: configuration.timeLimit)
         var chosen = try select(configuration, from: suite, for: all)
         if let skip = configuration.skip, skip > 0 {
-            chosen.notes.append("--skip leaves out the samples that --limit \(skip) selects")
+            chosen.notes.append(.routine("--skip leaves out the samples that --limit \(skip) selects"))
         }
         let isWhole =
             configuration.limit == nil && configuration.skip == nil && configuration.categories.isEmpty
         if isWhole, suite.finished != nil, chosen.places.count < suite.samples.count {
             chosen.notes.append(
-                "the list of prompts assigns the other videos to dimensions that were not requested")
+                .routine("the list of prompts assigns the other videos to dimensions that were not requested")
+            )
         }
         let (isGenerating, readsImages) = (
             configuration.task.isGenerating, all.contains(where: Self.readsInputImage)
         )
         if readsImages {
-            chosen.notes += try settlePictures(of: &chosen.places, configuration.task, in: suite)
+            chosen.notes += try settlePictures(of: &chosen.places, configuration.task, in: suite).map(
+                Note.routine)
         }
         if !isGenerating, !ofImages.isEmpty, chosen.places.allSatisfy({ $0.sample.image == nil }) {
             chosen.metrics = try metrics(usual, timeLimit: configuration.timeLimit)
         }
-        if isGenerating || readsImages { chosen.notes += Self.transparency(of: chosen.samples) }
+        if isGenerating || readsImages {
+            // A model sees the image too, so then it changes every metric.
+            let readers = isGenerating ? nil : all.filter(Self.readsInputImage).map(\.descriptor.id)
+            chosen.notes += Self.transparency(of: chosen.samples).map { .changing(readers, of: [], $0) }
+        }
         guard !configuration.untilDecided.isEmpty else { return chosen }
         let stopping = try StoppingPlanner(configuration.untilDecided, among: chosen.metrics) {
             try metrics([$0], timeLimit: configuration.timeLimit)

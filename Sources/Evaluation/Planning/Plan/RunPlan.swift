@@ -81,14 +81,16 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var wrongStarts: [Int]?
         /// How finished videos keep their pixels, by the position of their system.
         package var pixelStorage: [Int: PixelStorage]?
-        /// What the files' headers have shown about frame rates and sizes.
+        /// The texts of notes about frame rates and sizes. Those that change numbers are among `facts` too.
         package var frameNotes: [String]?
         /// True if some videos of the reference set state no frame rate.
         package var isReferenceRateUnknown: Bool?
-        /// What was guessed about the models and their factors.
+        /// The same for notes about the models, their factors and the metrics that were left out.
         package var designNotes: [String]?
         /// What became of the default metrics, unless the user or a dataset has chosen the metrics.
         package var defaultMetrics: DefaultMetrics?
+        /// The note that names the metrics that were left out, with the reasons.
+        var omittedMetrics: String?
         /// Ids of the distribution metrics that are left out because the run may stop early.
         package var omittedSetMetrics: [String]?
         /// What to tell the user before the run starts, but not the readers of its report. It is not stored.
@@ -96,7 +98,15 @@ public struct RunPlan: Sendable, Hashable, Codable {
 
         private enum CodingKeys: String, CodingKey {
             case prescribed, facts, datasetWarnings, wrongStarts, pixelStorage, frameNotes,
-                isReferenceRateUnknown, designNotes, defaultMetrics, omittedSetMetrics
+                isReferenceRateUnknown, designNotes, defaultMetrics, omittedMetrics, omittedSetMetrics
+        }
+
+        /// Earlier versions stored that note only for the default metrics of a folder.
+        package var omissions: String? { omittedMetrics ?? defaultMetrics?.note }
+
+        mutating func add(designNotes notes: [Note]) {
+            designNotes = (designNotes ?? []) + notes.texts
+            facts = (facts ?? []) + notes.facts
         }
     }
 

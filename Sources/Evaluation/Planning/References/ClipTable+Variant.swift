@@ -132,6 +132,19 @@ extension ClipTable {
                 return available < clip.neededFrames(for: frames)
             }
         }
+
+        /// How many of those would be long enough if their frames were chosen by time, as `--align time` does.
+        var samplesRecoveredByTime: Int {
+            shortSamples.count { sample in
+                guard let real = cuts.sources[sample]?.header, let available = real.frames,
+                    let realRate = real.rate,
+                    let rate = formats[sample]?.rate, let frames = length(of: sample),
+                    var clip = clipWithoutFormat(of: sample)
+                else { return false }
+                clip.pairing = FramePairing(clip.pairing.selection, step: realRate / rate)
+                return available >= clip.neededFrames(for: frames)
+            }
+        }
     }
 
 }
@@ -214,8 +227,8 @@ extension ClipTable.Variant {
         guard !seemsCutAlready, rule.strideOrigin == .option, let own = rule.modelStride, pace != .stride(own)
         else { return nil }
         let note =
-            "\(model.title) generates at stride \(FrameNoteText.number(own)), but the options cut its reference clips at "
-            + "\(strideText), so they show other moments"
+            "\(model.withShownTitle.title) generates at stride \(FrameNoteText.number(own)), but the options cut its "
+            + "reference clips at \(strideText), so they show other moments"
         return ScoreFact(.otherStride(own), variants: [model.id], note: note)
     }
 
@@ -233,6 +246,7 @@ extension ClipTable.Variant {
         }
         let wrong = matches.count - votes(for: fit)
         let kind = ScoreFact.Kind.otherWindow(videos: wrong, checked: matches.count)
-        return ScoreFact(kind, variants: [model.id], note: "\(model.title): \(kind.text()); \(remedy)")
+        return ScoreFact(
+            kind, variants: [model.id], note: "\(model.withShownTitle.title): \(kind.text()); \(remedy)")
     }
 }

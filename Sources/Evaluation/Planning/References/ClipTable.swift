@@ -39,6 +39,8 @@ package struct ClipTable {
         models = plan.systems.indices.map { ClipTable.Variant(cuts, system: $0, videos: videos[$0] ?? []) }
     }
 
+    package var hasShortVideos: Bool { models.contains { !$0.shortSamples.isEmpty } }
+
     var hasOnlyShortVideos: Bool { models.contains { $0.shortSamples.count == cuts.sources.count } }
 
     /// nil while it is unknown.
@@ -172,16 +174,52 @@ extension ClipTable {
         return found.map { ScoreFact($0.kind, variants: $0.variants, metrics: metrics, note: $0.note) }
     }
 
-    package var facts: [ScoreFact] { misfits + [assumption].compactMap(\.self) }
-
-    /// For the report, whose metrics name the real videos that were too short.
-    package var notes: [String] {
-        let ofModels = models.map(\.strideAdvice) + misfits.map(\.note)
-        return (ofModels + [differences, assumption?.note, unusedRate]).compactMap(\.self).uniqued()
+    package var notes: [Note] {
+        let readers = plan.metrics.filter(\.readsReferences).map(\.id)
+        var notes = models.compactMap(\.strideAdvice).map(Note.routine) + misfits.map(Note.fact)
+        if let differences {
+            notes.append(
+                .changing(readers, of: [], differences, brief: "the variants have different reference clips"))
+        }
+        if let assumption { notes.append(.fact(assumption)) }
+        if let unusedRate { notes.append(.routine(unusedRate)) }
+        return notes.uniqued() + shortVideos.map(Note.fact)
     }
 
     /// Before the first video.
-    var warnings: [String] { notes + shortVideos + unreadableVideos }
+    var warnings: [String] { notes.texts + unreadableVideos }
+
+    /// Says how to use real videos that are too short for the stride. It is nil if cutting them by time would not help.
+    var adviceOnShortVideos: String? {
+        let recovered = models.map(\.samplesRecoveredByTime).max() ?? 0
+        guard recovered > 0 else { return nil }
+        let areAll = models.allSatisfy { $0.samplesRecoveredByTime == $0.shortSamples.count }
+        return "--align time uses \(areAll ? "them" : "\(recovered) of them")"
+    }
+
+    private var shortVideos: [ScoreFact] {
+        let short = models.map(\.shortSamples)
+        let readers = plan.metrics.filter(\.readsReferences)
+        var effects: [String] = []
+        if readers.contains(where: { $0.describesSets == true }) {
+            effects.append("distribution metrics leave such samples out")
+        }
+        if readers.contains(where: { $0.describesSets != true }) {
+            effects.append("paired metrics fail for them without --match-length")
+        }
+        if let adviceOnShortVideos { effects.append(adviceOnShortVideos) }
+
+        return models.indices.filter { !short[$0].isEmpty }.grouped { short[$0] }.map { systems in
+            let samples = short[systems[0]]
+            let kind = ScoreFact.Kind.shortReferences(videos: samples.count, total: cuts.sources.count)
+            let owners = systems.count < models.count ? " of \(names(systems))" : ""
+            let note =
+                "\(kind.text(owners: owners)) at \(models[systems[0]].strideText) (\(PlanWarnings.listed(samples))); "
+                + effects.joined(separator: "; ")
+            return ScoreFact(
+                kind, variants: systems.map { plan.systems[$0].id }, metrics: readers.map(\.id), note: note)
+        }
+    }
 
     private var unreadableVideos: [String] {
         let samples = cuts.sources.filter { $0.value.header == nil }.keys.sorted()
@@ -204,18 +242,6 @@ extension ClipTable {
         guard distinct.contains(where: { distinct.contains(where: $0.conflicts) }) else { return nil }
         return
             "the variants have different reference clips, and there is no verdict across them in \(metrics): \(summary)"
-    }
-
-    private var shortVideos: [String] {
-        let short = models.map(\.shortSamples)
-        return models.indices.filter { !short[$0].isEmpty }.grouped { short[$0] }.map { systems in
-            let samples = short[systems[0]]
-            let scope = systems.count < models.count ? " of \(names(systems))" : ""
-            return "\(samples.count) of \(CountText.text(cuts.sources.count, "real video")) "
-                + "\(samples.count == 1 ? "is" : "are") too short for the reference clips\(scope) at "
-                + "\(models[systems[0]].strideText) (\(PlanWarnings.listed(samples))); distribution metrics leave such samples "
-                + "out, and paired metrics fail for them without --match-length"
-        }
     }
 }
 

@@ -43,17 +43,13 @@ extension PlanResolver {
             let column = try RealClipColumn(
                 own, systems: variants.systems, videosHash: suiteHash + (given ?? ""), frames)
             variants.systems.append(column.system)
-            variants.notes.append(column.note)
+            variants.notes.append(.routine(column.note))
             own?.cuts.rules.append(column.rule)
             frames.add(column, samples: members.map(\.id))
         }
 
         var reference = reference(sources, variants.systems)
-        if let own {
-            reference.take(own.files, of: sources.samples)
-        } else {
-            try reference.requireOneStride(frames.frames, for: sources.selection.metrics)
-        }
+        if let own { reference.take(own.files, of: sources.samples) }
         try reference.require(for: sources.selection.metrics)
         let suite = sources.suite
         let samples = sources.samples

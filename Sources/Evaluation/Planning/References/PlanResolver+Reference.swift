@@ -36,21 +36,6 @@ extension PlanResolver {
             source = .videos(expected)
         }
 
-        /// All models share a separate set of references, so distribution metrics cannot read it at several strides.
-        func requireOneStride(_ frames: PlannedFrames, for metrics: [any Metric]) throws {
-            guard
-                frames.systems.contains(where: {
-                    $0.referenceStride != nil && $0.referenceStride != frames.shared.referenceStride
-                }),
-                let metric = metrics.first(where: { $0.descriptor.inputs.contains(.referenceSet) })
-            else { return }
-            throw RunnerError.option(
-                FrameOptions.Option.referenceStride.flag,
-                expected:
-                    "one value, because \(metric.descriptor.id) compares all models with the same separate set",
-                found: "a value for one model", advice: "Score that model separately.")
-        }
-
         /// Without real videos, a run of nothing but metrics that need them would be in vain.
         func require(for metrics: [any Metric]) throws {
             guard case .none = source, let first = metrics.first,
@@ -163,5 +148,24 @@ package struct ReferenceVideo: Sendable, Equatable {
         self.system = system
         self.sample = sample
         self.view = view
+    }
+}
+
+extension RunPlan {
+    /// Whether models have their own strides although they share a separate set of references, which is read only once.
+    var hasStridesForSeparateSet: Bool {
+        guard hashed.cuts == nil, let frames = hashed.frames else { return false }
+        return frames.systems.contains {
+            $0.referenceStride != nil && $0.referenceStride != frames.shared.referenceStride
+        }
+    }
+
+    /// - Throws: `RunnerError.option` if a metric would have to read that set at several strides.
+    func requireOneStride() throws {
+        guard hasStridesForSeparateSet, let metric = metricIDs(reading: .referenceSet).first else { return }
+        throw RunnerError.option(
+            FrameOptions.Option.referenceStride.flag,
+            expected: "one value, because \(metric) compares all models with the same separate set",
+            found: "a value for one model", advice: "Score that model separately.")
     }
 }

@@ -35,7 +35,7 @@ package struct RealClipColumn {
             self.rule = rule
             system = Self.system(cutBy: rule, own, videosHash: videosHash, planner)
             note =
-                "the column “real clips” has the reference clips of \(planned.system.title) (\(clips.cut.formatText)), "
+                "the column “real clips” has the reference clips of \(planned.system.withShownTitle.title) (\(clips.cut.formatText)), "
                 + "encoded like generated videos"
             selection = planner.frames.systems[index]
             selection.crop = nil

@@ -112,7 +112,7 @@ extension RunnerError: UserFacingError {
         case .noSystems(let suite):
             return
                 "nothing to score on “\(suite)”: there is no model. Name "
-                + "imported models, as in `i2vbench run \(suite) --generator none --systems NAME`."
+                + "imported models, as in `i2vbench run \(suite) --model none --systems NAME`."
         case .sameLabel(let label):
             return
                 "two models are named “\(label)”; give one of them another “name” in a plan, or import it under another name."

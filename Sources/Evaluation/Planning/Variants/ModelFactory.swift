@@ -170,7 +170,9 @@ struct CustomFactory: ModelFactory {
         guard let path = WorkerProgram.path(named: choice.id) else {
             throw RunnerError.unknownName(
                 kind: "generator", choice.id,
-                GeneratorRegistry.ids + WorkerProgram.adapterNames + [RunConfiguration.noGenerator])
+                GeneratorRegistry.ids + WorkerProgram.adapterNames + [
+                    ChosenGenerator.smallModel, RunConfiguration.noGenerator,
+                ])
         }
         self.path = path
         programs = resolver.programs

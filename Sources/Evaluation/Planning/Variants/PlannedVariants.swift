@@ -10,7 +10,7 @@ struct PlannedVariants {
     /// The format of generated videos; without any, the test set's.
     private(set) var settings: SuiteProtocol
     /// What was guessed about their design.
-    var notes: [String]
+    var notes: [Note]
 
     init(_ sources: RunSources, _ configuration: RunConfiguration) throws {
         let suite = sources.suite
@@ -28,7 +28,7 @@ struct PlannedVariants {
         let design = try PlannedDesign(listed, configuration)
         all = design.systems
         systems = try Self.narrowed(all, to: configuration.onlySystems)
-        notes = design.notes
+        notes = design.notes.map(Note.routine)
         settings = suite.protocolSettings
         // Take the size before rows are dropped, so that choosing rows changes no comparison.
         if let size = all.lazy.compactMap(\.size).first {

@@ -268,7 +268,7 @@ extension VariantPlanner {
         return .option(
             "--generator-option",
             expected: known.isEmpty
-                ? "a program under --generator that has options" : "one of \(known.joined(separator: ", "))",
+                ? "a program under --model that has options" : "one of \(known.joined(separator: ", "))",
             found: name, advice: "Options of bundled models have names of their own, such as --steps.")
     }
 

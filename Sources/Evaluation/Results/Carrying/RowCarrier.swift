@@ -1,5 +1,6 @@
 import Analysis
 import Benchmarks
+import Checkpoints
 import Foundation
 import Metrics
 import Planning
@@ -96,6 +97,10 @@ struct RowCarrier {
             var added: [CarriedMetric] = []
             var source: CarrySource?
             for metric in candidate.plan.metrics where !own.contains(metric.id) && metric.unavailable == nil {
+                guard acceptsWeights(of: metric) else {
+                    if !unlike.contains(metric.id) { unlike.append(metric.id) }
+                    continue
+                }
                 let row = rows.firstIndex { $0.metric.id == metric.id }
                 let known = parts[metric.computation] ?? []
                 if let row,
@@ -133,6 +138,18 @@ struct RowCarrier {
         result.related.subtract(
             parts.values.filter { $0[0].source.folder == nil }.map { $0[0].source.run.record.id })
         return result
+    }
+
+    /// A demo or synthetic value never fills a gap in a run that has asked for other weights. A run without any network has asked
+    /// for none, and a run of an earlier format keeps the rows that it has always shown.
+    private func acceptsWeights(of metric: MetricInfo) -> Bool {
+        let needsNetworks = plan.metrics.contains { $0.weights != nil || $0.unavailable != nil }
+        guard resolved != nil, needsNetworks, let kind = Provenance.warning([metric.weights]) else {
+            return true
+        }
+        return WeightChoice(plan.weights).sources.contains { source in
+            if case .synthetic = source { kind == .synthetic } else { source == .demo && kind == .demo }
+        }
     }
 
     private func coverage(_ parts: [Part]) -> Int { Set(parts.flatMap { $0.matches.map(\.target) }).count }

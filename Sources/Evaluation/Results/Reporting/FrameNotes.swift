@@ -6,7 +6,7 @@ import Planning
 import Running
 import Store
 
-/// The facts and notes of a report about frame rates, conditioning frames and what the frames show. They change no score.
+/// The notes of a report about frame rates, conditioning frames and what the frames show.
 struct FrameNotes {
     /// A scored video.
     private struct Video {
@@ -23,7 +23,7 @@ struct FrameNotes {
     /// The built-in metrics that have values.
     private let metrics: [MetricDescriptor]
 
-    private(set) var facts: [ScoreFact] = []
+    private var facts: [ScoreFact] = []
 
     private var plan: RunPlan { report.plan }
 
@@ -50,8 +50,13 @@ struct FrameNotes {
         facts = try assumedRates + rateOfReference + unseenFrames + pairs() + pictures
     }
 
-    var all: [String] {
-        options + (plan.findings.frameNotes ?? []) + ratesOfModels + removedBars + facts.compactMap(\.note)
+    var all: [Note] { customMetrics + ratesOfModels + removedBars.map(Note.routine) + facts.map(Note.fact) }
+
+    private var customMetrics: [Note] {
+        let custom = plan.metrics.filter { $0.program != nil }.map(\.id)
+        guard plan.hashed.frames != nil, !custom.isEmpty else { return [] }
+        let fact = "custom metrics read the files as they are, without frame options"
+        return [.changing(custom, of: [], "\(custom.joined(separator: ", ")): \(fact)", brief: fact)]
     }
 
     /// - Parameter text: follows the names of the videos in the note.
@@ -63,21 +68,6 @@ struct FrameNotes {
     }
 
     private static func subject(_ videos: [Video]) -> String { FrameNoteText.videos(videos.map(\.name)) }
-
-    /// The options that were given, because numbers cannot be compared without knowing them.
-    private var options: [String] {
-        guard let frames = plan.hashed.frames else { return [] }
-        let groups = zip(plan.systems, frames.systems).filter { $0.0.kind != .reference }.grouped(by: \.1)
-        let lines = groups.filter { !$0[0].1.isDefault }.map { group in
-            let models = groups.count > 1 ? " of \(group.map(\.0.id).joined(separator: ", "))" : ""
-            return "frames\(models) were selected with \(group[0].1.text)"
-        }
-        let custom = plan.metrics.filter { $0.program != nil }.map(\.id)
-        guard !custom.isEmpty else { return lines }
-        return lines + [
-            "\(custom.joined(separator: ", ")): custom metrics read the files as they are, without frame options"
-        ]
-    }
 }
 
 // Frame rates.
@@ -119,7 +109,8 @@ extension FrameNotes {
         return [fact(.assumedRate(assumed[0].file.framesPerSecond), of: assumed, in: timed, text)]
     }
 
-    private var ratesOfModels: [String] {
+    /// Tables have the same from `ColumnPair`, which knows the pairs of models that differ.
+    private var ratesOfModels: [Note] {
         guard plan.systems.count > 1,
             metrics.contains(where: { !$0.takesImages && !$0.inputs.contains(.realClip) })
         else { return [] }
@@ -127,10 +118,10 @@ extension FrameNotes {
         guard rates.contains(where: { FrameSelection.areDifferent($0.rate, rates[0].rate) }) else {
             return []
         }
-        return [
+        let text =
             "the models' frame rates differ (\(rates.map(\.text).joined(separator: ", "))); a higher rate means less "
-                + "change between frames, which favours a model in flickering, smoothness and consistency"
-        ]
+            + "change between frames, which favours a model in flickering, smoothness and consistency"
+        return [.routine(text)]
     }
 
     /// Metrics that see motion only in the first frames of a video.

@@ -63,8 +63,9 @@ package struct JoinedReport {
         }
         let contents = try reports.map { try $0.ownContent(withPublished: withPublished) }
         guard var content = try ReportContent.joined(contents)?.sharingSets(of: reports) else { return nil }
-        content.notes += trials
-        if let matching { content.notes.append("Samples of the experiments were matched \(matching)") }
+        content.add(trials.map(Note.routine))
+        content.omissions += trials
+        if let matching { content.add([.routine("Samples of the experiments were matched \(matching)")]) }
         // Commands take the names that a run has given itself.
         for (source, (run, place)) in systems.enumerated() {
             content.sources?[source].title = runs[run].report.plan.systems[place].title

@@ -21,13 +21,14 @@ extension SampleGrouping {
             return own
         }
         self.init(samples, declared: { run.plan.inputs.declaredGroups?[run.ownNames[$0] ?? $0] })
-        guard !groups.isEmpty else { return }
+        guard !groups.isEmpty, var resampling = notes.popLast()?.text else { return }
 
         if run.plan.metrics.contains(where: { $0.describesSets == true }) {
-            notes[notes.count - 1] +=
+            resampling +=
                 "; the intervals of distribution metrics ignore the groups, and distances such as FVD are tested only if "
                 + "each sample has its own reference video"
         }
-        if !run.sequences.isEmpty { notes[notes.count - 1] += "; \(Self.stoppingNote)" }
+        if !run.sequences.isEmpty { resampling += "; \(Self.stoppingNote)" }
+        notes.append(.routine(resampling))
     }
 }

@@ -67,12 +67,19 @@ extension StoredRun {
     }
 
     /// Says which rows this run's command did not compute.
-    var carriedNotes: [String] {
+    var carriedNotes: [Note] {
+        let withOtherWeights = carried.compactMap { row in
+            row.note.map {
+                Note.changing(
+                    [row.metric.id], of: [], $0, brief: "taken from an earlier command with other weights")
+            }
+        }
         let groups = carried.filter { $0.note == nil }.grouped(by: \.metric.carriedFrom)
-        return carried.compactMap(\.note)
+        return withOtherWeights
             + groups.map { rows in
-                "\(rows.map(\.metric.id).joined(separator: ", ")): carried over from \(rows[0].metric.carriedFrom ?? "")"
-                    + (rows[0].stopping == nil ? "" : ", which stopped early")
+                let ids = rows.map(\.metric.id).joined(separator: ", ")
+                let stopping = rows[0].stopping == nil ? "" : ", which stopped early"
+                return .routine("\(ids): carried over from \(rows[0].metric.carriedFrom ?? "")\(stopping)")
             }
     }
 

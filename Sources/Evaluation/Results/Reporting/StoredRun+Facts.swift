@@ -8,18 +8,20 @@ import Running
 import Store
 
 extension StoredRun {
-    func files() throws -> [ReportContent.Files]? {
+    /// - Parameter furtherNotes: about finished videos.
+    func files(furtherNotes: [String]) -> [ReportContent.Files]? {
         let areFinished = plan.systems.allSatisfy { $0.kind == .imported }
         // What one set cannot use, another may.
         let lists: [[String]] = sets.compactMap(\.details.unreadReferences)
         let unread = lists.reduce(into: Set<String>(lists.first ?? [])) { $0.formIntersection($1) }
         let found = [
-            try plan.files.map { counts in
+            plan.files.map { counts in
                 var counts = counts
                 if plan.hashed.stopping != nil, areFinished, units.count < plan.videoCount {
                     counts.note(
-                        "the experiment stopped early and needed only \(units.count { !$0.isAbsent }) of them"
-                    )
+                        .routine(
+                            "the experiment stopped early and needed only \(units.count { !$0.isAbsent }) of them"
+                        ))
                 }
                 guard areFinished else {
                     let made = Set(units.filter { $0.status != .failed }.map(\.sample))
@@ -28,7 +30,7 @@ extension StoredRun {
                 }
                 counts.fail(units.filter { $0.status == .failed && !$0.isAbsent }.map(\.sample))
                 var files = ReportContent.Files(counts, subject: "scored videos")
-                files.notes += try equalVideos
+                files.notes += furtherNotes
                 return files
             },
             plan.reference?.counts.map { counts in

@@ -1,329 +1,156 @@
 import Analysis
-import Benchmarks
 import Checkpoints
-import Foundation
-import Media
 import Metrics
 import Planning
 import Running
+import Samples
+import Statistics
 import Store
-import Tensor
 
+// The notes of a run's report, each with the numbers that it changes.
 extension StoredRun {
-    /// What changes numbers without being visible: traits of the videos, each with the number of videos that have it,
-    /// and of the reference videos; sets whose sizes differ.
-    var notes: [String] {
-        let files = units.compactMap(\.file).uniqued(by: \.sha256)
-        let found = files.flatMap(\.traits)
-        let traits = found.counted(areThinned: thinsVideos).map {
-            "\($1) of \(CountText.text(files.count, "video")): \($0)"
-        }
-        let mixture =
-            found.contains(.unitRange) && found.contains(.signedRange)
-            ? ["some arrays were read as 0…1, others as −1…1; if all are −1…1, the former are wrong"] : []
-        let ofSets = Set(sets.flatMap { $0.details.reading ?? [] }).sorted()
-        let warnings =
+    func notes() throws -> [Note] {
+        let planned = plannedFacts
+        let ofPlan =
             plan.warningNotes + [plan.stoppingNote].compactMap(\.self) + (plan.findings.designNotes ?? [])
-        let ofClips = referenceClips?.notes ?? []
-        return warnings + ofClips + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
-            + metricAdvice + (plan.inputs.programs ?? []).flatMap(\.notes).uniqued() + repeatedVideos
+
+        var notes = [Note](texts: ofPlan, facts: planned)
+        notes += (referenceClips?.notes ?? []).map(renamed)
+        notes += unverifiedWeights + fileTraits + mixedRanges + notesOfSets + unevenSeeds + carriedNotes
+        notes += metricAdvice.map(Note.routine) + programNotes + repeatedVideos + (try packageNotes)
+        notes +=
+            FrameOptionEffects(plan).notes + [Note](texts: plan.findings.frameNotes ?? [], facts: planned)
+        notes += try FrameNotes(self).all + SampleGrouping(self).notes
+        notes += (planned + factsOfSets).map(Note.fact)
+        // The caveat of the different files is in every table already.
+        if Set(pixelStorage.values).count > 1, let advice = plan.storageAdvice {
+            notes.append(.routine(advice))
+        }
+        return notes
     }
 
-    private var unevenSeeds: [String] {
+    /// Those of the notes about the input files that change numbers.
+    func factsOfFiles() -> [Note] {
+        let readers = plan.metrics.filter(\.readsReferences).map(\.id)
+        let ofReferences = (plan.reference?.counts?.typedNotes.facts ?? []).map { fact in
+            ScoreFact(fact.kind, metrics: readers, note: fact.note)
+        }
+        return ((plan.files?.typedNotes.facts ?? []) + ofReferences).map(Note.fact)
+    }
+
+    /// Ids of the systems that some videos belong to.
+    func variants(of videos: [RunUnit]) -> [String] { videos.map { plan.systems[$0.system].id }.uniqued() }
+
+    /// What planning has found.
+    private var plannedFacts: [ScoreFact] {
+        var facts = (plan.findings.facts ?? plan.factsInSentences).map(Note.fact).map(renamed).facts
+        if let systems = plan.findings.wrongStarts {
+            facts.append(ScoreFact(.wrongStart, variants: systems.map { plan.systems[$0].id }))
+        }
+        if plan.suite.isSuperseded { facts.append(ScoreFact(.alteredDataset, note: plan.warningNotes.first)) }
+        return facts
+    }
+
+    /// A report of several runs may have renamed the variants since a note was made.
+    private func renamed(_ note: Note) -> Note {
+        guard var fact = note.fact else { return note }
+        fact.variants = fact.variants.map { id in
+            plannedIDs.firstIndex(of: id).map { plan.systems[$0].id } ?? id
+        }
+        return .fact(fact)
+    }
+
+    /// Weights that were taken for official files, but differ from them or cannot be verified.
+    private var unverifiedWeights: [Note] {
+        let ofModels = plan.systems.flatMap { $0.generator?.weights ?? [] }.compactMap(\.caveat).uniqued().map
+        { caveat in
+            let users = plan.systems.filter { $0.generator?.weights.contains { $0.caveat == caveat } == true }
+            return Note.changing(nil, of: users.map(\.id), caveat)
+        }
+        let ofMetrics = plan.metrics.flatMap { $0.components ?? [] }.compactMap(\.weights.caveat).uniqued()
+            .map { caveat in
+                let users = plan.metrics.filter {
+                    $0.components?.contains { $0.weights.caveat == caveat } == true
+                }
+                return Note.changing(users.map(\.id), of: [], caveat)
+            }
+        return ofModels + ofMetrics
+    }
+
+    private func videos(with trait: FileTrait) -> [RunUnit] {
+        units.filter { $0.file?.traits.contains(trait) == true }
+    }
+
+    /// How the videos were read, each trait with the number of files that have it.
+    private var fileTraits: [Note] {
+        let files = units.compactMap(\.file).uniqued(by: \.sha256)
+        let timed = timedMetrics
+        return files.flatMap(\.traits).counted(areThinned: !timed.isEmpty).map { trait, count in
+            let text = "\(count) of \(CountText.text(files.count, "video")): \(trait)"
+            if trait.isRoutine { return .routine(text) }
+            let metrics = trait == .variableFrameRate ? timed : nil
+            return .changing(metrics, of: variants(of: videos(with: trait)), text)
+        }
+    }
+
+    /// Ids of the metrics that read frames at a rate of their own.
+    private var timedMetrics: [String] {
+        let ids = Set(plan.metrics.map(\.id))
+        let descriptors = (MetricRegistry.all + MetricRegistry.standIns).map(\.descriptor)
+        return descriptors.filter { ids.contains($0.id) && $0.features.contains(where: \.isTimed) }.map(\.id)
+    }
+
+    /// An array of −1…1 that happens to have no negative value is read as 0…1.
+    private var mixedRanges: [Note] {
+        let doubtful = videos(with: .unitRange)
+        guard !doubtful.isEmpty, !videos(with: .signedRange).isEmpty else { return [] }
+        let kind = ScoreFact.Kind.mixedRanges
+        return [.fact(ScoreFact(kind, variants: variants(of: doubtful), note: kind.text()))]
+    }
+
+    /// What was found while the reference videos of distribution metrics were read.
+    private var notesOfSets: [Note] {
+        let typed = factsOfSets
+        let hasShortClips = referenceClips?.hasShortVideos == true
+        return Set(sets.flatMap { $0.details.reading ?? [] }).sorted().map { text in
+            if let fact = typed.first(where: { $0.note == text }) { return .fact(fact) }
+            let concerned = sets.filter { $0.details.reading?.contains(text) == true }
+            let details = concerned[0].details
+            let matter = details.readingCautions.first { $0.description == text }?.matter ?? text
+            // Other facts count the references that were not used.
+            let isCounted =
+                matter.hasPrefix(SetValue.Caution.unusedPrefix) && (hasShortClips || plan.hashed.cuts == nil)
+            if isCounted || FileTrait(words: matter).isRoutine { return .routine(text) }
+            let variants = concerned.map { plan.systems[$0.score.system].id }.uniqued()
+            return .changing(concerned.map(\.score.metric).uniqued(), of: variants, text)
+        }
+    }
+
+    private var unevenSeeds: [Note] {
         // Samples may have seeds of their own, and still equally many.
         let seeds = units.filter { !$0.isAbsent }.grouped(by: \.sample).map { Set($0.map(\.seed)).count }
         let most = seeds.max() ?? 0
         let few = units.samplesWithFewerSeeds.filter { $0.value.count < most }
         guard let example = few.min(by: { $0.key < $1.key }) else { return [] }
-        return [
-            "\(few.count) of \(samples.count) samples have fewer videos than others, such as “\(example.key)” with "
-                + "\(example.value.count) of \(most) seeds; every video has the same weight in the means"
-        ]
+
+        let fact = "\(few.count) of \(samples.count) samples have fewer videos than others"
+        let effect = "every video has the same weight in the means"
+        let text = "\(fact), such as “\(example.key)” with \(example.value.count) of \(most) seeds; \(effect)"
+        return [.changingAll(text, brief: "\(fact); \(effect)")]
     }
 
-    /// Weights that were taken for official files, but differ from them or cannot be verified.
-    private var weightCaveats: [String] {
-        let ofGenerators = plan.systems.flatMap { $0.generator?.weights ?? [] }
-        let ofMetrics = plan.metrics.flatMap { $0.components ?? [] }.map(\.weights)
-        return (ofGenerators + ofMetrics).compactMap(\.caveat).uniqued()
-    }
-
-    /// Whether a metric of the run reads frames at a rate of its own.
-    private var thinsVideos: Bool {
-        let ids = Set(plan.metrics.map(\.id))
-        return (MetricRegistry.all + MetricRegistry.standIns).map(\.descriptor).contains { metric in
-            ids.contains(metric.id)
-                && metric.features.contains(where: \.isTimed)
-        }
-    }
-}
-
-extension StoredRun {
-    /// Names finished videos that hold the same frames: two seeds or models with one result, or a file that was copied.
-    /// They count as videos each.
-    var equalVideos: [String] {
-        get throws {
-            let lines = try groupsOfEqualVideos().map { $0.map(named) }.sorted { $0[0] < $1[0] }.map {
-                names in
-                let shown = names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "")
-                return "\(names.count) videos have the same frames but are all counted: \(shown)"
-            }
-            let rest = lines.count - Self.toldGroups
-            return lines.prefix(Self.toldGroups)
-                + (rest > 0 ? ["…, and \(CountText.text(rest, "more such group"))"] : [])
+    /// What is known about the code of custom models and metrics, such as an edit that was declared harmless.
+    private var programNotes: [Note] {
+        let programs = plan.inputs.programs ?? []
+        return programs.flatMap(\.notes).uniqued().map { text in
+            note(text, aboutPrograms: programs.filter { $0.notes.contains(text) }.map(\.user))
         }
     }
 
-    /// Videos with the same frames have the same values, to the last bit. Among thousands, others do by chance, but not in the
-    /// numbers that the values are made of. So only files that are nearly certain to be equal are opened.
-    private func groupsOfEqualVideos() throws -> [[RunUnit]] {
-        let metrics = plan.metrics.filter {
-            (try? MetricRegistry.metric($0.id).descriptor.inputs.isEmpty) == true
-        }
-        let ids = Set(metrics.map(\.id))
-        func values(_ unit: RunUnit) -> [Double] {
-            (scores[unit.video] ?? []).filter { $0.status == .finished && ids.contains($0.metric) }
-                .sorted { $0.metric < $1.metric }.compactMap(\.value)
-        }
-        let candidates = units.filter { $0.file != nil }.grouped { unit -> AnyHashable in
-            // Whole numbers, such as those of clips that stand still, tell nothing.
-            let values = values(unit)
-            return values.contains { $0 != $0.rounded() }
-                ? AnyHashable(values) : AnyHashable(unit.file?.sha256)
-        }
-        var groups: [[RunUnit]] = []
-        for alike in candidates where alike.count > 1 {
-            // Of copies, one stands for all: other runs may have scored the rest.
-            var parts: [String?: String] = [:]
-            for unit in alike.uniqued(by: \.file?.sha256) {
-                parts[unit.file?.sha256] = try store.parts(of: metrics, video: unit.video, run: record.id)
-            }
-            for likely in alike.grouped(by: { parts[$0.file?.sha256] }) {
-                groups.append([likely[0]] + likely.dropFirst().filter { haveSameFrames(likely[0], $0) })
-            }
-        }
-        return groups.filter { $0.count > 1 }
-    }
-
-    private static let toldGroups = 3
-
-    /// A video as a person finds it: `asis/01` where there are several systems.
-    private func named(_ unit: RunUnit) -> String {
-        plan.systems.count > 1 ? "\(plan.systems[unit.system].id)/\(unit.sample)" : unit.sample
-    }
-
-    private func haveSameFrames(_ one: RunUnit, _ other: RunUnit) -> Bool {
-        guard let one = one.file, let other = other.file else { return false }
-        // Files that are gone by now are told apart by their bytes alone.
-        return one.sha256 == other.sha256
-            || (try? VideoReader.haveSameFrames(store.absolute(one.path), store.absolute(other.path))) == true
-    }
-}
-
-extension StoredRun {
-    /// What a reader who compares with published numbers has to know.
-    var deviations: [String] {
-        var found: [String] = []
-        if isGenerating, !plan.encodesLosslessly {
-            found.append(
-                "Scores are computed from the stored files (\(plan.encoding)), not from the sampler's "
-                    + "pixels.")
-        }
-        let scoring = plan.scoringArithmetic + (plan.hashed.networkArithmetic.map { " (\($0))" } ?? "")
-        if plan.arithmetic != plan.scoringArithmetic {
-            found.append(
-                "Videos were generated in \(plan.arithmetic), metrics computed in \(scoring).")
-        } else if plan.arithmetic != "fp32" {
-            found.append("Networks ran in \(scoring) instead of fp32.")
-        }
-        if let asked = plan.prescribed {
-            found.append(
-                "The test set asks for videos of \(asked.text); the generated ones are "
-                    + "\(plan.suite.settings.text), so their numbers are not comparable with published ones."
-            )
-        }
-        if let fileFormatsNote { found.append(fileFormatsNote) }
-        if let mixture = engines.mixture { found.append(mixture) }
-        if let source = plan.promptSource {
-            found.append("The manifest has no prompts; its “\(source)” column is used instead.")
-        }
-        return found
-    }
-
-    /// Lists the size, length and frame rate of each model's files, if `ColumnPair` finds that they differ in those.
-    private var fileFormatsNote: String? {
-        let models = plan.systems.indices.filter { plan.systems[$0].kind != .reference }
-        guard models.count > 1, let metric = plan.metrics.first,
-            ColumnPair.differInFormat(models.map { basis(ofSet: metric, system: $0) })
-        else { return nil }
-        let rows = models.compactMap { row in
-            let forms = Set(
-                units.filter { $0.system == row }.compactMap { $0.file.map { SuiteProtocol($0) } })
-            return forms.isEmpty ? nil : (label: plan.systems[row].id, forms: forms)
-        }
-        // Crops can make equal files differ, which this list would not show.
-        guard rows.contains(where: { $0.forms != rows[0].forms }) else { return nil }
-        let list = rows.map { row in
-            let sole = row.forms.count == 1 ? row.forms.first?.text : nil
-            return "\(row.label) \(sole ?? "\(row.forms.count) sizes and lengths")"
-        }
-        return
-            "The models differ in the size, length or frame rate of their videos, which affects scores: "
-            + "\(list.joined(separator: "; ")). `i2vbench import --protocol` converts imported videos to "
-            + "one protocol."
-    }
-}
-
-/// Size, length and pace of a video.
-extension SuiteProtocol {
-    init(_ file: VideoFile) {
-        self.init(
-            frames: file.frames, width: file.width, height: file.height, framesPerSecond: file.framesPerSecond
-        )
-    }
-
-    fileprivate var text: String {
-        "\(width)×\(height), \(frames) frames, \(String(format: "%g", framesPerSecond)) fps"
-    }
-}
-
-extension [EngineRecord] {
-    /// Every version of the program, or the one that a run without records of it names.
-    package func codes(orElse version: String) -> String {
-        isEmpty ? version : Set(map(\.code)).sorted().joined(separator: ", ")
-    }
-
-    /// What a reader has to know of values that were computed in different ways; nil where all were computed alike.
-    package var mixture: String? {
-        // Version 0.1.0 did not record its kernels.
-        let kernels = Set(flatMap { $0.kernels.split(separator: "+").map(String.init) }).sorted()
-        let codes = Set(map(\.code)).sorted()
-        var parts: [String] = []
-        if codes.count > 1 { parts.append("versions of i2vbench (\(codes.joined(separator: "; ")))") }
-        if kernels.count > 1 { parts.append("CPU kernels (\(kernels.joined(separator: ", ")))") }
-        guard !parts.isEmpty else { return nil }
-        return
-            "Values were computed with different \(parts.joined(separator: " and ")), which can change "
-            + "the last digits."
-            + (kernels.count > 1 ? " \(KernelTier.variable) chooses the kernels." : "")
-    }
-}
-
-extension StoredRun {
-    /// Tables of papers that belong beside this run.
-    ///
-    /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own suite.
-    func published(all: Bool) -> PublishedResults? {
-        guard plan.hashed.stopping == nil, !plan.systems.contains(where: \.hasFastSampler) else { return nil }
-        guard all || plan.hashed.reportSettings?.omitsPublished != true else { return nil }
-        var tables: [String] = []
-        let ablation = PublishedResults.TableID.ablation
-        // The tables are read only if they may be needed.
-        var isOnPapersSuite: Bool {
-            PublishedResults.bundled.table(ablation)?.suites.contains(plan.suite.id) == true
-        }
-        if plan.systems.count(where: { $0.paperRow != nil }) > 1, all || isOnPapersSuite {
-            tables.append(ablation)
-        }
-        if plan.suite.id == PublishedResults.TableID.vbenchSuite {
-            tables.append(PublishedResults.TableID.vbenchI2V)
-        }
-        if all {
-            let measured = Set(plan.metrics.filter { $0.unavailable == nil }.map(\.id))
-            tables += PublishedResults.bundled.relevant(toSuite: plan.suite.id, metrics: measured)
-        }
-        // That table is of image-to-video generation, on the same dataset and with the same metrics.
-        if plan.systems.allSatisfy(\.isTextToVideo) {
-            tables.removeAll { $0 == PublishedResults.TableID.study }
-        }
-        return tables.isEmpty ? nil : PublishedResults.bundled.selecting(tables)
-    }
-}
-
-extension StoredRun {
-    private static let generation = "generate"
-    private static let scoring = ["score", "decode", "extract"]
-    /// Stages of a generation in the order in which they follow each other; others come after them.
-    private static let order = [
-        "first_frame", "encode", "text", "load", "denoise", "decode", "write", "wait",
-    ]
-
-    /// What the videos of every system took to make.
-    var costs: [ReportContent.Cost] {
-        get throws {
-            var times = WarmTimes(store)
-            return try plan.systems.enumerated().compactMap { index, system in
-                guard system.kind == .generated else { return nil }
-                let own = units.filter { $0.system == index }.map(\.video)
-                let stages = try store.stages(run: record.id, system: index).map {
-                    try times.withoutWarmUp($0, of: own)
-                }
-                // It is missing if no video could be timed apart from loading the model.
-                let whole = stages.first { $0.stage == Self.generation }
-                let prefix = Self.generation + "."
-                let parts = stages.filter { $0.stage.hasPrefix(prefix) }.map { stage in
-                    var part = stage
-                    part.stage.removeFirst(prefix.count)
-                    return part
-                }
-                guard let videos = whole?.videos ?? parts.first?.videos else { return nil }
-                return ReportContent.Cost(
-                    system: system.id, videos: videos, secondsPerVideo: whole?.seconds,
-                    peakMemory: whole?.peakMemory.map(Int64.init), flopsPerForward: whole?.flops,
-                    profiledFlopsPerForward: whole?.profiledFlops,
-                    stages: Self.sorted(parts, by: Self.order.firstIndex(of:)))
-            }
-        }
-    }
-
-    /// What scoring took, over the videos of all systems: in all, then by network. Metrics share features and take next to nothing
-    /// themselves.
-    var scoringStages: [Timing] {
-        get throws {
-            func rank(_ stage: String) -> Int? {
-                Self.scoring.firstIndex { stage == $0 || stage.hasPrefix($0 + ".") }
-            }
-            return Self.sorted(
-                try store.stages(run: record.id).filter { rank($0.stage) != nil }, by: rank)
-        }
-    }
-
-    private static func sorted(_ stages: [Timing], by rank: (String) -> Int?) -> [Timing] {
-        stages.sorted { (rank($0.stage) ?? .max, $0.stage) < (rank($1.stage) ?? .max, $1.stage) }
-    }
-}
-
-/// The time that a model takes for a video once it is warm.
-private struct WarmTimes {
-    private let store: Store
-    /// By stage and video.
-    private var known: [String: [Int64: Double]] = [:]
-
-    /// These are not the model's own time, and stay means.
-    private static let overhead = ["generate.load", "generate.wait", "generate.write"]
-
-    init(_ store: Store) { self.store = store }
-
-    private mutating func seconds(of stage: String) throws -> [Int64: Double] {
-        let seconds = try known[stage] ?? store.seconds(ofStage: stage)
-        known[stage] = seconds
-        return seconds
-    }
-
-    /// Leaves out the videos for which a model was loaded, and takes the median, because it may compile again for new settings.
-    mutating func withoutWarmUp(_ mean: Timing, of videos: [Int64]) throws -> Timing {
-        guard mean.stage.hasPrefix("generate"), !Self.overhead.contains(mean.stage) else { return mean }
-        let seconds = try seconds(of: mean.stage)
-        let loading = try self.seconds(of: "generate.load")
-        // Versions that recorded no waiting included the overhead, which the store has subtracted from the mean.
-        let waiting = try self.seconds(of: "generate.wait")
-        let timed = videos.filter { seconds[$0] != nil && waiting[$0] != nil }
-        let later = timed.filter { loading[$0] == 0 }
-        let sorted = (later.isEmpty ? timed : later).compactMap { seconds[$0] }.sorted()
-        guard !sorted.isEmpty else { return mean }
-
-        var warm = mean
-        warm.seconds = sorted[(sorted.count - 1) / 2]
-        return warm
+    /// - Parameter users: ids of the variants or the metrics that run the programs.
+    func note(_ text: String, aboutPrograms users: [String]) -> Note {
+        let metrics = plan.metrics.map(\.id).filter(users.contains)
+        guard metrics.count < users.count else { return .changing(metrics, of: [], text) }
+        return renamed(.changing(nil, of: metrics.isEmpty ? users : [], text))
     }
 }

@@ -4,7 +4,7 @@ import Store
 // What a reader should know of custom models and metrics.
 extension StoredRun {
     /// Names the models that have given different samples the very same video, as a script does that returns a stale file.
-    var repeatedVideos: [String] {
+    var repeatedVideos: [Note] {
         let custom = units.filter {
             $0.file != nil && plan.systems[$0.system].generator?.id == GeneratorIdentity.customID
         }
@@ -17,9 +17,11 @@ extension StoredRun {
         guard !repeats.isEmpty else { return [] }
         let variants = PlanWarnings.listed(repeats.map(\.variant))
         let samples = PlanWarnings.listed(repeats.flatMap(\.samples).uniqued())
-        return [
+        let text =
             "different samples have identical videos in \(variants) (\(samples)); check that the script uses each "
-                + "request's image, and writes a new file for it"
+            + "request's image, and writes a new file for it"
+        return [
+            .changing(nil, of: repeats.map(\.variant), text, brief: "different samples have identical videos")
         ]
     }
 
@@ -40,7 +42,7 @@ extension StoredRun {
     }
 
     /// Says so if the results of one variant or metric were not all made with the same packages.
-    var packageNotes: [String] {
+    var packageNotes: [Note] {
         get throws {
             guard plan.inputs.programs != nil else { return [] }
             let mixed = try store.packages(run: record.id).grouped { [$0.user, $0.name] }.filter {
@@ -50,7 +52,9 @@ extension StoredRun {
             let users = PlanWarnings.listed(mixed.map { $0[0].user }.uniqued())
             let versions = mixed.map { "\($0[0].name) \($0.map(\.version).joined(separator: " and "))" }
                 .uniqued()
-            return ["\(users) has run with different versions of packages: \(PlanWarnings.listed(versions))"]
+            let text =
+                "\(users) has run with different versions of packages: \(PlanWarnings.listed(versions))"
+            return [note(text, aboutPrograms: mixed.map { $0[0].user }.uniqued())]
         }
     }
 }

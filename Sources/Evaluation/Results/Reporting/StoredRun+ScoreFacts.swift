@@ -9,20 +9,7 @@ import Store
 
 // What the readers of a run's scores have to know, as values.
 extension StoredRun {
-    func scoreFacts(with frames: FrameNotes) -> [ScoreFact] {
-        // These were found before a report of several runs renamed the variants.
-        let names = Dictionary(zip(plannedIDs, plan.systems.map(\.id))) { first, _ in first }
-        var facts = (plan.findings.facts ?? plan.factsInSentences) + (referenceClips?.facts ?? [])
-        for index in facts.indices { facts[index].variants = facts[index].variants.map { names[$0] ?? $0 } }
-
-        if let systems = plan.findings.wrongStarts {
-            facts.append(ScoreFact(.wrongStart, variants: systems.map { plan.systems[$0].id }))
-        }
-        if plan.suite.isSuperseded { facts.append(ScoreFact(.alteredDataset, note: plan.warningNotes.first)) }
-        return facts + frames.facts + factsOfSets
-    }
-
-    private var factsOfSets: [ScoreFact] {
+    var factsOfSets: [ScoreFact] {
         guard plan.hashed.cuts == nil, !sets.isEmpty else { return [] }
         let videoSets = videoSets
         return sets.flatMap { score, details -> [ScoreFact] in
@@ -70,7 +57,7 @@ extension StoredRun {
 
 extension RunPlan {
     /// Up to version 0.5.0, plans kept these facts only as sentences. No other code reads our own words.
-    fileprivate var factsInSentences: [ScoreFact] {
+    var factsInSentences: [ScoreFact] {
         let ofPairs: KeyValuePairs<String, ScoreFact.Kind> = [
             "paired metrics compare frames of the same time": .pairedByTime,
             "paired metrics compare frames by number": .pairedByIndex,

@@ -25,15 +25,17 @@ extension [ReportContent] {
     mutating func shareSets(of runs: [[StoredRun]], usesCache: Bool = true) throws {
         let groups = RelatedSamples.groups(map(\.sampleGroups))
         let ids = Set(flatMap(\.setValues).map(\.metric))
-        var remarks: [(title: String, text: String)] = []
+        var remarks: [(metric: MetricDescriptor, text: String)] = []
         for metric in MetricRegistry.sets where ids.contains(metric.descriptor.id) {
             let text = try share(metric, of: runs, groups: groups, usesCache: usesCache)
-            if let text { remarks.append((metric.descriptor.title, text)) }
+            if let text { remarks.append((metric.descriptor, text)) }
         }
-        let notes = remarks.grouped(by: \.text).map {
-            "\($0.map(\.title).joined(separator: ", ")): \($0[0].text)"
+        let notes = remarks.grouped(by: \.text).map { alike in
+            let titles = alike.map(\.metric.title).joined(separator: ", ")
+            return Note.changing(
+                alike.map(\.metric.id), of: [], "\(titles): \(alike[0].text)", brief: alike[0].text)
         }
-        for index in indices { self[index].notes += notes }
+        for index in indices { self[index].add(notes) }
     }
 
     /// - Returns: what readers have to know about the metric's values, if anything.

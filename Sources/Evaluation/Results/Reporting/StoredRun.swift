@@ -227,20 +227,21 @@ package struct StoredRun {
     func ownContent(pictures: [ReportContent.Picture] = [], withPublished: Bool = false) throws
         -> ReportContent
     {
-        let frames = try FrameNotes(self)
+        let areFinished = plan.systems.allSatisfy { $0.kind == .imported }
+        let twins = areFinished && plan.files != nil ? try equalVideos : []
         var content = ReportContent(
             title: suite.title, suite: suite, systems: rows,
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
             setValues: setValues, setGaps: setGaps, reference: plan.hashed.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
-            notes: try notes + packageNotes + frames.all, provenance: provenance, files: try files()
+            provenance: provenance, files: files(furtherNotes: twins.texts)
         )
         content.provenance.machine += try packageText
         let grouping = SampleGrouping(self)
         content.sampleGroups = grouping.groups
-        content.groupingNotes = grouping.notes
-        content.notes += grouping.notes
+        content.groupingNotes = grouping.notes.texts
+        content.add(try notes() + factsOfFiles() + twins)
         content.hasRecordedFactors = plan.findings.designNotes != nil
         content.stopping = plan.hashed.stopping
         content.sequences = sequences
@@ -249,11 +250,7 @@ package struct StoredRun {
         try addClipValues(to: &content)
         content.referenceHash = hashOfReferenceClips
         content.referenceCuts = [referenceClips?.summary].compactMap(\.self)
-        content.facts = scoreFacts(with: frames)
         content.pixelStorage = pixelStorage
-        let advice = Set(content.pixelStorage.values).count > 1 ? plan.storageAdvice : nil
-        let furtherNotes = ((plan.findings.facts ?? []).map(\.note) + [advice]).compactMap(\.self)
-        content.notes += furtherNotes.filter { !content.notes.contains($0) }
         content.hasOtherReferences = plan.reference?.paths != nil && plan.hashed.cuts == nil
         content.videoForms = videoForms
         content.storedVideos = storedVideos
@@ -262,6 +259,7 @@ package struct StoredRun {
         content.mainMetrics = mainMetrics
         content.addedDefaults = plan.findings.defaultMetrics?.added ?? []
         content.leftOutDefaults = plan.findings.defaultMetrics?.leftOut ?? []
+        content.omissions = [plan.findings.omissions, plan.stoppingNote].compactMap(\.self)
         content.margins = plan.hashed.reportSettings?.margins
         return content
     }

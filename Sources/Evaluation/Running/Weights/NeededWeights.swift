@@ -20,6 +20,8 @@ package struct NeededWeights: Sendable {
     private let locator: WeightLocator
     /// Whether `--weights` alone would leave the generator's weights as they are.
     private var namesGeneratorWeights = false
+    /// Whether components are switched off. The small model does not depend on them, so it is no advice then.
+    private var isAblation = false
 
     /// What runs need, for their metrics and generators.
     ///
@@ -32,6 +34,7 @@ package struct NeededWeights: Sendable {
             configuration.generatorWeights != nil
                 || configuration.settings.contains { $0.name == VariantSetting.weights }
         }
+        isAblation = configurations.contains { if case .ablation = $0.requestedStudy { true } else { false } }
         for configuration in configurations {
             guard suites.ids.contains(configuration.task.suite) else { continue }
             let definition = try suites.definition(configuration.task.suite)
@@ -83,6 +86,7 @@ package struct NeededWeights: Sendable {
     package init(joining parts: [NeededWeights], locator: WeightLocator = .standard) {
         self.locator = locator
         namesGeneratorWeights = parts.contains(where: \.namesGeneratorWeights)
+        isAblation = parts.contains(where: \.isAblation)
         needs = parts.flatMap(\.needs).grouped(by: \.file.id).map { alike in
             Need(
                 file: alike[0].file, metrics: alike.flatMap(\.metrics).uniqued(),
@@ -210,13 +214,6 @@ package struct NeededWeights: Sendable {
             return
         }
         settings.retry.limit = 2
-        let purpose =
-            metrics.isEmpty
-            ? "the model"
-            : metrics.count > 3 ? "\(metrics.count) metrics" : metrics.joined(separator: ", ")
-        let subject = files == [.vbenchPrompts] ? "VBench's list of prompts" : "weights for \(purpose)"
-        observer.note("downloading \(subject): \(summary) (--offline skips this)")
-        for line in licences { observer.note("  licence of \(line)") }
         observer.begin(.download, total: needs.count, done: 0)
         defer { observer.end(.download) }
         let servers = ServerWatch()
@@ -229,10 +226,22 @@ package struct NeededWeights: Sendable {
             observer.note("waiting for a response from \(hosts.joined(separator: ", "))")
         }
         var missing: [DownloadError.Attempt] = []
+        var isAnnounced = false
         let ordered = needs.filter(\.isRequired) + needs.filter { !$0.isRequired }
         for (index, need) in ordered.enumerated() {
+            // A source that fails is worth a line only if another one works. Otherwise one line names all that is missing.
+            var failures: [DownloadEvent] = []
+            let fetcher = fetcher { event in
+                if case .failed = event { return failures.append(event) }
+                if case .started = event, !isAnnounced {
+                    isAnnounced = true
+                    announce(to: observer)
+                }
+                observer.download(need.file, event)
+            }
             do {
-                let fetched = try fetcher { observer.download(need.file, $0) }.fetch(need.file)
+                let fetched = try fetcher.fetch(need.file)
+                for failure in failures { observer.download(need.file, failure) }
                 for warning in fetched.warnings { observer.note("warning: \(warning)") }
                 observer.advance(.download, done: index + 1)
             } catch let error as DownloadError {
@@ -241,18 +250,30 @@ package struct NeededWeights: Sendable {
                     throw DownloadError.unavailable(
                         id: need.file.id, attempts: attempts, advice: adviceWithoutGenerator)
                 }
+                for attempt in attempts {
+                    observer.detail("\(need.file.id): \(attempt.source): \(attempt.reason)")
+                }
                 missing += attempts
             }
         }
         for refusal in missing.filter(\.isRefusedByProxy).map(\.reason).uniqued() { observer.note(refusal) }
-        if !missing.isEmpty {
-            let reason = missing.allSatisfy(\.isUnreachable) ? "no connection; " : ""
-            observer.note(reason + "continuing without the missing weights")
-        }
+    }
+
+    /// Says what is downloaded, and under which licences, before the first byte arrives.
+    private func announce(to observer: any RunObserver) {
+        let purpose =
+            metrics.isEmpty
+            ? "the model"
+            : metrics.count > 3 ? "\(metrics.count) metrics" : metrics.joined(separator: ", ")
+        let subject = files == [.vbenchPrompts] ? "VBench's list of prompts" : "weights for \(purpose)"
+        observer.note("downloading \(subject): \(summary) (--offline skips this)")
+        for line in licences { observer.note("  licence of \(line)") }
     }
 
     private var demoAdvice: String {
-        "To try built-in weights instead, use --weights small\(namesGeneratorWeights ? " --generator-weights small" : "")."
+        if isAblation { return "To try an ablation without a download, run `i2vbench ablate demo-56`." }
+        return
+            "To try the built-in model instead, use --model small\(namesGeneratorWeights ? " and name no weights for it" : "")."
     }
 
     private var adviceWithoutGenerator: String {

@@ -209,8 +209,13 @@ extension ReferenceFeatures {
             traits.map { ($0.count, $0.trait.description) }
             + unused.map { group in
                 let names = group.videos.count > 1 ? "\(group.names(atMost: 3)): " : ""
-                return (group.videos.count, "not used, \(names)\(group.reason)")
+                return (group.videos.count, SetValue.Caution.unusedPrefix + names + group.reason)
             }
         return lines.map { .init("Reference videos, \($0) of \(videos.count)", $1) }
     }
+}
+
+extension SetValue.Caution {
+    /// Begins the caution about reference videos that a metric could not use. Databases store the whole text.
+    package static let unusedPrefix = "not used, "
 }

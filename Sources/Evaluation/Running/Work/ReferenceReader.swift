@@ -51,7 +51,12 @@ package final class ReferenceReader {
         while true {
             let tried = Array(videos.prefix(count))
             let unusable = try ReferenceFeatures(tried, for: metrics, pipeline).failures()
-            guard let first = unusable.first else { return nil }
+            // Planning has named the samples' own videos that are too short for their clips.
+            let unexpected = unusable.filter { failure in
+                guard case .tooShort = failure.reason.unnamed else { return true }
+                return clips == nil || !run.resolved.hasShortReferences
+            }
+            guard let first = unexpected.first else { return nil }
             let example =
                 "\(first.path) (\(first.reason.unnamed))"
                 + (unusable.count > 1 ? ", and \(unusable.count - 1) more" : "")

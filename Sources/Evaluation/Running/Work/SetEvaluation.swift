@@ -32,6 +32,11 @@ package struct SetEvaluation {
         /// Subject and matter of each warning, of which `value` keeps the words.
         var cautions: [[String?]]?
 
+        /// Those of `reading` with their subjects. Earlier versions did not keep the two apart.
+        package var readingCautions: [SetValue.Caution] {
+            (cautions ?? []).map { SetValue.Caution($0[0], $0[1] ?? "") }
+        }
+
         /// The value with them.
         package var result: SetValue {
             var result = value

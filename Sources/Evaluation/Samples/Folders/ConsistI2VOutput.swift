@@ -135,11 +135,12 @@ extension FolderScan {
             }
         }
         guard described > 0 else { return false }
-        counts.note("prompts and input images are read from the config.yaml of ConsistI2V's script")
+        counts.note(.routine("prompts and input images are read from the config.yaml of ConsistI2V's script"))
         if let first = missingImages.first {
             counts.note(
-                "\(folder): \(CountText.text(missingImages.count, "input image")) of config.yaml not found, such as "
-                    + "\(first); score from the folder in which the script ran")
+                .routine(
+                    "\(folder): \(CountText.text(missingImages.count, "input image")) of config.yaml not found, such as "
+                        + "\(first); score from the folder in which the script ran"))
         }
         return true
     }

@@ -72,12 +72,14 @@ public struct FileCounts: Sendable, Hashable, Codable {
     public private(set) var leftOut: [LeftOut] = []
     /// Assumptions and other notes about the files.
     public private(set) var notes: [String] = []
+    /// What those of the notes affect that change numbers. Earlier versions stored none.
+    private var facts: [ScoreFact]?
     /// Those of the notes that say how finished videos were understood. A run replaces them with its summary.
     package private(set) var explanations: [String] = []
     /// The matches of all folders, until they are described together.
     private var matches: [MatchReport] = []
 
-    private enum CodingKeys: String, CodingKey { case noun, seen, samples, deselected, leftOut, notes }
+    private enum CodingKeys: String, CodingKey { case noun, seen, samples, deselected, leftOut, notes, facts }
 
     private static let shownPlaces = 4
 
@@ -137,7 +139,7 @@ public struct FileCounts: Sendable, Hashable, Codable {
     mutating func see(_ tree: FileTree, using used: Set<String>, except counted: Set<String> = []) {
         let files = tree.files.filter { !counted.contains($0) }
         seen += files.count + tree.unusable.count
-        if !tree.results.isEmpty { note("results folders are skipped, such as \(tree.results[0])") }
+        if !tree.results.isEmpty { note(.routine("results folders are skipped, such as \(tree.results[0])")) }
         for (path, reason) in tree.unusable { leaveOut(path, reason) }
         let derived = FrameNames.derived(from: files.map(\.withoutEnding))
         for path in files where !used.contains(path) {
@@ -186,10 +188,17 @@ public struct FileCounts: Sendable, Hashable, Codable {
         for path in paths { leaveOut(path, reason) }
     }
 
-    package mutating func note(_ text: String) { if !notes.contains(text) { notes.append(text) } }
+    /// The notes with what they affect.
+    package var typedNotes: [Note] { [Note](texts: notes, facts: facts ?? []) }
+
+    package mutating func note(_ note: Note) {
+        guard let text = note.text, !notes.contains(text) else { return }
+        notes.append(text)
+        if let fact = note.fact { facts = (facts ?? []) + [fact] }
+    }
 
     mutating func explain(_ text: String) {
-        note(text)
+        note(.routine(text))
         if !explanations.contains(text) { explanations.append(text) }
     }
 
@@ -219,7 +228,7 @@ public struct FileCounts: Sendable, Hashable, Codable {
     mutating func add(_ other: FileCounts) {
         (seen, samples) = (seen + other.seen, samples + other.samples)
         for group in other.leftOut { leaveOut(group) }
-        for text in other.notes { note(text) }
+        for theirs in other.typedNotes { note(theirs) }
         for text in other.explanations { explain(text) }
         matches += other.matches
     }

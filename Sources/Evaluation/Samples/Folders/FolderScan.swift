@@ -162,7 +162,7 @@ package struct FolderScan {
             guard purpose != .inputs || matching.rule == .name else { return none }
             return matching.partners.map { $0.count == 1 ? pictures[$0[0]] : nil }
         } catch {
-            if purpose != .inputs { counts.note(error.text(tree.root, .beside)) }
+            if purpose != .inputs { counts.note(.routine(error.text(tree.root, .beside))) }
             return none
         }
     }
@@ -172,7 +172,7 @@ package struct FolderScan {
         let counted = Set(samples.compactMap(\.video))
         for twins in videos.filter({ counted.contains(tree.absolute($0.path)) }).twins(by: \.id) {
             let paths = twins.map(\.path).joined(separator: " and ")
-            counts.note("\(paths) have the same name “\(twins[0].id)”; both are counted")
+            counts.note(.routine("\(paths) have the same name “\(twins[0].id)”; both are counted"))
         }
     }
 
@@ -206,14 +206,20 @@ enum DuplicateVideos {
             if areSame {
                 copies.insert(copy)
                 counts.dismiss(second, as: .duplicate)
-                counts.note("\(first) and \(second) have the same frames and are counted once")
+                counts.note(.routine("\(first) and \(second) have the same frames and are counted once"))
             } else if lookAlike(first, second) {
-                counts.note("\(first) and \(second) look the same but are both counted")
+                counts.note(
+                    .changingAll(
+                        "\(first) and \(second) look the same but are both counted",
+                        brief: "videos that look the same are all counted"))
             }
         }
         samples = samples.indices.filter { !copies.contains($0) }.map { samples[$0] }
         if let (one, other) = inTwoFormats(samples), lookAlike(one, other) {
-            counts.note("\(one) and \(other) look the same but are both counted; score one of the folders")
+            counts.note(
+                .changingAll(
+                    "\(one) and \(other) look the same but are both counted; score one of the folders",
+                    brief: "videos that look the same are all counted"))
         }
     }
 
@@ -251,7 +257,7 @@ enum DuplicateVideos {
                 return true
             }
             counts.dismiss(video, as: nil)
-            counts.note("\(video) is listed several times and counted once")
+            counts.note(.routine("\(video) is listed several times and counted once"))
             return false
         }
     }

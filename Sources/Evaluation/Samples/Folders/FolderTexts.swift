@@ -39,7 +39,7 @@ extension FolderScan {
                     : Manifest(
                         file: file, isComplete: false, listsResults: purpose == .videos, options: options)
                 if purpose != .inputs { try manifest.requireVideos() }
-                for note in manifest.notes { counts.note(note) }
+                for note in manifest.notes { counts.note(.routine(note)) }
                 join.remarks.add(manifest.remarks)
                 manifests.append((folder.path, manifest.samples))
                 let inner = below[folder.path, default: []]
@@ -87,9 +87,9 @@ extension FolderScan {
     /// Says which files that might name or describe samples could not be used; those samples say why they have no prompt.
     mutating func tell(_ issues: [Issue]) {
         let most = 3
-        for issue in issues.prefix(most) { counts.note("\(issue.error)") }
+        for issue in issues.prefix(most) { counts.note(.routine("\(issue.error)")) }
         if issues.count > most {
-            counts.note("\(issues.count - most) more `metadata` files list no samples")
+            counts.note(.routine("\(issues.count - most) more `metadata` files list no samples"))
         }
         let texts = Dictionary(
             issues.map { ($0.folder, "\($0.error)") }, uniquingKeysWith: { first, _ in first })
@@ -160,7 +160,7 @@ extension FolderScan {
         let match = try source.give(to: &samples, members, besides: others)
         // Those of finished videos are described together with the other models'.
         if purpose == .videos { return counts.add(match) }
-        if let text = match.text { counts.note(text) }
+        if let text = match.text { counts.note(.routine(text)) }
     }
 
     /// Lists further up are too likely to belong to another project.
@@ -239,7 +239,7 @@ extension FolderScan {
         }
         let tables = unusedTexts.filter { ManifestText.extensions.contains($0.fileEnding) }
         if tables.count == 1, try addNamedRows(of: tables[0], to: samples) {
-            counts.note("the samples are described by \(tables[0])")
+            counts.note(.routine("the samples are described by \(tables[0])"))
         }
     }
 
@@ -272,7 +272,7 @@ extension FolderScan {
             if options.prompts == nil { throw error }
             return
         }
-        counts.note(error.readableDescription)
+        counts.note(.routine(error.readableDescription))
         for index in members where samples[index].prompt == nil {
             samples[index].promptIssue = error.readableDescription
         }

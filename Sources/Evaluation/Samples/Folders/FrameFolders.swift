@@ -179,9 +179,10 @@ extension FolderScan {
         }
         guard let first = guesses.first else { return }
         counts.note(
-            guesses.count > 1
-                ? "the images in each of \(guesses.count) folders, such as \(first.folder), are read "
-                    + "as the frames of one video"
-                : "the \(first.frames) images in \(first.folder) are read as the frames of one video")
+            .routine(
+                guesses.count > 1
+                    ? "the images in each of \(guesses.count) folders, such as \(first.folder), are read "
+                        + "as the frames of one video"
+                    : "the \(first.frames) images in \(first.folder) are read as the frames of one video"))
     }
 }

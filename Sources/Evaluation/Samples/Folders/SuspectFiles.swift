@@ -52,7 +52,7 @@ struct SuspectFiles {
     }
 
     /// At most one note for each kind.
-    var notes: [String] {
+    var notes: [Note] {
         [
             note(models.map(groundTruth), "ground truth or inputs, not generated videos"),
             note(models.map(parts), "parts or temporary copies of other videos"),
@@ -63,13 +63,15 @@ struct SuspectFiles {
         ].compactMap(\.self)
     }
 
-    private func note(_ findings: [Finding], _ kind: String) -> String? {
+    private func note(_ findings: [Finding], _ kind: String) -> Note? {
         let members = findings.flatMap(\.members).sorted()
         guard !members.isEmpty else { return nil }
         let examples = members.prefix(2).map { models.count > 1 ? videos[$0].path : videos[$0].shown }
         let options = options(excluding: members, findings.flatMap(\.patterns).uniqued())
-        return "\(members.count) of the \(videos.count) scored videos may be \(kind), such as "
-            + "\(examples.joined(separator: " and ")); to skip them, add \(options)"
+        let doubt = "\(members.count) of the \(videos.count) scored videos may be \(kind)"
+        return .changingAll(
+            "\(doubt), such as \(examples.joined(separator: " and ")); to skip them, add \(options)",
+            brief: doubt)
     }
 
     /// Options that exclude the members and no other video.

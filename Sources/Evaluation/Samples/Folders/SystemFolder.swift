@@ -96,8 +96,9 @@ extension SystemFolder {
         var models = SystemFolder(name: System.unnamed, given: videos).variants
         if models.count == 1, words.count > 1, words.allSatisfy(ManifestText.isTable) {
             models[0].given.counts.note(
-                "\(words.joined(separator: ", ")): scored as one model; to compare several, name each, as in "
-                    + "A=\(words[0])")
+                .routine(
+                    "\(words.joined(separator: ", ")): scored as one model; to compare several, name each, as in "
+                        + "A=\(words[0])"))
         }
         return models
     }

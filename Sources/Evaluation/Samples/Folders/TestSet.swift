@@ -26,7 +26,7 @@ package struct TestSet: Sendable {
         }
         if options.sharesPatterns { swap(&videoPatterns.exclude, &absent.exclude) }
         guard !samples.isEmpty else { throw options.nothingSelected(in: path, of: excluded) }
-        for note in absent.unusedPatterns(among: []) { counts.note(note) }
+        for note in absent.unusedPatterns(among: []) { counts.note(.routine(note)) }
         if let file = options.prompts { try addPrompts(from: file, &scan, options) }
         if var scan {
             if remarks.hasColumns { scan.use(samples.flatMap(\.files), in: scan.tree.folders) }
@@ -39,7 +39,7 @@ package struct TestSet: Sendable {
             warnings.append(
                 "--column has no effect, because no table with columns was read; name one with --prompts")
         }
-        for note in remarks.notes + warnings { counts.note(note) }
+        for note in remarks.notes + warnings { counts.note(.routine(note)) }
     }
 
     /// - Parameter options: a table that does not have the exact names of the files becomes their `prompts`.

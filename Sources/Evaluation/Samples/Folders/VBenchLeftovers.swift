@@ -21,7 +21,8 @@ enum VBenchLeftovers {
         for video in leftovers.compactMap(\.video) { counts.dismiss(video, as: .excluded) }
         let names = Set(leftovers.compactMap(folder)).sorted().joined(separator: ", ")
         counts.note(
-            "skipped \(CountText.text(leftovers.count, "video")) in folders that VBench leaves behind: \(names)"
-        )
+            .routine(
+                "skipped \(CountText.text(leftovers.count, "video")) in folders that VBench leaves behind: \(names)"
+            ))
     }
 }

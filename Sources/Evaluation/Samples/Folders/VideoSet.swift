@@ -60,7 +60,8 @@ public struct VideoSet: Sendable {
         if let unmatchedImages, !options.checksFrames { throw unmatchedImages }
         let videos = folders.map { $0.videos.compactMap(\.video) }
         let all = folders.flatMap { $0.videos + $0.given.excluded }
-        for note in options.unusedPatterns(among: all) + SuspectFiles(videos).notes { counts.note(note) }
+        for note in options.unusedPatterns(among: all) { counts.note(.routine(note)) }
+        for note in SuspectFiles(videos).notes { counts.note(note) }
     }
 
     /// - Parameters:
@@ -169,7 +170,7 @@ extension VideoSet {
                 || FileKind(path: path) == .text && paths.count == 1
             {
                 let manifest = try Manifest(file: path, listsResults: purpose == .videos, options: options)
-                for note in manifest.notes { counts.note(note) }
+                for note in manifest.notes { counts.note(.routine(note)) }
                 try manifest.requireVideos()
                 samples += manifest.samples
                 counts.add(FileCounts(of: manifest.samples, noun: "video"))
@@ -241,7 +242,9 @@ extension VideoSet {
                 .samples
         } catch {
             // A `metadata` file may be anybody's.
-            if !manifest.fileName.hasPrefix("metadata") { counts.note("\(manifest) is not used: \(error)") }
+            if !manifest.fileName.hasPrefix("metadata") {
+                counts.note(.routine("\(manifest) is not used: \(error)"))
+            }
             return
         }
         let rowsByVideo = Dictionary(grouping: rows) { $0.video?.standardizedPath }
@@ -269,7 +272,7 @@ extension VideoSet {
             else { continue }
             samples.remove(at: index)
             counts.dismiss(video, as: .duplicate)
-            counts.note("\(video) is given twice and counted once")
+            counts.note(.routine("\(video) is given twice and counted once"))
         }
     }
 }

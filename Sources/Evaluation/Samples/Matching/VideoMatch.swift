@@ -56,15 +56,15 @@ package struct VideoMatch: Sendable {
             // How prompts were found beside the videos does not matter, because the test set has its own.
             let counts = model.given.counts
             let unused = Set(counts.explanations + model.videos.compactMap(\.promptIssue))
-            for note in counts.notes where !unused.contains(note) { files.note(note) }
+            for note in counts.typedNotes where !unused.contains(note.text ?? "") { files.note(note) }
             add(model, by: rule)
 
             let strays = table.rows.filter { $0.model == model.name && !$0.hasSample }
             guard let example = strays.first?.video else { continue }
             let count = CountText.text(strays.count, "video has", "videos have")
-            files.note("\(model.name): \(count) no sample in this test set, such as \(example)")
+            files.note(.routine("\(model.name): \(count) no sample in this test set, such as \(example)"))
         }
-        for case let note? in [seedNote, table.numberSeeds()] { files.note(note) }
+        for case let note? in [seedNote, table.numberSeeds()] { files.note(.routine(note)) }
     }
 
     /// Videos that need not exist.
@@ -84,7 +84,7 @@ package struct VideoMatch: Sendable {
         self.samples = samples
         var model = SystemFolder(name: name, given: VideoSet(), path: path)
         model.given.samples = try videos(at: path, of: name, by: rule)
-        for note in patterns.unusedPatterns(among: model.videos) { files.note(note) }
+        for note in patterns.unusedPatterns(among: model.videos) { files.note(.routine(note)) }
         let excluded = model.videos.filter { !patterns.selects($0.video ?? $0.id, below: path) }
         guard excluded.count < model.videos.count else {
             throw patterns.nothingSelected(in: path, of: excluded)
@@ -143,7 +143,7 @@ package struct VideoMatch: Sendable {
         }
         lines = manifest.lines
         files.seen = chosen.videos.count
-        for note in manifest.notes { files.note(note) }
+        for note in manifest.notes { files.note(.routine(note)) }
         return chosen.videos
     }
 }
@@ -242,7 +242,7 @@ extension VideoMatch {
         }
         let report = MatchReport(
             matching, place: source, use: .import, videos: samples.map(\.id), files: compared)
-        if matching.rule != .name, let text = report.text { files.note(text) }
+        if matching.rule != .name, let text = report.text { files.note(.routine(text)) }
         return nil
     }
 
@@ -257,9 +257,11 @@ extension VideoMatch {
                 guard let stated = row.found[link], stated != used else { continue }
                 if link != .prompt, (try? FileHash.of(stated)) == (try? used.map(FileHash.of)) { continue }
                 return files.note(
-                    "the manifest gives \(row.video) another \(link.rawValue) than the test set. All "
-                        + "videos are scored with the test set's; to use the manifest's, pass it to `i2vbench score`"
-                )
+                    .changingAll(
+                        "the manifest gives \(row.video) another \(link.rawValue) than the test set. All "
+                            + "videos are scored with the test set's; to use the manifest's, pass it to `i2vbench score`",
+                        brief: "some videos were made from another \(link.rawValue) than they are scored with"
+                    ))
             }
         }
     }

@@ -89,8 +89,9 @@ package struct VBenchPrompts: Sendable {
                     + "found “\(example)”")
         }
         counts.note(
-            "\(others.count) of \(samples.count) videos have none of VBench's prompts, such as “\(example)”; "
-                + "VBench's dimensions are not computed on them")
+            .routine(
+                "\(others.count) of \(samples.count) videos have none of VBench's prompts, such as “\(example)”; "
+                    + "VBench's dimensions are not computed on them"))
     }
 }
 

@@ -173,8 +173,9 @@ struct PatternMatches {
         }
         let values = pattern.fields.map { "\($0) “\(chosen[example].values[$0] ?? "")”" }
         counts.note(
-            "\(candidates[example].path) fits the pattern in several ways; it was read as \(values.joined(separator: ", "))"
-        )
+            .routine(
+                "\(candidates[example].path) fits the pattern in several ways; it was read as \(values.joined(separator: ", "))"
+            ))
         return chosen
     }
 
@@ -209,8 +210,9 @@ struct PatternMatches {
         for video in strays { counts.leaveOut(video.path, .unmatched) }
         let examples = strays.prefix(3).map { tree.absolute($0.path) } + (strays.count > 3 ? ["…"] : [])
         counts.note(
-            "\(CountText.text(strays.count, "video does", "videos do")) not fit \(pattern.text) and "
-                + "\(strays.count == 1 ? "is" : "are") skipped: \(examples.joined(separator: ", "))")
+            .routine(
+                "\(CountText.text(strays.count, "video does", "videos do")) not fit \(pattern.text) and "
+                    + "\(strays.count == 1 ? "is" : "are") skipped: \(examples.joined(separator: ", "))"))
     }
 }
 

@@ -260,8 +260,9 @@ extension VariantFolders {
         variants.removeAll(where: isReal)
         for variant in variants where variant.foundName.map(Self.letters) == "real" {
             counts.note(
-                "“\(variant.name)” is scored as a model; if it is ground truth, pass it with --reference instead"
-            )
+                .routine(
+                    "“\(variant.name)” is scored as a model; if it is ground truth, pass it with --reference instead"
+                ))
         }
 
         for variant in real {
@@ -274,12 +275,14 @@ extension VariantFolders {
             let path = FieldPattern(variant.source)?.filled(with: values) ?? variant.source
             if !isGiven(variant) {
                 counts.note(
-                    "“\(name)” looks like ground truth and is not scored as a model; to compare with it, add "
-                        + "--reference '\(path)'; to score it, add '\(name)=\(path)'")
+                    .routine(
+                        "“\(name)” looks like ground truth and is not scored as a model; to compare with it, add "
+                            + "--reference '\(path)'; to score it, add '\(name)=\(path)'"))
             } else if FieldPattern(variant.source) == nil {
                 counts.note(
-                    "“\(name)” is the reference and is not scored as a model; to score it, write '\(name)=\(path)'"
-                )
+                    .routine(
+                        "“\(name)” is the reference and is not scored as a model; to score it, write '\(name)=\(path)'"
+                    ))
             }
         }
     }
@@ -351,8 +354,9 @@ extension VariantFolders {
         guard areJoinable, let example = groups.first(where: { $0.count > 1 }) else { return folders }
 
         counts.note(
-            "guessed that \(folders[example[0]].name) and \(folders[example[1]].name) are seeds of one model; to "
-                + "compare such folders, name each, as in A=FOLDER")
+            .routine(
+                "guessed that \(folders[example[0]].name) and \(folders[example[1]].name) are seeds of one model; to "
+                    + "compare such folders, name each, as in A=FOLDER"))
         return groups.map { group in
             guard let stem = seeded[group[0]]?.stem else { return folders[group[0]] }
             let parts = group.map {
@@ -371,20 +375,22 @@ extension VariantFolders {
         do {
             jobs = HydraOverrides.jobs(try files.compactMap(\.self).map(HydraOverrides.init))
         } catch {
-            counts.note("\(error.readableDescription); the folders keep their names")
+            counts.note(.routine("\(error.readableDescription); the folders keep their names"))
             return []
         }
         let groups = jobs.indices.grouped { jobs[$0].settings }
         guard groups.allSatisfy({ Set($0.map { jobs[$0].seed }).count == $0.count }) else {
             counts.note(
-                "some folders have the same overrides in .hydra/overrides.yaml, so all keep their names")
+                .routine(
+                    "some folders have the same overrides in .hydra/overrides.yaml, so all keep their names"))
             return []
         }
 
         let varied = jobs[0].settings.indices.filter { key in Set(jobs.map { $0.settings[key] }).count > 1 }
         let hasSeeds = groups.count < jobs.count
         let names = varied.map { jobs[0].settings[$0].name } + (hasSeeds ? ["the seed"] : [])
-        counts.note("read from .hydra/overrides.yaml: the jobs differ in \(names.joined(separator: ", "))")
+        counts.note(
+            .routine("read from .hydra/overrides.yaml: the jobs differ in \(names.joined(separator: ", "))"))
         return groups.map { group in
             let settings = jobs[group[0]].settings
             let parts = group.map { job in

@@ -112,7 +112,8 @@ extension VideoSet {
         guard missing.count < all.count else {
             throw SuiteError.unreadable(file: example, reason: "no such file or folder")
         }
-        counts.note("\(missing.count) of \(all.count) paths of \(path) do not exist, such as \(example)")
+        counts.note(
+            .routine("\(missing.count) of \(all.count) paths of \(path) do not exist, such as \(example)"))
         return all.filter { !$0.found.isEmpty }
     }
 

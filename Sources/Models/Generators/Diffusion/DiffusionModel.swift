@@ -367,7 +367,7 @@ struct ModelFolder {
 
     private static let advice =
         "Give the folder of the official checkpoint (`i2vbench weights fetch consisti2v` downloads it), "
-        + "or use --weights small, demo or synthetic."
+        + "or test the program with --weights demo or synthetic."
 
     static func hasWeights(in folder: String) -> Bool {
         Checkpoint.componentFileNames.contains {

@@ -50,7 +50,7 @@ final class ArraySource: FrameSource {
     private static func traits(_ file: ArrayFile, _ range: PixelRange) -> [FileTrait] {
         let layout = file.layout
         let isPlain = file.element.isByte && ["BTHWC", "THWC", "HWC"].contains(layout.axes)
-        var traits: [FileTrait] = isPlain ? [] : ["array read as \(layout.description)", range.trait]
+        var traits: [FileTrait] = isPlain ? [] : [.arrayLayout(layout.description), range.trait]
         if case .images = layout.contents { traits.append(.setOfImages) }
         return traits
     }

@@ -15,6 +15,20 @@ extension ScoreFact.Kind {
             return changesMix
                 ? "\(count), and their mix of categories differs from the test set's"
                 : "\(count), with the test set's mix of categories"
+        case .condition(let text): return owners.isEmpty ? text : "\(text) (videos\(owners))"
+        case .toyNetworks:
+            return
+                "scored with demo networks, which know only toy scenes; their scores of other pictures mean nothing"
+        case .standIn(let model): return model.caveat
+        case .emptyAblation:
+            return
+                "the small model is built not to depend on its components, so this ablation says nothing about them"
+        case .mixedRanges:
+            return
+                "some arrays\(owners) were read as 0…1, others as −1…1; if all are −1…1, the former are wrong"
+        case .shortReferences(let videos, let total):
+            return
+                "\(videos) of \(CountText.text(total, "real video")) \(videos == 1 ? "is" : "are") too short for the reference clips\(owners)"
         case .wrongStart: return "not comparable: videos\(owners) do not start from their input images"
         case .assumedRate(let rate): return "\(number(rate)) fps is assumed for videos\(owners)"
         case .repeatedFrames:
@@ -53,22 +67,6 @@ extension ScoreFact.Kind {
             return "the references have another \(isOtherShape ? "shape" : "size") than the videos\(owners)"
         case .otherReferenceLength: return "the references have another length than the videos\(owners)"
         case .otherReferenceRate: return "the references have another frame rate than the videos\(owners)"
-        }
-    }
-
-    /// Whether its note adds nothing that the reader of the first page needs.
-    package var isSaidByCaveat: Bool {
-        switch self {
-        case .assumedStride, .assumedCut, .subset: true
-        default: false
-        }
-    }
-
-    /// Whether a page that compares with the paper says it among the reasons against that comparison.
-    package var isSaidByComparability: Bool {
-        switch self {
-        case .alteredDataset, .otherReferenceSize, .subset: true
-        default: false
         }
     }
 }

@@ -7,7 +7,19 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         /// `--limit` or `--skip` chose them. `changesMix` is nil for a single category.
         case subset(samples: Int, total: Int, changesMix: Bool?)
 
+        /// Any other condition, in a few words without a capital or a full stop.
+        case condition(String)
+
+        // What stands in for a published network or model.
+        /// The metric's network has demo weights, and the test set is not one of the toy sets that they were trained on.
+        case toyNetworks
+        case standIn(StandInModel)
+        /// The small model is ablated, although it was built not to depend on its components.
+        case emptyAblation
+
         // The videos.
+        /// Arrays of floats were read as 0…1, although others of the run are −1…1.
+        case mixedRanges
         case wrongStart
         case assumedRate(Double)
         case repeatedFrames, blankFrames, bars, panels
@@ -17,6 +29,8 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         // The reference clips.
         case assumedStride(Double)
         case assumedCut
+        /// So many real videos end before their clips do.
+        case shortReferences(videos: Int, total: Int)
         /// The model generates at this stride, and its clips have another.
         case otherStride(Double)
         case otherWindow(videos: Int, checked: Int)
@@ -36,7 +50,7 @@ package struct ScoreFact: Sendable, Hashable, Codable {
     package var variants: [String]
     /// Ids of the metrics; nil for all.
     package var metrics: [String]?
-    /// For the report's notes: the same with examples and advice, which the readers of a table do not need.
+    /// The text of its `Note`: the same with examples and advice, which the readers of a table do not need.
     package var note: String?
 
     package init(_ kind: Kind, variants: [String] = [], metrics: [String]? = nil, note: String? = nil) {

@@ -1,0 +1,91 @@
+import Analysis
+import Metrics
+
+/// Which metrics each of a plan's frame options changes.
+///
+/// A report must not state a protocol that was not followed: FID reads the first frame even with `--conditioning-frames 1`.
+package struct FrameOptionEffects {
+    /// One option, as some systems have it.
+    private struct Use {
+        /// Such as `--crop right`.
+        var words: String
+        /// Ids of the systems; empty for all.
+        var variants: [String]
+        var metrics: [String]
+    }
+
+    private let plan: RunPlan
+    private var uses: [Use] = []
+
+    package init(_ plan: RunPlan) {
+        self.plan = plan
+        guard let frames = plan.hashed.frames else { return }
+        let models = plan.systems.indices.filter { plan.systems[$0].kind != .reference }
+        let groups = models.grouped { frames.systems[$0] }
+        for group in groups {
+            let variants = groups.count > 1 ? group.map { plan.systems[$0].id } : []
+            for (option, value) in frames.systems[group[0]].options {
+                let changed = plan.metrics.filter { changes(option, $0, ofSystem: group[0]) }
+                uses.append(
+                    Use(words: "\(option.flag) \(value)", variants: variants, metrics: changed.map(\.id)))
+            }
+        }
+    }
+
+    /// For the report. Options that change the same numbers share a note.
+    package var notes: [Note] {
+        let effective = uses.filter { !$0.metrics.isEmpty }.grouped { [$0.variants, $0.metrics] }
+        let notes = effective.map { alike -> Note in
+            let use = alike[0]
+            let words = alike.map(\.words).joined(separator: " ")
+            let changesAll = use.metrics.count == plan.metrics.count
+            let scope = changesAll ? "all metrics" : use.metrics.joined(separator: ", ")
+            return .changing(
+                changesAll ? nil : use.metrics, of: use.variants,
+                "frames\(owners(of: use)) were selected with \(words) for \(scope)",
+                brief: "frames were selected with \(words)")
+        }
+        return notes + unused.map(Note.routine)
+    }
+
+    /// Warnings about the options that change no metric.
+    var unused: [String] {
+        // The column of real clips is cut by these options too, whatever the metrics read.
+        let hasRealClips = plan.hashed.cuts != nil && plan.systems.contains { $0.kind == .reference }
+        guard !hasRealClips else { return [] }
+        let metrics = PlanWarnings.listed(plan.metrics.map(\.id))
+        return uses.filter(\.metrics.isEmpty).map {
+            "\($0.words)\(owners(of: $0)) has no effect on \(metrics)"
+        }
+    }
+
+    private func owners(of use: Use) -> String {
+        use.variants.isEmpty ? "" : " of \(use.variants.joined(separator: ", "))"
+    }
+
+    private func changes(_ option: FrameOptions.Option, _ metric: MetricInfo, ofSystem system: Int) -> Bool {
+        // A custom metric opens the file itself.
+        guard metric.program == nil else { return false }
+        let readsPairs = metric.neededInputs.contains(.realClip)
+        let readsSet = metric.neededInputs.contains(.referenceSet)
+        // The samples' own videos are cut like those of pairs. A separate set is only cropped and thinned.
+        let readsClips = readsPairs || readsSet && plan.hashed.cuts != nil
+        let isCutByTime = plan.hashed.cuts?.rules[system].stride == nil
+
+        switch option {
+        case .crop:
+            return true
+        case .fps:
+            let isTimed = (try? MetricRegistry.metric(metric.id))?.descriptor.dependsOnFrameRate == true
+            return isTimed || readsPairs || readsClips && isCutByTime
+        case .conditioningFrames, .lastConditioningFrames:
+            return readsPairs && !metric.id.hasSuffix("with-first")
+        case .align, .referenceOffset:
+            return readsClips
+        case .referenceFit:
+            return readsClips || metric.readsImageWindow
+        case .referenceFPS, .referenceCrop, .referenceStride:
+            return readsPairs || readsSet
+        }
+    }
+}
