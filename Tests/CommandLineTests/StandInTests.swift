@@ -38,6 +38,10 @@ struct StandInTests {
         #expect(page.hasPrefix("# clips: small model"))
         #expect(!page.contains("demo weights"))
         for text in [page, result.output] { #expect(text.ranges(of: "only moves the camera").count == 1) }
+
+        try project.run(["report", "model", "--paper", "--out", "paper"])
+        let table = try project.text("paper/tables/paper-table-2.md")
+        #expect(table.contains("\n| small model "))
     }
 
     @Test(.slow) func aToyValueFillsNoGap() throws {
@@ -64,6 +68,7 @@ struct StandInTests {
         let words = "built not to depend on its components"
         #expect(result.errors.prefix { $0 != "\n" }.contains(words))
         #expect(try project.text("out/report.md").split(separator: "\n")[1].contains(words))
+        #expect(try !project.text("out/report.md").contains(#/(helps|hurts) most/#))
 
         let refusal = try project.run(["ablate", "clips", "--offline", "--metrics", "flicker"], status: 69)
         #expect(!refusal.errors.contains("small"))

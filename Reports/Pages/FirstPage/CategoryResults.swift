@@ -433,6 +433,7 @@ extension CategoryResults {
     }
 
     private func conclusion(_ leading: Column, ordered: [String]) -> String {
+        guard !suite.isEmptyAblation else { return doubt.withCapital }
         let category = leading.isGain ? ordered[ordered.count - 1] : ordered[0]
         let extreme =
             suite.largestChange(in: leading, startsSentence: true)
@@ -442,6 +443,9 @@ extension CategoryResults {
 }
 
 extension PageSuite {
+    /// Whether the model does not depend on the components, so that no change may be called an effect.
+    var isEmptyAblation: Bool { content.systems.standInFacts.contains { $0.kind == .emptyAblation } }
+
     /// `Removing S.Cond hurts most`; nil for a column of scores.
     func largestChange(in column: CategoryResults.Column, startsSentence: Bool) -> String? {
         guard let change = column.change else { return nil }

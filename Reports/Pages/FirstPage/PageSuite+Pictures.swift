@@ -201,12 +201,14 @@ extension PageSuite {
         let samples = complete.isEmpty ? ordered : complete
         guard !samples.isEmpty else { return nil }
         let remark = Provenance.warning(systems.map(\.namedWeights))?.words ?? ""
-        let faulty = content.timelines.filter {
-            columns.contains($0.video.system) && $0.events?.isEmpty == false
+        // A zoom is what the model does, not an accident of one video.
+        let faulty = content.timelines.filter { timeline in
+            columns.contains(timeline.video.system) && timeline.events?.contains { !$0.isZoom } == true
         }
         let faultyNames = Set(faulty.map(\.video.sample))
         let sound =
             samples.allSatisfy(faultyNames.contains) ? samples : samples.filter { !faultyNames.contains($0) }
+        let exclusion = sound.count < samples.count ? " Videos with events are left out." : ""
         let candidates = sound.compactMap { videos[first]?[$0] }
         let typical = medians(
             of: candidates, atMost: columns.count > 1 ? Self.mostVideoRows : Self.mostSampleColumns)
@@ -220,6 +222,7 @@ extension PageSuite {
             if let leading {
                 let value = (leading.change == nil ? "" : "difference in ") + name(leading.metric)
                 caption = "Typical samples from \(scope): each has the median \(value) of its category."
+                caption += exclusion
             }
             let titles = typical.map { Phrase.abridged($0.category) }
             guard columns.count > 1 else {
@@ -233,7 +236,11 @@ extension PageSuite {
             return SideBySide(
                 columns: columns.map { labels[$0] }, rows: rows, remark: remark, caption: caption)
         }
-        guard columns.count > 1 else { return singleModel(candidates, by: leading?.metric, remark: remark) }
+        guard columns.count > 1 else {
+            var picture = singleModel(candidates, by: leading?.metric, remark: remark)
+            if leading != nil { picture?.caption += exclusion }
+            return picture
+        }
 
         var extreme = isGain ? "largest gain" : "largest loss"
         if leading?.metric.measuresQuality == false { extreme = isGain ? "largest rise" : "largest fall" }
@@ -246,6 +253,7 @@ extension PageSuite {
         }
         let caption = leading.map { leading -> String in
             guard chosen.count > 1 else { return "One sample." }
+            guard !isEmptyAblation else { return "Two samples." }
             let metric = name(leading.metric)
             guard let change = largestChange(in: leading, startsSentence: false) else {
                 return "A typical sample, and the one that is \(extreme) in \(metric)."
@@ -283,6 +291,6 @@ extension PageSuite {
         }
         return SideBySide(
             columns: titles, rows: [SideBySide.Row(title: "", videos: positions.map { ordered[$0] })],
-            remark: remark, caption: metric.map { "They are chosen by \(name($0))." } ?? "")
+            remark: remark, caption: metric.map { "The videos are chosen by \(name($0))." } ?? "")
     }
 }

@@ -30,7 +30,7 @@ struct SetUp {
         let facts: KeyValuePairs = [
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
-            "Videos": videos, "Metrics": omissions, "Reference clips": referenceClips, "Cost": costs,
+            "Videos": videos, "Metrics": metrics, "Reference clips": referenceClips, "Cost": costs,
             "Tests": tests,
             "Weight checks": suites.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
             "Device checks": suites.flatMap { $0.content.provenance.deviceChecks ?? [] }.summary,
@@ -79,8 +79,24 @@ struct SetUp {
 
     private func place(_ suite: PageSuite) -> String { suite.name.map { " in \($0)" } ?? "" }
 
-    private var omissions: String {
-        listed(suites.flatMap { suite in suite.content.omissions.map { $0 + place(suite) } })
+    /// Which metrics were left out, and which the command below does not give on every machine.
+    private var metrics: String {
+        let remarks = suites.flatMap { suite -> [String] in
+            let content = suite.content
+            let carriedIDs = content.carriedMetrics
+            let carried = content.metrics.filter { carriedIDs.contains($0.id) }
+            let custom = content.metrics.filter { $0.weights == .custom }
+
+            var texts = content.omissions
+            if !carried.isEmpty {
+                texts.append("\(Phrase.names(carried)) carried over from earlier commands")
+            }
+            if !custom.isEmpty {
+                texts.append("\(Phrase.names(custom)) with custom weights, not the official files")
+            }
+            return texts.map { $0 + place(suite) }
+        }
+        return listed(remarks)
     }
 
     private var referenceClips: String {

@@ -405,7 +405,10 @@ struct PaperRow {
         for (number, run) in runs.enumerated() {
             for system in run.content.systems {
                 let member = Member(run: run, place: number, system: system)
-                let namesakes = rows.indices.filter { rows[$0].members[0].system.title == system.title }
+                let title = system.withShownTitle.title
+                let namesakes = rows.indices.filter {
+                    rows[$0].members[0].system.withShownTitle.title == title
+                }
                 let place = namesakes.first { place in
                     !rows[place].members.contains { $0.run.content.suite.id == run.content.suite.id }
                 }
@@ -413,7 +416,7 @@ struct PaperRow {
                     rows[place].members.append(member)
                 } else {
                     let suffix = namesakes.isEmpty ? "" : " (\(run.name))"
-                    rows.append(PaperRow(title: system.title + suffix, members: [member]))
+                    rows.append(PaperRow(title: title + suffix, members: [member]))
                 }
             }
         }

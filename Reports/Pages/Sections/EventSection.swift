@@ -25,13 +25,19 @@ struct EventSection: ReportSection {
             let videos = count.affected.map { "\($0) of \(count.inspected)" } ?? "not looked for"
             return ([content.title(of: count.variant), videos] + numbers).map { Table.Cell($0) }
         }
-        let titles = kinds.map(\.title.withCapital)
+        var countColumns = Table.numbers(kinds.map(\.title.withCapital))
+        // Both are stored as a freeze.
+        if let freeze = kinds.firstIndex(of: .freeze), events.found.contains(where: \.isZoom) {
+            countColumns[freeze].csvTitle = countColumns[freeze].title
+            countColumns[freeze].title = "Freeze or steady zoom"
+        }
         let table = Table(
             Self.tableNames, title: [.strong("Events.")],
             explanation: [
                 " Found in the pixels; they change no score. ", .code(EventSummary.fileName),
                 " lists them, with frames counted from 0.",
-            ], columns: [context.systemColumn] + Table.numbers(["Videos with events"] + titles), rows: rows,
+            ], columns: [context.systemColumn] + Table.numbers(["Videos with events"]) + countColumns,
+            rows: rows,
             note: events.gap.map { [.text($0)] } ?? [])
         return [.table(table)]
     }

@@ -69,7 +69,7 @@ struct ProvenanceSection: ReportSection {
                 [
                     Table.Cell($0.title), Table.Cell([.code($0.id)]), "\($0.version)",
                     Table.Cell($0.direction.rawValue),
-                    Table.Cell($0.weights?.rawValue ?? "none needed"),
+                    Table.Cell($0.weights?.rawValue ?? ($0.unavailable == nil ? "none needed" : "missing")),
                     Table.Cell($0.source),
                 ]
             })

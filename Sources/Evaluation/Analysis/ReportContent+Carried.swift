@@ -2,7 +2,7 @@
 // metrics, come from the content without them, so they do not depend on the history of a results folder.
 extension ReportContent {
     /// Ids of the metrics that stand beside the requested ones.
-    var carriedMetrics: Set<String> {
+    package var carriedMetrics: Set<String> {
         // Among joined runs, one may have requested what another has carried over.
         let carried = metrics.filter { $0.carriedFrom != nil && !mainMetrics.contains($0.id) }
         return carried.count < metrics.count ? Set(carried.map(\.id)) : []

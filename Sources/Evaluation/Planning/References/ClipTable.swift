@@ -125,6 +125,9 @@ extension ClipTable {
         {
             remarks += "; paired metrics follow the frame rates instead of the stride"
         }
+        if models.contains(where: \.hasCutVideos) {
+            remarks += "; at stride 1 where the real video is only as long as the generated one"
+        }
         guard groups.count > 1 else { return texts[0] + remarks }
         return groups.map { "\(texts[$0[0]]) (\(names($0)))" }.joined(separator: "; ") + remarks
     }
