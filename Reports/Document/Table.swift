@@ -142,6 +142,8 @@ public struct Table: Sendable, Equatable {
     var csvRows: [[Cell]]?
     /// Those of `csvRows`, if they are others.
     var csvColumns: [Column]?
+    /// The names that the CSV file has for built-in models, by their shown names. Programs look for the stored ones.
+    var storedNames: [String: String] = [:]
     /// Whether Markdown exchanges rows and columns if the table is too wide.
     var turnsToFit = false
     /// Whether it is printed as in a paper, and never split.

@@ -178,6 +178,6 @@ extension ReportContext {
         document.source = [.text("Data: \(content.dataLabel). \(countPhraseInFull).")]
         if !content.weightsLabel.isEmpty { document.source += [" "] + content.weightsLabel }
         document.removeWeightsNotes()
-        return document.marked(content.provenance.suiteStatus)
+        return document.marked(content.provenance.suiteStatus).keepingStoredNames(of: [report])
     }
 }

@@ -42,6 +42,8 @@ struct StandInTests {
         try project.run(["report", "model", "--paper", "--out", "paper"])
         let table = try project.text("paper/tables/paper-table-2.md")
         #expect(table.contains("\n| small model "))
+        let csv = try project.run(["report", "model", "--table", "main", "--formats", "csv"]).output
+        #expect(csv.hasPrefix("Metric,ConsistI2V"))
     }
 
     @Test(.slow) func aToyValueFillsNoGap() throws {

@@ -200,7 +200,7 @@ package struct SweepDocument {
                     .list(entries + missing.map { [.strong($0), ": not run yet."] }),
                 ])
         document.removeWeightsNotes()
-        return document
+        return document.keepingStoredNames(of: parts.map(\.pages.report))
     }
 
     /// The first problem, or else the largest effect.

@@ -73,6 +73,12 @@ package struct TablesCSV: Sendable {
             header += additions.titles
             rows = zip(rows, additions.cells).map(+) + additions.rows
         }
+        // A title may have more than the name, such as an arrow. A cell may be a user's text, so only whole cells count.
+        for (shown, stored) in table.storedNames.sorted(by: { $0.key > $1.key }) {
+            header = header.map { $0.replacing(shown, with: stored) }
+        }
+        rows = rows.map { cells in cells.map { table.storedNames[$0] ?? $0 } }
+
         guard let sources = table.rowSources else { return [header] + rows }
         return [header + ["Source"]] + zip(rows, sources).map { $0 + [$1] }
     }
@@ -98,6 +104,21 @@ package struct TablesCSV: Sendable {
                 ].map { $0.map(NumberFormat.exact) ?? "" }
         }
         return CSVText.lines([columns] + rows)
+    }
+}
+
+extension Document {
+    /// The same, but its CSV files call the built-in models of these reports by their stored names.
+    func keepingStoredNames(of reports: [Report]) -> Document {
+        var document = self
+        document.changeTables { $0.storedNames = reports.storedNames }
+        return document
+    }
+}
+
+extension [Report] {
+    var storedNames: [String: String] {
+        reduce(into: [:]) { names, report in names.merge(report.storedNames) { first, _ in first } }
     }
 }
 

@@ -17,7 +17,8 @@ extension RunComparison {
                     ? []
                     : [.notice([.strong("The experiments differ. "), .text(notices.joined(separator: " "))])])
                 + (caveats.isEmpty ? [] : [.paragraph([.text(caveats.joined(separator: " "))])])
-                + (findings.isEmpty ? nothing() : pairs.flatMap(section)) + unpaired + provenance)
+                + (findings.isEmpty ? nothing() : pairs.flatMap(section)) + unpaired + provenance
+        ).keepingStoredNames(of: [run, baselineRun])
     }
 
     private var explanation: Span {

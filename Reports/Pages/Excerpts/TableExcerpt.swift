@@ -17,6 +17,8 @@ package struct TableExcerpt: Excerpt {
 
     private let parts: [Part]
     var warnings: [String] = []
+    /// For the CSV format; see `Table.storedNames`.
+    var storedNames: [String: String] = [:]
 
     init(_ parts: [Part]) { self.parts = parts }
 
@@ -79,6 +81,7 @@ package struct TableExcerpt: Excerpt {
         return parts.flatMap { part in
             part.document.tables.map { original in
                 var table = original.standalone
+                table.storedNames.merge(storedNames) { own, _ in own }
                 if table.title.isEmpty { table.title = [.strong("Results.")] }
                 if let suite = part.suite, !table.isPlain { table.title.insert(.strong("\(suite): "), at: 0) }
                 if !part.document.source.isEmpty { table.note += [" "] + part.document.source }

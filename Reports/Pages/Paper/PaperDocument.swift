@@ -24,6 +24,7 @@ package struct PaperDocument: Sendable {
             [.heading(1, "Tables in the layout of published papers"), .list(descriptions)]
             + (tables.isEmpty ? [.paragraph(["None of the tables has a metric of these experiments."])] : [])
         return Document(blocks + tables.map(Block.table) + notes.map { .paragraph([.text($0)]) })
+            .keepingStoredNames(of: runs)
     }
 
     /// One table of the ConsistI2V paper, by its number there, with the notes of the runs' suites.
@@ -38,7 +39,8 @@ package struct PaperDocument: Sendable {
             + (isAblation ? runs.compactMap(\.content.suite.ablationRemark) : [])
         return Document(
             [.heading(1, "Table \(number)")] + tables.map { .table($0.block) }
-                + [.list(descriptions + notes.uniqued().map { [.text($0)] })])
+                + [.list(descriptions + notes.uniqued().map { [.text($0)] })]
+        ).keepingStoredNames(of: runs)
     }
 
     /// In the order of the papers.

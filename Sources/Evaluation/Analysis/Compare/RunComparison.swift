@@ -56,13 +56,10 @@ package final class RunComparison: Sendable {
     /// Says in which ways the scores were not computed alike.
     package var unlikeScores: [String] {
         let tested = columns.filter { column in !gaps.contains { $0.metric == column.metric.id } }
-        func shown(_ title: String, in report: Report) -> String {
-            report.content.systems.first { $0.title == title }?.shown(title) ?? title
-        }
         let unlike = tested.map {
             UnlikeScores(
-                metric: $0.metric, system: shown($0.pair.system, in: run),
-                baseline: shown($0.pair.baseline, in: baselineRun), differences: $0.differences)
+                metric: $0.metric, system: run.shownName($0.pair.system),
+                baseline: baselineRun.shownName($0.pair.baseline), differences: $0.differences)
         }
         return UnlikeScores.sentences(unlike, among: run.content.metrics)
     }
