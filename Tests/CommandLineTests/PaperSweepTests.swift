@@ -133,7 +133,7 @@ struct PaperSweepTests {
             #expect(all.output.hasSuffix("/table-*.md\n"))
             let table = try #require(text.components(separatedBy: "\n\n").first { $0.hasPrefix("|") })
             return table.split(separator: "\n").filter {
-                $0.hasPrefix("| demo ConsistI2V")
+                $0.contains("ConsistI2V") && !$0.contains("published")
             }
         }
         #expect(try [1, 2, 3, 5].map { try ourRows($0).count } == [1, 1, 4, 1])
