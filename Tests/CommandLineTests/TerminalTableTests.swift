@@ -43,7 +43,7 @@ struct TerminalTableTests {
         #expect(
             rows(details, startingWith: "FrameInit,").map { $0.dropFirst(2).joined() } == ["✓✓✓✗✓✓✗✗✓✗✗✗"])
         #expect(widestLine(result) <= 100)
-        #expect(result.output.components(separatedBy: "demo weights").count == 2)
+        #expect(result.output.ranges(of: "draws only toy scenes").count == 1)
         #expect(!result.output.contains("‡"))
 
         let report = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
