@@ -152,7 +152,7 @@ def check(page: Path, program: Path, verbose: bool) -> int:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", type=Path, help="the built i2vbench")
-    parser.add_argument("pages", type=Path, nargs="*", help="default: README.md and docs/*.md")
+    parser.add_argument("pages", type=Path, nargs="*", help="default: README.md and all pages under docs/")
     parser.add_argument("--verbose", action="store_true", help="show what the examples print")
     arguments = parser.parse_intermixed_args()
     if not arguments.program.is_file():
@@ -160,7 +160,7 @@ def main() -> None:
 
     failures = 0
     passed = 0
-    for page in arguments.pages or [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]:
+    for page in arguments.pages or [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
         started = time.monotonic()
         try:
             count = check(page, arguments.program.resolve(), arguments.verbose)
