@@ -4,6 +4,7 @@ import argparse
 import importlib.util
 import json
 import math
+import runpy
 import sys
 import types
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -11,7 +12,6 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from unittest import mock
 
 FOLDER = Path(__file__).resolve().parent
 ADVICE = f"{FOLDER / 'README.md'} lists the checkouts and packages that each script needs."
@@ -84,9 +84,9 @@ def skip_initialisers(*packages: str) -> None:
 
 
 def import_torchvision() -> None:
-    """Lets torchvision's CUDA build load beside PyTorch's CPU build, where it fails to register operators that no script uses."""
-    with mock.patch("torch.library.register_fake"):
-        importlib.import_module("torchvision")
+    """Imports torchvision with the accuracy check's workaround, which lets its CUDA build load beside PyTorch's CPU build."""
+    runpy.run_path(str(FOLDER.parents[1] / "Benchmarks/Accuracy/cpu_torchvision.py"))
+    importlib.import_module("torchvision")
 
 
 def report(path: str, summary: str, problems: Sequence[str] = ()) -> bool:
