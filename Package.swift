@@ -20,7 +20,7 @@ func quick(_ flags: String...) -> [SwiftSetting] {
 let optimised =
     settings + quick("-Xfrontend", "-O") + [.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .debug))]
 let modulesWithLoops: Set = [
-    "DemoClips", "Files", "Hashing", "KernelCases", "Media", "Records", "Statistics", "Tensor", "Tokenizers",
+    "DemoClips", "Files", "Hashing", "KernelCases", "Media", "Statistics", "Tensor", "Tokenizers",
 ]
 /// The large modules that change most often are compiled file by file, so that an edit compiles only the files that it affects.
 /// From scratch that is slower than a whole module, and more so with many small batches. Swift Build fails with these flags, so

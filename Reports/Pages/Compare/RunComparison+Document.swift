@@ -6,19 +6,22 @@ extension RunComparison {
     /// The comparison as blocks: all videos first, then every metric by category.
     package var document: Document {
         func name(_ run: Report) -> String { "\(run.name) on \(run.content.suite.title)" }
-        func nothing() -> [Block] {
-            [.paragraph([.text("Nothing was compared\(gaps.isEmpty ? ": \(reasonForNoFindings)" : "").")])]
+        var blocks: [Block] = [
+            .heading(1, "Comparison of \(name(run)) with \(name(baselineRun))"), .paragraph([explanation]),
+        ]
+        let notices = (unlikeScores + notices).joined(separator: " ")
+        if !notices.isEmpty { blocks.append(.notice([.strong("The experiments differ. "), .text(notices)])) }
+        let caveats = caveats.joined(separator: " ")
+        if !caveats.isEmpty { blocks.append(.paragraph([.text(caveats)])) }
+
+        if findings.isEmpty {
+            let reason = gaps.isEmpty ? ": \(reasonForNoFindings)" : ""
+            blocks.append(.paragraph([.text("Nothing was compared\(reason).")]))
+        } else {
+            blocks += pairs.flatMap(section)
         }
-        let notices = unlikeScores + notices
-        let caveats = caveats
-        return Document(
-            [.heading(1, "Comparison of \(name(run)) with \(name(baselineRun))"), .paragraph([explanation])]
-                + (notices.isEmpty
-                    ? []
-                    : [.notice([.strong("The experiments differ. "), .text(notices.joined(separator: " "))])])
-                + (caveats.isEmpty ? [] : [.paragraph([.text(caveats.joined(separator: " "))])])
-                + (findings.isEmpty ? nothing() : pairs.flatMap(section)) + unpaired + provenance
-        ).keepingStoredNames(of: [run, baselineRun])
+        blocks += unpaired + provenance
+        return Document(blocks).keepingStoredNames(of: [run, baselineRun])
     }
 
     private var explanation: Span {

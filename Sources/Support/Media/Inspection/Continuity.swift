@@ -83,7 +83,9 @@ struct Continuity {
                 var sum = SIMD2<Float>.zero
                 for y in overlap(shiftedBy: down) {
                     for x in overlap(shiftedBy: right) {
-                        sum += after.slopes[y * side + x] * before.slopes[(y + down) * side + x + right]
+                        let index: Int = y * side + x
+                        let shifted: Int = index + down * side + right
+                        sum += after.slopes[index] * before.slopes[shifted]
                     }
                 }
                 guard sum.sum() > highest else { continue }

@@ -21,7 +21,8 @@ enum TransparentDiagram {
         for start in stride(from: 0, to: pixels.count, by: 4) {
             let alpha = pixels[start + 3]
             for channel in 0..<3 {
-                colours.append(UInt8((Int(pixels[start + channel]) * Int(alpha) + 127) / 255))
+                let weighted: Int = Int(pixels[start + channel]) * Int(alpha)
+                colours.append(UInt8((weighted + 127) / 255))
                 alphas.append(alpha)
             }
         }
