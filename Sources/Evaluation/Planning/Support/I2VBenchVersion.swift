@@ -2,6 +2,6 @@ import SourceCommit
 
 /// The version of this package.
 public enum I2VBenchVersion {
-    /// Version and commit, such as `0.6.0 (6d212d4f3a)`.
-    public static let text = "0.6.0 (\(SourceCommit.text))"
+    /// Version and commit, such as `0.7.0 (6d212d4f3a)`.
+    public static let text = "0.7.0 (\(SourceCommit.text))"
 }
