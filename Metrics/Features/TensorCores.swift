@@ -5,7 +5,7 @@ import Tensor
 /// Which networks a GPU runs in TF32, whose products keep 11 of the 24 significant bits of each factor.
 package enum TensorCores {
     /// With trained weights, this rounding changed the scores of these networks by less than a tenth of their margins.
-    /// `i2vbench-benchmark tf32` measures that; see Sources/Compute/Accelerator/README.md.
+    /// `i2vbench-benchmark tf32` measures that; see docs/reference/gpu-checks-and-memory.md.
     private static let networks: Set = [
         CLIP.name, CLIPLarge.name, DINO.name, DINOv2.name, I3D.name, LPIPSAlex.name, LPIPSVGG.name, RAFT.name,
     ]

@@ -6,8 +6,10 @@ import Testing
 @Suite("The manual's list of the fields of report.json")
 struct SchemaTests {
     @Test func namesEveryPartOfTheContent() throws {
-        let manual = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../Reports/README.md")
-            .standardized
+        let manual = URL(fileURLWithPath: #filePath).appendingPathComponent(
+            "../../../docs/reference/result-files.md"
+        )
+        .standardized
         let blocks = try String(contentsOf: manual, encoding: .utf8).components(separatedBy: "```")
         let list = try #require(blocks.first { $0.hasPrefix("\nformat, format_version") })
         // Parts of the content are indented once, in the first column.

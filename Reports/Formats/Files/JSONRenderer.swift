@@ -3,7 +3,7 @@ import Files
 import Foundation
 import Statistics
 
-/// `report.json`: the content of a report and everything derived from it. `Reports/README.md` describes
+/// `report.json`: the content of a report and everything derived from it. `docs/reference/result-files.md` describes
 /// each field.
 package struct JSONRenderer: Sendable {
     package let fileName = "report.json"

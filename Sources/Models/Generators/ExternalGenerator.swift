@@ -6,7 +6,7 @@ import Workers
 
 /// Any model as a generator: a program of the user's that makes the videos, in one process or several.
 ///
-/// `Sources/Models/Generators/External/README.md` describes what the program reads and writes.
+/// `docs/reference/workers.md` describes what the program reads and writes.
 package final class ExternalGenerator: VideoGenerator {
     /// Id of all such generators in the store; settings and names tell them apart.
     package static let id = GeneratorIdentity.customID

@@ -40,7 +40,7 @@ extension EvaluationReport {
 }
 
 extension Report {
-    /// The values of a run and what to know about them. Described in `Reports/README.md`.
+    /// The values of a run and what to know about them. Described in `docs/reference/result-files.md`.
     ///
     /// - Parameter folder: where the report lies; nil where none was written.
     func summary(folder: URL?) -> JSONObject {

@@ -7,7 +7,7 @@ import Tensor
 
 /// A worker that is started when it is first needed, and again after it has failed.
 ///
-/// `README.md` in this folder describes the protocol. For one thread at a time.
+/// `docs/reference/workers.md` describes the protocol. For one thread at a time.
 package final class Worker: @unchecked Sendable {
     package let program: WorkerProgram
     /// What the program told of itself.
