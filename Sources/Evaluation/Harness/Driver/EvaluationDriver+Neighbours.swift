@@ -39,6 +39,9 @@ extension EvaluationDriver {
                 let amount = Self.amount(
                     videos: newVideos.count, scores: try store.progress().scores - scoresBefore)
                 if !amount.isEmpty { observer.note("Took \(amount) from \(path.parentFolder)") }
+            } catch StoreError.full(let path) {
+                // Only this command's own database is written to.
+                throw StoreError.full(path: path)
             } catch let error as StoreError {
                 skipped.append("\(path.parentFolder) (\(error.reasonToSkipNeighbour))")
             }
