@@ -56,9 +56,14 @@ package struct PlannedInputs {
         values.labels = sample.completedLabels
         values.movement = sample.requestedMovement
         values.clip = clips?.identity(of: video(unit))
-        return RecordedInputs(
-            values, imagePath: sample.image.map(Self.fullPath),
-            clipPath: clips?.file(at: place).map(Self.fullPath))
+
+        let clip = clips?.file(at: place)
+        var inputs = RecordedInputs(
+            values, imagePath: sample.image.map(Self.fullPath), clipPath: clip.map(Self.fullPath))
+        // Among finished videos, `video` is the one that is scored.
+        let ownClip = sample.reference ?? (resolved.suite.finished == nil ? sample.video : nil)
+        inputs.sourcePath = (ownClip ?? sample.image ?? clip).map(Self.fullPath)
+        return inputs
     }
 
     private static func fullPath(_ path: String) -> String { FileStamp.current(path).path }

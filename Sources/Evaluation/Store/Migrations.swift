@@ -13,10 +13,13 @@ enum Migrations {
         ("5-history", history), ("6-notes", notes), ("7-omissions", omissions), ("8-reasons", reasons),
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
         ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
-        ("16-factors", factors), ("17-sources", sources), ("18-analysis", analysis),
+        ("16-factors", factors), ("17-sources", sources), ("18-analysis", analysis), ("19-origins", origins),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
+
+    /// The first version whose videos, scores and features can be read as they are. Later ones have only added a column.
+    static let firstReusableVersion = analysisVersion
 
     /// Another process was faster.
     struct AppliedMeanwhile: Error {}

@@ -114,6 +114,8 @@ package struct RecordedInputs: Sendable, Hashable {
     /// Full paths; nil where the input is no file.
     package var imagePath: String?
     package var clipPath: String?
+    /// The test set's clip that the video was made from or is compared with, or else its input image.
+    package var sourcePath: String?
 
     package init(_ values: VideoInputs, imagePath: String? = nil, clipPath: String? = nil) {
         self.values = values

@@ -31,7 +31,7 @@ extension Schema {
                      WHEN run.state = 'finished' THEN 'skipped' ELSE 'missing' END) AS status,
             coalesce(score.reason, video.reason, run_metric.reason) AS reason,
             run_metric.provenance AS metric_weights, generator.provenance AS generator_weights,
-            video.path, video.sha256, model_seed, model_seed31
+            video.path, video.sha256, model_seed, model_seed31, run_video.source
         FROM run
         JOIN suite ON suite.id = run.suite
         JOIN variant ON variant.run = run.id
@@ -91,7 +91,7 @@ extension Schema {
         -- Everything that went wrong and why; `metric` is empty where no video could be made or read.
         CREATE VIEW failures AS
         SELECT run_video.run, variant.label AS variant, sample.category, sample.name AS sample, video.seed,
-            NULL AS metric, video.reason, model_seed, model_seed31
+            NULL AS metric, video.reason, model_seed, model_seed31, run_video.source
         FROM run_video
         JOIN variant ON variant.run = run_video.run AND variant.position = run_video.variant
         JOIN video ON video.id = run_video.video
@@ -99,7 +99,7 @@ extension Schema {
         \(seedOfVideo)
         WHERE video.status = 'failed'
         UNION ALL
-        SELECT run, variant, category, sample, seed, metric, reason, model_seed, model_seed31
+        SELECT run, variant, category, sample, seed, metric, reason, model_seed, model_seed31, source
         FROM scores_long WHERE status = 'failed';
         """
 
@@ -170,7 +170,7 @@ extension Schema {
                      WHEN state = 'finished' OR carried_from IS NOT NULL THEN 'skipped' ELSE 'missing' END) AS status,
             coalesce(score.reason, video.reason, unavailable) AS reason,
             CASE WHEN has_inputs THEN run_video.prompt ELSE sample.prompt END AS prompt, video.path, score.parts,
-            metric_weights, generator_weights, carried_from, model_seed, model_seed31
+            metric_weights, generator_weights, carried_from, model_seed, model_seed31, run_video.source
         FROM shown
         JOIN run_video ON run_video.run = shown.run AND run_video.variant = shown.position
         JOIN video ON video.id = run_video.video

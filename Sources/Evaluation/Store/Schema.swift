@@ -169,6 +169,7 @@ enum Schema {
 
         -- The videos of a run's rows; runs share them. With `has_inputs`, the further columns are what metrics read beside this
         -- video, and where the image and the reference video were; without, the video has the inputs of its sample.
+        -- `source` is the test set's clip or image behind the video.
         CREATE TABLE run_video (
             run INTEGER NOT NULL,
             variant INTEGER NOT NULL,
@@ -182,6 +183,7 @@ enum Schema {
             clip TEXT,
             image_path TEXT,
             clip_path TEXT,
+            source TEXT,
             PRIMARY KEY (run, variant, video),
             FOREIGN KEY (run, variant) REFERENCES variant (run, position) ON DELETE CASCADE
         ) STRICT, WITHOUT ROWID;

@@ -79,7 +79,7 @@ extension Store {
 
     /// File digests in the store at `path`, which need not be open. Empty if there is no store of the current version.
     public static func digests(at path: String) -> [FileStamp: String] {
-        guard let queue = try? StoreFile(path, busySeconds: 1).openAsItIs() else { return [:] }
+        guard let queue = try? StoreFile(path, busySeconds: 1).openForReuse() else { return [:] }
         defer { try? queue.close() }
         let found = try? queue.read { database in
             try Row.fetchCursor(database, sql: "SELECT * FROM digest").reduce(into: [FileStamp: String]()) {

@@ -10,14 +10,14 @@ extension Store {
             try database.run(
                 """
                 UPDATE run_video SET has_inputs = 1, prompt = ?, image_sha256 = ?, objects = ?, scene = ?, movement = ?,
-                    clip = ?, image_path = ?, clip_path = ?
+                    clip = ?, image_path = ?, clip_path = ?, source = ?
                 WHERE run = ? AND variant = ? AND video = ?
                 """,
                 [
                     values.prompt, values.image,
                     try values.storedLabels,
                     values.scene, values.movement?.rawValue, values.clip, inputs.imagePath, inputs.clipPath,
-                    run,
+                    inputs.sourcePath, run,
                     unit.system, unit.video,
                 ])
         }
@@ -33,7 +33,9 @@ extension Store {
         values.scene = row["scene"]
         values.movement = (row["movement"] as String?).flatMap(CameraMovement.init(rawValue:))
         values.clip = row["clip"]
-        return RecordedInputs(values, imagePath: row["image_path"], clipPath: row["clip_path"])
+        var inputs = RecordedInputs(values, imagePath: row["image_path"], clipPath: row["clip_path"])
+        inputs.sourcePath = row["source"]
+        return inputs
     }
 
     /// A finished video and its row.

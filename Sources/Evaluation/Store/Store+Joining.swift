@@ -318,11 +318,9 @@ private struct AttachedRows {
 
     /// Copies the features of some files, and what was found in their frames.
     func copyFeatures(of contents: Set<String>, madeBy kernels: String) throws {
-        func version(_ schema: String) throws -> Int? {
-            try Int.fetchOne(database, sql: "PRAGMA \(schema).user_version")
-        }
-        // Stores of earlier versions do not say what computed a feature.
-        guard try version("main") == version("other") else { return }
+        // Stores of early versions do not say what computed a feature.
+        let version = try Int.fetchOne(database, sql: "PRAGMA other.user_version") ?? 0
+        guard version >= Migrations.firstReusableVersion else { return }
         for table in ["engine", "extractor"] { try copy(table) }
         try copy(
             "feature",

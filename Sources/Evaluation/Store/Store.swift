@@ -362,7 +362,7 @@ struct StoreFile {
         }
     }
 
-    /// Opens a file of the current format that needs no repair.
+    /// Opens a file that needs no repair and no migration.
     func openWithoutTraces() throws -> DatabaseQueue {
         // A journal is gone within moments unless its writer was killed. SQLite would then roll it back when it attaches the file.
         let deadline = Date().addingTimeInterval(busySeconds)
@@ -375,12 +375,12 @@ struct StoreFile {
         let header = try? FileHandle(forReadingAtPath: path)?.read(upToCount: Self.versionBytes.upperBound)
         if let header, header.starts(with: "SQLite".utf8), header.count == Self.versionBytes.upperBound {
             let version = header[Self.versionBytes].reduce(0) { $0 << 8 + Int($1) }
-            guard version == Migrations.currentVersion else {
+            guard (Migrations.firstReusableVersion...Migrations.currentVersion).contains(version) else {
                 throw StoreError.newerVersion(
                     path: path, supported: Migrations.currentVersion, found: version)
             }
         }
-        guard let queue = try StoreError.translating(path, busySeconds, openAsItIs) else {
+        guard let queue = try StoreError.translating(path, busySeconds, openForReuse) else {
             throw StoreError.notAStore(path: path, found: "an empty file")
         }
         return queue
@@ -403,9 +403,14 @@ struct StoreFile {
     }
 
     /// Nil for a store of an earlier version.
-    func openAsItIs() throws -> DatabaseQueue? {
+    func openAsItIs() throws -> DatabaseQueue? { try openAsItIs(since: Migrations.currentVersion) }
+
+    /// The same for reading only videos, scores, features and the hashes of files.
+    func openForReuse() throws -> DatabaseQueue? { try openAsItIs(since: Migrations.firstReusableVersion) }
+
+    private func openAsItIs(since oldestVersion: Int) throws -> DatabaseQueue? {
         let queue = try DatabaseQueue(path: path, configuration: configuration(isReadOnly: true))
-        if try checkedVersion(queue) == Migrations.currentVersion { return queue }
+        if try checkedVersion(queue) >= oldestVersion { return queue }
         try queue.close()
         return nil
     }
