@@ -21,6 +21,9 @@ import Testing
         try #require(unpacked.status == 0)
         let table = try project.text("results/main.tex")
 
+        let worst = try project.run(["report", "out", "--table", "worst-cases", "--formats", "csv"]).output
+        #expect(worst.contains("real/land/field.mkv"))
+
         let corrected = try model.results("sweep plan.yaml --out out")
         #expect(project.takeCalls() == 0)
         #expect(try corrected.summary("fvd", of: "perfect").mean < 0.01)

@@ -14,7 +14,14 @@ package struct CSVRenderer: Sendable {
     ]
 
     /// Rows in the order of the report's systems and metrics, then by sample and seed.
-    package func render(_ content: ReportContent) -> String {
+    package func render(_ content: ReportContent) -> String { render(all: [content]) }
+
+    /// One test set after another.
+    package func render(all contents: [ReportContent]) -> String {
+        CSVText.lines([Self.columns] + contents.flatMap(rows))
+    }
+
+    private func rows(of content: ReportContent) -> [[String]] {
         let systems = Dictionary(uniqueKeysWithValues: content.systems.enumerated().map { ($1.id, $0) })
         let metrics = Dictionary(uniqueKeysWithValues: content.metrics.enumerated().map { ($1.id, $0) })
         func place(_ score: ReportContent.Score) -> (Int, Int, String, UInt64, String) {
@@ -24,7 +31,7 @@ package struct CSVRenderer: Sendable {
             )
         }
         let places = content.scores.map(place)
-        let rows = places.indices.sorted { places[$0] < places[$1] }.map { index -> [String] in
+        return places.indices.sorted { places[$0] < places[$1] }.map { index -> [String] in
             let score = content.scores[index]
             let system = content.systems[systems[score.video.system] ?? 0]
             let metric = content.metrics[metrics[score.metric] ?? 0]
@@ -36,7 +43,6 @@ package struct CSVRenderer: Sendable {
                 metric.weights?.rawValue ?? "", score.reason ?? "", content.suite.exportedName,
             ]
         }
-        return CSVText.lines([Self.columns] + rows)
     }
 }
 
@@ -126,5 +132,21 @@ extension MetricInfo {
     /// Name, unit and scale, as the names of CSV tables have them.
     var fileName: String {
         "\(title)-\(unit == "1" ? "" : unit)-\(scale == 1 ? "" : NumberFormat.short(scale))"
+    }
+}
+
+extension TablesCSV {
+    /// Several tables are told apart by a first column with their titles.
+    func render(all tables: [Table]) -> String {
+        guard tables.count > 1 else { return tables.map(render).joined() }
+        var lines: [[String]] = []
+        var header: [String] = []
+        for table in tables {
+            let own = self.lines(table)
+            if own[0] != header { lines.append(["Table"] + own[0]) }
+            header = own[0]
+            lines += own.dropFirst().map { [table.title.map(\.plain).joined()] + $0 }
+        }
+        return CSVText.lines(lines)
     }
 }

@@ -47,7 +47,7 @@ package struct TableExcerpt: Excerpt {
                 LaTeXRenderer.float(table, label: options.name + (index == 0 ? "" : "-\(index + 1)"))
             }
             return ExcerptFiles(floats, needs: "booktabs", options)
-        case .csv: return ExcerptFiles(csv(tables(options)), format, options)
+        case .csv: return ExcerptFiles(TablesCSV().render(all: tables(options)), format, options)
         case .json:
             let record: JSONObject = ["tables": tables(options).map(json)]
             return ExcerptFiles(try CanonicalJSON.text(record, .readable) + "\n", format, options)
@@ -63,25 +63,21 @@ package struct TableExcerpt: Excerpt {
         }
     }
 
-    /// Each row begins with its key cells. Its last cell, which is a path, gets a line of its own.
+    /// Each row begins with its key cells. Prompts and paths, which come last, get lines of their own.
     private static func list(_ table: Table) -> String {
         let titles = table.columns.map(\.titleWithGroup)
         let entries = table.rows.map { row -> String in
             let cells = row.map { $0.plain + $0.suffix }
             let keys = cells.prefix(table.keyColumns ?? 1)
-            let details = zip(titles, cells).dropFirst(keys.count).dropLast().filter {
-                $1 != NumberFormat.missing
-            }
-            let lines = [
-                keys.joined(separator: ", "), details.map { "\($0): \($1)" }.joined(separator: "; "),
-                cells.dropFirst(keys.count).last ?? "",
-            ]
+            let fields = zip(titles, cells).dropFirst(keys.count).filter { $1 != NumberFormat.missing }
+            let short = fields.filter { !WorstCaseSection.longColumns.contains($0.0) }
+            let long = WorstCaseSection.longColumns.flatMap { title in fields.filter { $0.0 == title } }
+
+            var lines = [keys.joined(separator: ", "), short.map { "\($0): \($1)" }.joined(separator: "; ")]
+            lines += long.map { "\($0): \($1)" }
             return lines.filter { !$0.isEmpty }.joined(separator: "\n  ")
         }
-        let paragraphs = [
-            table.title.map(\.plain).joined(), entries.joined(separator: "\n"),
-            table.note.map(\.plain).joined(),
-        ]
+        let paragraphs = [table.title.map(\.plain).joined()] + entries + [table.note.map(\.plain).joined()]
         return paragraphs.filter { !$0.isEmpty }.joined(separator: "\n\n")
     }
 
@@ -126,20 +122,6 @@ package struct TableExcerpt: Excerpt {
         }
         guard options.caption != nil else { return }
         table.title = [.strong(options.title(otherwise: ""))] + (isAlone ? [] : [" "] + table.title)
-    }
-
-    /// Several tables are told apart by a first column with their titles.
-    private func csv(_ tables: [Table]) -> String {
-        guard tables.count > 1 else { return tables.map(TablesCSV().render).joined() }
-        var lines: [[String]] = []
-        var header: [String] = []
-        for table in tables {
-            let own = TablesCSV().lines(table)
-            if own[0] != header { lines.append(["Table"] + own[0]) }
-            header = own[0]
-            lines += own.dropFirst().map { [table.title.map(\.plain).joined()] + $0 }
-        }
-        return CSVText.lines(lines)
     }
 
     private func json(_ table: Table) -> JSONObject {

@@ -9,12 +9,26 @@ struct WorstCaseSection: ReportSection {
 
     static let title = "Worst cases"
 
-    /// About so many rows are divided among the metrics of a single model.
-    private static let lowestScores = 12
+    /// The columns whose texts may be long.
+    static let longColumns = ["Prompt", "Source", "File"]
+
+    private static let listedVideos = 5
+
+    /// A video's worst score, by how far it is below its model's mean.
+    private struct LowScore {
+        var video: ReportContent.VideoKey
+        var metric: MetricInfo
+        var value: Double
+        var mean: Double
+        /// In standard deviations of the model's scores.
+        var shortfall: Double
+    }
 
     var blocks: [Block] {
         let cases = report.worstVideos
-        guard var table = tableOfOneModel(beside: cases) ?? table(of: cases) else { return [] }
+        let hasOneModel = content.systems.count(where: \.competes) == 1
+        let ofScores = hasOneModel || cases.isEmpty ? tableOfLowestScores : nil
+        guard var table = ofScores ?? table(of: cases) else { return [] }
         table.keyColumns = 2
         if content.storedVideos.values.joined().contains(where: { $0.path?.hasPrefix("videos/") == true }) {
             table.add(notes: ["The paths of generated videos start in the results folder."])
@@ -22,85 +36,120 @@ struct WorstCaseSection: ReportSection {
         return [.heading(2, Self.title), .table(table.explained(nil))] + cases.compactMap(figure(of:))
     }
 
+    /// - Parameter added: cells that follow the file, because released CSV files end there.
     private func row(
-        _ video: ReportContent.VideoKey, _ values: [Table.Cell], frame: Int?, events: [VideoEvent]
+        _ video: ReportContent.VideoKey, _ values: [Table.Cell], frame: Int?, events: [VideoEvent],
+        added: [Table.Cell] = []
     ) -> [Table.Cell] {
-        let file = content.storedVideos[video.system]?.first {
+        func cells(_ texts: String?...) -> [Table.Cell] {
+            texts.map { Table.Cell($0 ?? NumberFormat.missing) }
+        }
+        let stored = content.storedVideos[video.system]?.first {
             $0.sample == video.sample && $0.seed == video.seed
-        }?.path
-        let names = [content.title(of: video.system), content.name(of: video)]
-        let findings = [frame.map(String.init), events.isEmpty ? nil : events.text, file]
-        return names.map { Table.Cell($0) } + values + findings.map { Table.Cell($0 ?? NumberFormat.missing) }
+        }
+        var row = cells(content.title(of: video.system), content.name(of: video)) + values
+        row += cells(frame.map(String.init), events.isEmpty ? nil : events.text, stored?.path)
+        return row + added + cells(stored?.prompt, stored?.source)
     }
 
-    private func columns(_ values: [Table.Column]) -> [Table.Column] {
-        [context.systemColumn] + Table.texts("Video") + values + Table.numbers("Worst frame")
-            + Table.texts("Events", "File")
+    private func columns(_ values: [Table.Column], added: [Table.Column] = []) -> [Table.Column] {
+        var columns = [context.systemColumn] + Table.texts("Video") + values
+        columns += Table.numbers("Worst frame") + Table.texts("Events", "File")
+        return columns + added + Table.texts("Prompt", "Source")
     }
 
-    /// nil if there are several models, or no scores to order videos by.
-    private func tableOfOneModel(beside cases: [WorstCase]) -> Table? {
-        let models = content.systems.filter(\.competes)
-        let metrics = context.videoMetrics.filter(\.measuresQuality)
-        guard models.count == 1, let model = models.first, !metrics.isEmpty, !content.storedVideos.isEmpty
-        else { return nil }
+    private func cell(_ value: Double, of metric: MetricInfo) -> Table.Cell {
+        var metric = metric
+        metric.decimals = report.videoDecimals[metric.id] ?? metric.decimals
+        return Table.Cell(NumberFormat.cell(value, of: metric), weights: [metric.weights])
+    }
 
-        var rows: [[Table.Cell]] = []
-        var listed: Set<ReportContent.VideoKey> = []
-        for var metric in metrics {
-            metric.decimals = report.videoDecimals[metric.id] ?? metric.decimals
-            let byName = context.aggregates.all(model.id, metric.id).sorted { $0.video < $1.video }
-            let worstFirst = byName.sorted { metric.sign * ($0.value ?? 0) < metric.sign * ($1.value ?? 0) }
-            for score in worstFirst.prefix(max(2, Self.lowestScores / metrics.count)) {
-                let numbers = [score.value, context.group(model, metric)?.summary.mean].map {
-                    Table.Cell(NumberFormat.cell($0, of: metric), weights: [metric.weights])
+    /// The worst first, and each video once.
+    private var lowestScores: [LowScore] {
+        var scores: [LowScore] = []
+        for model in content.systems.filter(\.competes) {
+            for metric in context.videoMetrics.filter(\.measuresQuality) {
+                guard let summary = context.group(model, metric)?.summary else { continue }
+                let spread = summary.standardDeviation ?? 0
+                for score in context.aggregates.all(model.id, metric.id).sorted(by: { $0.video < $1.video }) {
+                    guard let value = score.value else { continue }
+                    // A metric in which all videos are alike is shown only if no other tells them apart.
+                    let shortfall = spread > 0 ? metric.sign * (summary.mean - value) / spread : -.infinity
+                    scores.append(
+                        LowScore(
+                            video: score.video, metric: metric, value: value, mean: summary.mean,
+                            shortfall: shortfall))
                 }
-                let events = content.timelines.first { $0.video == score.video }?.events ?? []
-                let frame = report.worstCases.worstFrame(of: score.video, in: metric.id)
-                rows.append(
-                    row(
-                        score.video, [Table.Cell(metric.titleWithUnit)] + numbers, frame: frame,
-                        events: events))
-                listed.insert(score.video)
             }
         }
-        let others = cases.filter { !listed.contains($0.video) }
-        rows += others.map { row($0.video, lossCells($0), frame: $0.frame, events: $0.events) }
+        return scores.sorted { $0.shortfall > $1.shortfall }.uniqued(by: \.video)
+    }
+
+    /// nil without videos, or without scores to order them by.
+    private var tableOfLowestScores: Table? {
+        guard !content.storedVideos.isEmpty else { return nil }
+        let rows = lowestScores.prefix(Self.listedVideos).map { low in
+            let values = [
+                Table.Cell(low.metric.titleWithUnit), cell(low.value, of: low.metric),
+                cell(low.mean, of: low.metric),
+            ]
+            return row(
+                low.video, values, frame: report.worstCases.worstFrame(of: low.video, in: low.metric.id),
+                events: content.timelines.first { $0.video == low.video }?.events ?? [])
+        }
+        guard !rows.isEmpty else { return nil }
+
         var table = Table(
-            Table.Names("worst-cases"), "The worst scores in each metric.",
-            others.isEmpty ? "" : "Some other videos with events follow; \(EventSummary.fileName) has all.",
+            Table.Names("worst-cases"), "The videos with the worst scores.",
+            "Each is listed with the metric in which it is furthest behind the mean, measured in standard deviations.",
             columns(Table.texts("Metric") + Table.numbers("Score", "Mean")), rows)
-        let partial = metrics.compactMap { metric -> String? in
-            guard let result = context.grid[model.id, metric, nil], result.lacksVideos else { return nil }
-            return "\(Phrase.name(metric)) (\(result.videos))"
+        let partial = content.systems.filter(\.competes).flatMap { model in
+            context.videoMetrics.filter(\.measuresQuality).compactMap { metric -> String? in
+                guard let result = context.grid[model.id, metric, nil], result.lacksVideos else { return nil }
+                return "\(Phrase.name(metric)) (\(result.videos))"
+            }
         }
         if !partial.isEmpty {
-            table.add(notes: ["Only some videos have a score in \(Phrase.list(partial))."])
+            table.add(notes: ["Only some videos have a score in \(Phrase.list(partial.uniqued()))."])
         }
         return table
     }
 
     private func table(of cases: [WorstCase]) -> Table? {
         guard !cases.isEmpty else { return nil }
-        let hasLosses = cases.contains { $0.loss != nil }
-        let rows = cases.map {
-            row($0.video, hasLosses ? lossCells($0) : [], frame: $0.frame, events: $0.events)
+        let listed = cases.prefix(Self.listedVideos)
+        let hasLosses = listed.contains { $0.loss != nil }
+        let scores = Dictionary(lowestScores.map { ($0.video, $0) }) { first, _ in first }
+        let rows = listed.map { worst in
+            let low = scores[worst.video]
+            let metric = content.metrics.first { $0.id == worst.loss?.metric } ?? low?.metric
+            let value = worst.loss?.value ?? low?.value
+            let score = value.flatMap { value in metric.map { cell(value, of: $0) } }
+            let missing = Table.Cell(NumberFormat.missing)
+            let title = metric.map { Table.Cell($0.titleWithUnit) } ?? missing
+            let values = hasLosses ? lossCells(worst) ?? [missing, title, missing] : []
+            return row(
+                worst.video, values, frame: worst.frame, events: worst.events,
+                added: (hasLosses ? [] : [title]) + [score ?? missing])
         }
-        let lossColumns = Table.texts("Against", "Metric") + Table.numbers("Difference")
+        guard hasLosses else {
+            return Table(
+                Table.Names("worst-cases"), "Videos with events.", "",
+                columns([], added: Table.texts("Metric") + Table.numbers("Score")), rows)
+        }
         return Table(
             Table.Names("worst-cases"),
-            hasLosses
-                ? "The videos that lost most against the same sample of another \(noun)."
-                : "Videos with events.",
-            hasLosses
-                ? "Each is listed with the metric in which it lost most, measured in that metric's standard deviations. "
-                    + "Other videos with events follow." : "",
-            columns(hasLosses ? lossColumns : []), rows)
+            "The videos that lost most against the same sample of another \(noun).",
+            "Each is listed with the metric in which it lost most, measured in that metric's standard deviations. "
+                + "Other videos with events follow.",
+            columns(
+                Table.texts("Against", "Metric") + Table.numbers("Difference"), added: Table.numbers("Score")),
+            rows)
     }
 
-    private func lossCells(_ worst: WorstCase) -> [Table.Cell] {
+    private func lossCells(_ worst: WorstCase) -> [Table.Cell]? {
         guard let loss = worst.loss, var metric = content.metrics.first(where: { $0.id == loss.metric })
-        else { return [Table.Cell](repeating: Table.Cell(NumberFormat.missing), count: 3) }
+        else { return nil }
         metric.decimals = report.videoDecimals[metric.id] ?? metric.decimals
         let difference = NumberFormat.signed(loss.value - loss.baselineValue, of: metric)
         return [

@@ -9,6 +9,9 @@ extension ReportContent {
         var format: ScoreBasis
         /// From the results folder if the file lies there, and otherwise from where the command was given.
         package var path: String?
+        /// The clip or image that it was made from, as seen from where the command was given.
+        package var source: String?
+        package var prompt: String?
 
         package init(sample: String, seed: UInt64? = nil, contents: String, format: ScoreBasis = ScoreBasis())
         {

@@ -73,6 +73,10 @@ extension StoredRun {
         return basis
     }
 
+    private func inProject(_ path: String) -> String {
+        plan.directory.map { String(path.trimmingPrefix($0 + "/")) } ?? path
+    }
+
     /// By the id of their system.
     var storedVideos: [String: [ReportContent.StoredVideo]] {
         units.reduce(into: [:]) { videos, unit in
@@ -83,7 +87,10 @@ extension StoredRun {
                 sample: unit.sample, seed: seed(unit),
                 contents: "\(file.sha256) \(selection.timeText ?? "") \(selection.cropText ?? "")",
                 format: format(of: unit, crop: selection.crop))
-            video.path = plan.directory.map { String(file.path.trimmingPrefix($0 + "/")) } ?? file.path
+            let inputs = inputs(of: unit)
+            video.path = inProject(file.path)
+            video.source = inputs.sourcePath.map(inProject)
+            video.prompt = inputs.values.prompt
             videos[plan.systems[unit.system].id, default: []].append(video)
         }
     }
