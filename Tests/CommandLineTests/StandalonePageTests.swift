@@ -39,7 +39,7 @@ struct StandalonePageTests {
             !$0.contains("://")
         }
         #expect(!links.isEmpty)
-        #expect(Set(written.keys) == Set(links + ["results.md"]))
+        #expect(Set(written.keys) == Set(links + ["results.md", ".i2vbench-paper"]))
         #expect(!page.contains(clips.project.path("")))
 
         try sweep()
@@ -59,11 +59,83 @@ struct StandalonePageTests {
         #expect(try clips.project.text("results.md.edited") == edited)
     }
 
-    @Test func theWorstCasesOfOneModelAreItsLowestScores() throws {
-        let table = try clips.run("report runs/clips --table worst-cases --formats csv").output
-        let files = table.split(whereSeparator: \.isNewline).dropFirst().compactMap { row in
-            row.split(separator: ",").first { $0.hasPrefix("videos/") }.map(String.init)
+    /// By their paths from the page's folder.
+    private func pictures(of page: String) throws -> [String: Data] {
+        let paths = try clips.project.text("repo/" + page).matches(of: #/!\[[^\]]*\]\(([^)]*)\)/#)
+        let all = try files()
+        return try Dictionary(
+            uniqueKeysWithValues: paths.map { (String($0.1), try #require(all[String($0.1)])) })
+    }
+
+    private func changeResults() throws {
+        for number in [0, 2] { try clips.project.put("clips/boats/\(number).npy", 50 + number) }
+        try sweep()
+    }
+
+    @Test(arguments: [true, false]) func anEditedPictureIsKept(hasRecord: Bool) throws {
+        try clips.run("report runs/clips --out repo/results.md")
+        let original = try pictures(of: "results.md")
+        let edited = try #require(original.keys.min())
+        try clips.project.write("my drawing", to: "repo/" + edited)
+        if !hasRecord {
+            try FileManager.default.removeItem(atPath: clips.project.path("repo/.i2vbench-paper"))
         }
-        #expect(try files == clips.column("SELECT path FROM current_scores ORDER BY value", in: "runs/clips"))
+
+        try clips.run("report runs/clips --out repo/results.md")
+        #expect(try clips.project.text("repo/\(edited).edited") == "my drawing")
+        #expect(try pictures(of: "results.md") == original)
+    }
+
+    @Test(arguments: [true, false]) func anEditedPageKeepsItsPictures(hasRecord: Bool) throws {
+        try clips.run("report runs/clips --out repo/results.md")
+        let before = try pictures(of: "results.md")
+        try clips.project.write("Mine\n" + (try clips.project.text("repo/results.md")), to: "repo/results.md")
+        if !hasRecord {
+            try FileManager.default.removeItem(atPath: clips.project.path("repo/.i2vbench-paper"))
+        }
+
+        try changeResults()
+        for _ in 1...2 { try clips.run("report runs/clips --out repo/results.md") }
+        #expect(try pictures(of: "results.md.edited") == before)
+        #expect(try pictures(of: "results.md") != before)
+    }
+
+    @Test func outdatedPicturesGoAndTheUsersOwnStay() throws {
+        try clips.project.write("mine", to: "repo/results-assets/3-videos.gif")
+        try clips.run("report runs/clips --out repo/results.md")
+        try changeResults()
+        try clips.run("report runs/clips --out repo/results.md")
+
+        let others = try Set(files().keys).subtracting(pictures(of: "results.md").keys)
+        #expect(others == ["results.md", ".i2vbench-paper", "results-assets/3-videos.gif"])
+    }
+
+    @Test func anEditedFigureKeepsItsFrames() throws {
+        func frames(of file: String) throws -> [Data?] {
+            let all = try files()
+            return try clips.project.text("repo/" + file).matches(of: #/src="([^"]*)"/#).map {
+                all[String($0.1)]
+            }
+        }
+        let export = "report runs/clips --figure frames --sample boats/0 --out repo/shown.md"
+        try clips.run(export)
+        let before = try frames(of: "shown.md")
+        try #require(!before.isEmpty)
+        try clips.project.write("Mine\n" + (try clips.project.text("repo/shown.md")), to: "repo/shown.md")
+
+        try changeResults()
+        try clips.run(export)
+        #expect(try frames(of: "shown.md.edited") == before)
+        #expect(try frames(of: "shown.md") != before)
+    }
+
+    @Test func aLinkStaysALink() throws {
+        try clips.project.write("", to: "site/page.md")
+        let link = clips.project.path("results.md")
+        try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: "site/page.md")
+
+        try clips.run("report runs/clips --out results.md")
+        #expect(try FileManager.default.destinationOfSymbolicLink(atPath: link) == "site/page.md")
+        #expect(try clips.project.text("site/page.md").contains("](page-assets/"))
     }
 }

@@ -21,6 +21,7 @@ struct SchemaTests {
                 ![
                     "timelines", "sequences", "mainMetrics", "videoForms", "chosenCategories",
                     "metricsOutsideSubset", "hasTimesOfWholeSet", "facts", "addedDefaults", "leftOutDefaults",
+                    "projectFolders",
                 ].contains($0)
             }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }

@@ -1,4 +1,4 @@
-"""Reads the folders of ``i2vbench report --bundle``, which have no database."""
+"""Reads the folders of ``i2vbench report --bundle``. Those of earlier versions have no database."""
 
 from __future__ import annotations
 

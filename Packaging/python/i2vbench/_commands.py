@@ -215,11 +215,11 @@ def report(
     bundle: bool = False,
     options: Optional[Options] = None,
 ) -> Path:
-    """Writes the report of one or several experiments again, and returns its folder.
+    """Writes the report of one or several experiments again, and returns ``out``: a folder, or a file such as ``results.md``.
 
     Args:
         formats: ``markdown``, ``html``, ``latex``, ``csv``, ``json``, ``tables``, ``vbench`` and ``npz``; all by default.
-        bundle: whether to copy the videos beside the page, so that it can be sent.
+        bundle: whether to copy the videos and the database beside the page, so that it can be sent.
     """
     execute(["report", *map(_folder, runs), *command_options(options, out=out, formats=formats, bundle=bundle)])
     return Path(out)

@@ -12,7 +12,7 @@ extension ReportFolder {
     {
         let report = ReportFolder(url.appendingPathComponent(subfolder, isDirectory: true))
         // The paths in a table of videos start in the folder that it is read from.
-        let files = report.entries.values.filter { $0.group != .videoTable && report.exists($0.path) }
+        let files = report.current.filter { $0.group != .videoTable && report.exists($0.path) }
         try update(url, replacing: [.links], subject: ReportFolder(url).subject, note: note) { folder in
             for path in files.map(\.path).sorted() where folder.entries[path]?.group ?? .links == .links {
                 try folder.linkOrCopy(path, from: subfolder)
@@ -21,10 +21,7 @@ extension ReportFolder {
     }
 
     private func linkOrCopy(_ path: String, from subfolder: String) throws {
-        guard !isForeign(path) else {
-            note?("warning: \(file(path).relativePath) is not updated, because i2vbench did not write it")
-            return
-        }
+        guard !isForeign(path) else { return noteForeignFile(path) }
         if path == Self.webPage {
             // A browser would look for the videos of a linked page in the wrong folder, so a copy names their base.
             let address = "\(subfolder)/\(path)".addingPercentEncoding(
@@ -39,7 +36,7 @@ extension ReportFolder {
 
         let parents = String(repeating: "../", count: path.count { $0 == "/" })
         let destination = "\(parents)\(subfolder)/\(path)"
-        guard hash(of: path) != SHA256.hex(of: destination.utf8) else { return keep(path, in: .links) }
+        guard hash(of: path) != SHA256.hex(of: destination.utf8) else { return record(path, in: .links) }
 
         try make(path, in: .links) { link in
             unlink(link.path)

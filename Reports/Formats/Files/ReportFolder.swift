@@ -36,6 +36,8 @@ package final class ReportFolder {
         var pending: [String]?
         /// nil for the files of a report.
         var origin: Origin?
+        /// True for a file that is never removed: an edited one that was set aside, a picture that it shows, or a database.
+        var isKept: Bool?
     }
 
     /// What has asked for an excerpt. Several plans and commands can share a folder, and each removes only its own files.
@@ -64,9 +66,11 @@ package final class ReportFolder {
         var source: String?
         /// The exports that were removed with a superseded report.
         var removedExports: [Group] = []
+        /// True once the folder has had a subject. Scans skip it even while its report is being replaced.
+        var isResults: Bool?
     }
 
-    package static let recordName = ".i2vbench-files"
+    package static let recordName = ExportRecord.reportName
     /// A report is incomplete without these, so a user's file of such a name is an error.
     package static let mainFiles = [
         "report.md", "details.md", "report.html", "report.json", "report.tex", "scores.csv", "aggregates.csv",
@@ -76,14 +80,14 @@ package final class ReportFolder {
 
     package let url: URL
     private var header = Header()
-    private(set) var entries: [String: Entry] = [:]
+    var entries: [String: Entry] = [:]
     /// The paths that the update in progress has written or kept.
-    private var renewed: Set<String> = []
+    var renewed: Set<String> = []
     private var newSource: String?
     private(set) var note: ((String) -> Void)?
 
-    private let origin: Origin?
-    private var recordName: String { origin == nil ? Self.recordName : ".i2vbench-paper" }
+    let origin: Origin?
+    private var recordName: String { origin == nil ? Self.recordName : ExportRecord.excerptsName }
 
     /// Reads the record. Nothing is written.
     ///
@@ -100,6 +104,7 @@ package final class ReportFolder {
 
         let lines = text.split(separator: "\n").map(String.init)
         header = lines.first.flatMap { try? CanonicalJSON.value(Header.self, $0) } ?? Header()
+        if header.subject != nil { header.isResults = true }
         for line in lines.dropFirst() {
             // A killed process may leave half a line, and the record of a folder that was sent may name any path.
             guard let entry = try? CanonicalJSON.value(Entry.self, line),
@@ -118,9 +123,12 @@ package final class ReportFolder {
         set { newSource = newValue }
     }
 
+    /// The files of the report or the excerpts, without those that are only kept.
+    var current: [Entry] { entries.values.filter { $0.isKept != true } }
+
     /// Whether every recorded file is as it was written.
     package var isIntact: Bool {
-        entries.values.allSatisfy { $0.sha256 != nil && hash(of: $0.path) == $0.sha256 }
+        current.allSatisfy { $0.sha256 != nil && hash(of: $0.path) == $0.sha256 }
     }
 
     /// Whether a file was written with this text.
@@ -128,7 +136,7 @@ package final class ReportFolder {
         entries[path]?.sha256 == SHA256.hex(of: text.utf8)
     }
 
-    package var hasReport: Bool { !entries.isEmpty }
+    package var hasReport: Bool { !current.isEmpty }
 
     /// The formats beyond the standard ones that were asked for in this folder.
     package var exports: Set<ReportFormat> {
@@ -137,20 +145,10 @@ package final class ReportFolder {
     }
 
     package func paths(in group: Group) -> [String] {
-        entries.values.filter { $0.group == group && exists($0.path) }.map(\.path).sorted()
+        current.filter { $0.group == group && exists($0.path) }.map(\.path).sorted()
     }
 
-    /// What has made the files that writing some excerpts would replace or remove.
-    package func origins(ofExcerpts names: [String]) -> [Origin] {
-        let own = entries.values.filter(isOwn).map(\.path).sorted()
-        return (names.flatMap(paths(ofExcerpt:)) + own).filter(exists).compactMap { entries[$0]?.origin }
-    }
-
-    private func isOwn(_ entry: Entry) -> Bool { entry.origin?.id == origin?.id }
-
-    private func paths(ofExcerpt name: String) -> [String] {
-        entries.keys.filter { $0.hasPrefix(name + ".") || $0.hasPrefix(name + "/") }.sorted()
-    }
+    func isOwn(_ entry: Entry) -> Bool { entry.origin?.id == origin?.id }
 
     package func file(_ path: String) -> URL { url.appendingPathComponent(path) }
 
@@ -225,7 +223,7 @@ extension ReportFolder {
 
     package func writeIfChanged(_ bytes: [UInt8], as path: String, in group: Group) throws {
         guard hash(of: path) == SHA256.hex(of: bytes) else { return try write(bytes, as: path, in: group) }
-        keep(path, in: group)
+        record(path, in: group)
     }
 
     /// Has `body` create or replace a file.
@@ -234,10 +232,7 @@ extension ReportFolder {
     package func make(
         _ path: String, in group: Group, expecting expected: String? = nil, _ body: (URL) throws -> Void
     ) throws {
-        if let note, isForeign(path), !Self.mainFiles.contains(path) {
-            return note(
-                "warning: \(file(path).relativePath) is not updated, because i2vbench did not write it")
-        }
+        if note != nil, isForeign(path), !Self.mainFiles.contains(path) { return noteForeignFile(path) }
         try requireFree([path])
         try setAsideIfEdited(path)
 
@@ -249,7 +244,18 @@ extension ReportFolder {
                 at: file(path).deletingLastPathComponent(), withIntermediateDirectories: true)
         }
         try body(file(path))
-        keep(path, in: group)
+        record(path, in: group)
+    }
+
+    func noteForeignFile(_ path: String) {
+        note?("warning: \(file(path).relativePath) is not updated, because i2vbench did not write it")
+    }
+
+    /// Has `body` create or replace a file that no later update removes.
+    package func makeLasting(_ path: String, _ body: (URL) throws -> Void) throws {
+        try requireFree([path])
+        try make(path, in: .excerpts, body)
+        entries[path]?.isKept = true
     }
 
     /// The link is relative, so that it survives a move of the project.
@@ -268,34 +274,17 @@ extension ReportFolder {
         }
     }
 
-    /// Records a file that is there already as part of the report.
+    /// Records a picture that was drawn only if it was missing. If the user has edited it, it stays known as edited.
     package func keep(_ path: String, in group: Group) {
-        entries[path] = Entry(path: path, group: group, sha256: hash(of: path), origin: origin)
+        guard entries[path]?.sha256 != nil else { return record(path, in: group) }
         renewed.insert(path)
     }
 
-    private func setAsideIfEdited(_ path: String) throws {
-        guard let entry = entries[path], let written = entry.sha256.map({ [$0] }) ?? entry.pending,
-            exists(path),
-            !written.contains(hash(of: path) ?? "")
-        else { return }
-        let name = try Self.setAside(file(path))
-        note?(
-            "note: \(file(path).relativePath) was edited; that version is kept as \(path.dropLast(path.fileName.count))\(name)"
-        )
-    }
-
-    /// Renames a file that the user has edited, and returns its new name.
-    static func setAside(_ file: URL) throws -> String {
-        var copy = file.appendingPathExtension("edited")
-        var number = 1
-        var status = stat()
-        while lstat(copy.path, &status) == 0 {
-            number += 1
-            copy = file.appendingPathExtension("edited-\(number)")
-        }
-        try translating(copy) { try FileManager.default.moveItem(at: file, to: copy) }
-        return copy.lastPathComponent
+    /// Records a file as it is now.
+    func record(_ path: String, in group: Group) {
+        entries[path] = Entry(
+            path: path, group: group, sha256: hash(of: path), origin: origin, isKept: entries[path]?.isKept)
+        renewed.insert(path)
     }
 
     private func finish(replacing groups: Set<Group>, subject: String?) throws {
@@ -306,10 +295,15 @@ extension ReportFolder {
             return asked.contains(group) && isGone && !written.contains(group)
         }
 
-        for entry in entries.values where groups.contains(entry.group) && !renewed.contains(entry.path) {
-            if isOwn(entry) { try remove(entry.path) }
+        let outdated = current.filter { groups.contains($0.group) && !renewed.contains($0.path) && isOwn($0) }
+        // An edited page keeps its pictures, so it comes before them.
+        for path in outdated.map(\.path) where !Self.isPicture(path) && isInside(path) {
+            try setAsideIfEdited(path)
         }
+        for entry in outdated where entries[entry.path]?.isKept != true { try remove(entry.path) }
+        entries = entries.filter { path, entry in entry.isKept != true || exists(path) }
         header.subject = subject
+        if subject != nil { header.isResults = true }
         // Files such as the papers' tables are added to a report that is complete without them.
         if !groups.isEmpty { header.source = newSource }
         guard entries.isEmpty else { return try save() }
@@ -318,16 +312,19 @@ extension ReportFolder {
 
     private func remove(_ path: String) throws {
         defer { entries[path] = nil }
-        // A link to a folder must not lead the removal out of the report.
-        let parent = file(path).deletingLastPathComponent().resolvingSymlinksInPath().path + "/"
-        guard parent.hasPrefix(url.resolvingSymlinksInPath().path + "/") else { return }
-
+        guard isInside(path) else { return }
         try setAsideIfEdited(path)
         guard unlink(file(path).path) == 0 || errno == ENOENT else {
             throw ReportError.unwritable(path: file(path).path, reason: String(cString: strerror(errno)))
         }
         var folder = path.parentFolder
         while !folder.isEmpty, rmdir(file(folder).path) == 0 { folder = folder.parentFolder }
+    }
+
+    /// A link to a folder must not lead a removal out of the report.
+    func isInside(_ path: String) -> Bool {
+        let parent = file(path).deletingLastPathComponent().resolvingSymlinksInPath().path + "/"
+        return parent.hasPrefix(url.resolvingSymlinksInPath().path + "/")
     }
 
     private func append(_ entry: Entry) throws {
@@ -357,102 +354,6 @@ extension ReportFolder {
             try body()
         } catch {
             throw ReportError.unwritable(path: file.path, reason: error.systemReason)
-        }
-    }
-}
-
-// Single tables and figures.
-extension ReportFolder {
-    package struct WrittenExcerpts {
-        /// The paths of the files that are new or have other contents.
-        package var changed: [String] = []
-        /// Those where a file of the user's is in the way.
-        package var blocked: [String] = []
-
-        /// `main.tex, frames/`. The images of a figure count as one.
-        package static func list(_ paths: [String]) -> String {
-            let names = paths.map { path in path.firstIndex(of: "/").map { String(path[...$0]) } ?? path }
-            return names.uniqued().joined(separator: ", ")
-        }
-    }
-
-    /// Writes excerpts, and removes the earlier files of the same origin that are not among them.
-    ///
-    /// - Parameter spared: the names of excerpts whose earlier files stay.
-    package static func write(
-        _ excerpts: [ExcerptFiles], to url: URL, origin: Origin, sparing spared: [String] = [],
-        note: @escaping (String) -> Void
-    ) throws -> WrittenExcerpts {
-        try update(url, replacing: [.excerpts], origin: origin, note: note) { folder in
-            let files = excerpts.flatMap {
-                $0.images + [ExcerptFiles.File(path: $0.path, bytes: Array($0.text.utf8))]
-            }
-            folder.adoptEarlierRecord(ofPlanThatWrote: excerpts.map(\.path))
-            let earlier = folder.entries.values.filter { folder.exists($0.path) }.sorted { $0.path < $1.path }
-            var written = WrittenExcerpts()
-            for file in files.uniqued(by: \.path) {
-                if folder.hash(of: file.path) != SHA256.hex(of: file.bytes) {
-                    if folder.isForeign(file.path) {
-                        written.blocked.append(file.path)
-                    } else {
-                        written.changed.append(file.path)
-                    }
-                }
-                try folder.writeIfChanged(file.bytes, as: file.path, in: .excerpts)
-            }
-            folder.renewed.formUnion(spared.flatMap(folder.paths(ofExcerpt:)))
-            folder.noteLosses(among: earlier, changed: written.changed)
-            return written
-        }
-    }
-
-    /// Earlier versions recorded only the name of a plan. It is this plan if it has written some of the same files.
-    private func adoptEarlierRecord(ofPlanThatWrote paths: [String]) {
-        guard let origin, paths.contains(where: { entries[$0]?.origin?.id == origin.name }) else { return }
-        for entry in entries.values where entry.origin?.id == origin.name {
-            entries[entry.path]?.origin?.plan = origin.plan
-        }
-    }
-
-    private func planFile(of origin: Origin) -> String? {
-        origin.plan.map {
-            URL(fileURLWithPath: $0, relativeTo: url.absoluteURL).absoluteURL.standardized.path
-        }
-    }
-
-    /// Names the files that this update removes, and those of other origins that it has replaced.
-    private func noteLosses(among earlier: [Entry], changed: [String]) {
-        for group in earlier.grouped(by: \.origin?.id) {
-            let paths = group.map(\.path)
-            let left = paths.filter { !renewed.contains($0) }
-            guard let other = group[0].origin, !isOwn(group[0]) else {
-                // Of a figure that stays, only single images may go.
-                let gone = left.filter { !$0.contains("/") }
-                if !gone.isEmpty {
-                    note?(
-                        "note: \(url.relativePath): removed \(WrittenExcerpts.list(gone)), which the plan no longer lists"
-                    )
-                }
-                continue
-            }
-
-            let replaced = paths.filter(changed.contains)
-            let sharesExcerpt = paths.contains { renewed.contains($0) && !$0.contains("/") }
-            guard sharesExcerpt || !replaced.isEmpty else { continue }
-            let plan = planFile(of: other).map {
-                RelativePath.text(to: $0, from: FileManager.default.currentDirectoryPath)
-            }
-            let source = plan ?? other.name
-            if !replaced.isEmpty {
-                note?(
-                    "warning: \(url.relativePath): replaced \(WrittenExcerpts.list(replaced)), which came from \(source); "
-                        + "to keep both, give one of them another name")
-            }
-            if !left.isEmpty {
-                note?(
-                    "warning: \(url.relativePath): \(WrittenExcerpts.list(left)) came from \(source), and may be outdated"
-                )
-            }
         }
     }
 }

@@ -35,10 +35,18 @@ package final class ReportPages {
         return renderer.render(firstPage, chart: chart, details: details)
     }
 
+    /// `report.json`, `report.tex` or `scores.xlsx`; nil for other formats.
+    package func contents(in format: OutputFile.Format) throws -> [UInt8]? {
+        switch format {
+        case .json: Array(try JSONRenderer().render(report, page: firstPage).utf8)
+        case .latex: Array(LaTeXRenderer().render(details).utf8)
+        case .xlsx: Workbook(report).bytes
+        case .markdown, .csv, .html, .svg: nil
+        }
+    }
+
     /// Writes the charts, and the formats that need no database.
     package func write(to folder: ReportFolder, formats: Set<ReportFormat>, gallery: Gallery?) throws {
-        for chart in charts { try folder.write(chart.svg, as: chart.path, in: .charts) }
-
         if formats.contains(.csv) {
             try folder.write(CSVRenderer().render(report.content), as: CSVRenderer().fileName, in: .csv)
             try folder.write(TablesCSV().aggregates(report), as: "aggregates.csv", in: .csv)
@@ -61,6 +69,8 @@ package final class ReportPages {
         if formats.contains(.html) {
             try folder.write(html(gallery: gallery, folder: folder.url), as: "report.html", in: .html)
         }
+        // An edited page has taken copies of its charts by now.
+        for chart in charts { try folder.write(chart.svg, as: chart.path, in: .charts) }
     }
 }
 

@@ -3,88 +3,75 @@ import Files
 import Foundation
 import Hashing
 
-/// A Markdown page outside its results folder, with the pictures that it shows in `NAME-assets/`.
-///
-/// Its last line has a hash of the rest. That tells an earlier version from a file of the user's without a further file.
+/// A page outside its results folder. As Markdown, it has its pictures in `NAME-assets/`.
 package struct StandalonePage {
-    private let file: URL
-    private var text: String
-    /// By their paths from the page.
-    private var pictures: [String: [UInt8]] = [:]
-
-    /// `4 of 15 samples` if the page shows a trial.
-    package var trialPhrase: String?
+    private var document: Document
+    package private(set) var pictures: [ExcerptFiles.File] = []
 
     private static let markStart = "<!-- i2vbench report "
+    /// Of the hashes in the names of pictures, and in the last line of a page.
+    private static let hashLength = 12
 
-    package var pictureCount: Int { pictures.count }
-    package var pictureFolder: URL { URL(fileURLWithPath: file.relativePath.withoutEnding + "-assets") }
-
-    package init(_ markdown: String, at file: URL) {
-        self.file = file
-        text = markdown
-    }
-
-    /// - Parameter contents: returns the picture that has a path in the document.
-    package init(_ document: Document, at file: URL, contents: (String) throws -> [UInt8]) rethrows {
-        self.init("", at: file)
-        var page = document.withoutLocalLinks
-        for (index, block) in page.blocks.enumerated() {
+    /// - Parameters:
+    ///   - name: of the page's file, without its ending.
+    ///   - contents: returns the picture that has a path in the document.
+    package init(_ document: Document, name: String, contents: (String) throws -> [UInt8]) rethrows {
+        self.document = document.withoutLocalLinks
+        for (index, block) in self.document.blocks.enumerated() {
             guard case .figure(let path, let alternative, let caption) = block else { continue }
-            let name = "\(pictureFolder.lastPathComponent)/\(pictures.count + 1)-\(path.fileName)"
-            pictures[name] = try contents(path)
-            page.blocks[index] = .figure(path: name, alternative: alternative, caption: caption)
+            let bytes = try contents(path)
+            let hash = SHA256.hex(of: bytes).prefix(Self.hashLength)
+            let stem = "\(pictures.count + 1)-\(path.fileName.withoutEnding)"
+            let copy = "\(name)-assets/\(stem)-\(hash)\(path.suffix(4))"
+            pictures.append(ExcerptFiles.File(path: copy, bytes: bytes))
+            self.document.blocks[index] = .figure(path: copy, alternative: alternative, caption: caption)
         }
-        text = Self.withoutAbsolutePaths(MarkdownRenderer().render(page))
     }
 
-    /// Commands, notes and the reasons of failures name files. Only the last part of such a path means anything to others.
-    private static func withoutAbsolutePaths(_ text: String) -> String {
-        text.replacing(#/([\s(“"'`=,]|[A-Za-z0-9]:)(?:/[^\s/,;()|”"'`]+)*/([^\s/])/#) { $0.1 + $0.2 }
+    package var markdown: String { MarkdownRenderer().render(document) }
+
+    /// With the pictures inside.
+    package func html() throws -> String {
+        let contents = Dictionary(uniqueKeysWithValues: pictures.map { ($0.path, Data($0.bytes)) })
+        let renderer = try HTMLRenderer(title: document.title) { contents[$0] }
+        return HTMLRenderer.page(title: document.title, body: renderer.firstPage(document))
     }
 
-    /// - Throws: `ReportError.incomparable` for a file of the user's, `ReportError.unwritable`.
-    package func write(note: (String) -> Void) throws {
-        let earlier = try earlierText(note: note)
-        let folder = file.deletingLastPathComponent()
-        for (path, bytes) in pictures { try Report.write(bytes, to: folder.appendingPathComponent(path)) }
-        try Report.write(Self.marked(text), to: file)
+    /// Whether a picture still has the contents that it was named after.
+    static func isName(_ path: String, ofContents sha256: String) -> Bool {
+        path.withoutEnding.hasSuffix("-" + sha256.prefix(hashLength))
+    }
 
-        for name in (try? FileManager.default.contentsOfDirectory(atPath: pictureFolder.path)) ?? [] {
-            let path = "\(pictureFolder.lastPathComponent)/\(name)"
-            let wasShown = earlier.contains("](\(MarkdownText.destination(path)))")
-            if wasShown, pictures[path] == nil { unlink(folder.appendingPathComponent(path).path) }
+    /// Markdown with a last line that has a hash of the rest.
+    static func marked(_ text: [UInt8]) -> [UInt8] {
+        text + "\n\(markStart)\(SHA256.hex(of: text).prefix(hashLength)) -->\n".utf8
+    }
+
+    /// A page that was exported earlier.
+    struct Written {
+        let isEdited: Bool
+        /// The files in `NAME-assets/` that it shows and that are named like ours.
+        let pictures: [String]
+
+        /// nil unless the file has the mark of a page.
+        init?(at file: URL) {
+            guard let bytes = FileManager.default.contents(atPath: file.path) else { return nil }
+            // Git may have changed the line endings.
+            let text = String(decoding: bytes, as: UTF8.self).replacing("\r\n", with: "\n")
+            guard let mark = text.range(of: "\n" + markStart, options: .backwards) else { return nil }
+            isEdited = marked(Array(text[..<mark.lowerBound].utf8)) != Array(text.utf8)
+
+            let folder = file.path.withoutEnding + "-assets"
+            let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+            let paths = names.filter { $0.starts(with: #/[0-9]+-/#) }.map { "\(folder.fileName)/\($0)" }
+            pictures = paths.sorted().filter { text.contains("](\(MarkdownText.destination($0)))") }
         }
-        rmdir(pictureFolder.path)
-    }
-
-    private static func marked(_ text: String) -> String {
-        "\(text)\n\(markStart)\(SHA256.hex(of: text.utf8).prefix(12)) -->\n"
-    }
-
-    /// The page that this one replaces; empty if there is none. An edited one is set aside, and keeps its pictures.
-    private func earlierText(note: (String) -> Void) throws -> String {
-        guard PathKind(at: file.path) != nil else { return "" }
-        // Git may have changed the line endings.
-        let found = String(decoding: try Data(contentsOf: file), as: UTF8.self).replacing("\r\n", with: "\n")
-        if found.isEmpty { return "" }
-        guard let mark = found.range(of: "\n" + Self.markStart, options: .backwards) else {
-            throw ReportError.incomparable(
-                what: file.relativePath, expected: "a new file, or a page that i2vbench wrote",
-                found: "another file",
-                advice: "Delete it, or choose another name with --out.")
-        }
-        if Self.marked(String(found[..<mark.lowerBound])) == found { return found }
-
-        let copy = try ReportFolder.setAside(file)
-        note("note: \(file.relativePath) was edited; that version is kept as \(copy)")
-        return ""
     }
 }
 
 extension Document {
     /// Links to other files of a report become their text.
-    fileprivate var withoutLocalLinks: Document {
+    package var withoutLocalLinks: Document {
         func unlinked(_ span: Span) -> Span {
             switch span {
             case .reference(let text, let address) where !address.contains("://"): .text(text)

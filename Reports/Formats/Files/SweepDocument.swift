@@ -88,8 +88,6 @@ package struct SweepDocument {
     package func write(to folder: ReportFolder, formats: Set<ReportFormat> = ReportFormat.standard) throws {
         guard !formats.isDisjoint(with: [.markdown, .html]), let page else { return }
         let chart = page.chart
-        if let chart { try folder.writeIfChanged(chart.svg, as: chart.path, in: .charts) }
-
         let featured = part(named: page.featuredSuite)
         let animation = featured.pages.animation.map {
             FirstPage.Animation(path: "\(featured.folder)/\($0.path)", videos: $0.videos)
@@ -105,6 +103,8 @@ package struct SweepDocument {
                 try folder.writeIfChanged(renderer.renderDetails(details), as: name, in: .markdown)
             }
         }
+        // An edited page has taken a copy of its chart by now.
+        if let chart { try folder.writeIfChanged(chart.svg, as: chart.path, in: .charts) }
         if formats.contains(.html), !linksDetails {
             let renderer = try HTMLRenderer(title: title) { [url = folder.url] in
                 try? Data(contentsOf: url.appendingPathComponent($0))
@@ -122,7 +122,9 @@ package struct SweepDocument {
     /// The first page for a place outside the results folder; nil if no suite has been run yet.
     ///
     /// - Parameter animate: returns a GIF of some videos of a suite; nil if they cannot be read.
-    package func standalonePage(at file: URL, animate: (_ suite: String, SideBySide) throws -> [UInt8]?)
+    package func standalonePage(
+        named pageName: String, animate: (_ suite: String, SideBySide) throws -> [UInt8]?
+    )
         rethrows -> StandalonePage?
     {
         guard let page else { return nil }
@@ -143,7 +145,8 @@ package struct SweepDocument {
         let name = MarkdownRenderer.detailsFileName
         var links = links(details: name, page: name, ofSuite: name)
         links.isStandalone = true
-        return StandalonePage(page.document(chart: chart, animation: animation, links: links), at: file) {
+        return StandalonePage(page.document(chart: chart, animation: animation, links: links), name: pageName)
+        {
             path in
             charts[path].map { Array($0.svg.utf8) } ?? gif ?? []
         }

@@ -95,6 +95,7 @@ extension ReportContent {
         videoForms = contents.flatMap(\.videoForms).uniqued()
         provenance.suiteStatus = contents.compactMap(\.provenance.suiteStatus).first { $0 != .current }
         sequences = Self.sequences(of: contents)
+        projectFolders = contents.flatMap(\.projectFolders).uniqued()
         for content in contents { storedVideos.merge(content.storedVideos) { first, _ in first } }
         let allCrops = contents.flatMap { $0.crops ?? [] }.uniqued(by: \.video)
         crops = allCrops.isEmpty ? nil : allCrops

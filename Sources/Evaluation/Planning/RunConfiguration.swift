@@ -1,3 +1,4 @@
+import Analysis
 import Benchmarks
 import Foundation
 import Generators

@@ -1,5 +1,6 @@
 internal import Foundation
 internal import GRDB
+internal import Synchronization
 public import Hashing
 
 extension Store {
@@ -174,6 +175,8 @@ extension Store {
         let result = try compute()
         if claims != nil {
             try write { try $0.insert(or: .ignore, into: "set_subset", ["key": key, "result": result]) }
+        } else {
+            unsavedSubsets.results.withLock { $0[key] = result }
         }
         return result
     }

@@ -32,6 +32,7 @@ public final class Store: Sendable {
     package let shownExperiment: Int64?
     /// The last experiment that was started through this object.
     let startedExperiment = Mutex<Int64?>(nil)
+    let unsavedSubsets: UnsavedSubsets
 
     /// Opens the store at `path`.
     ///
@@ -47,6 +48,7 @@ public final class Store: Sendable {
     ) throws {
         (self.path, self.busySeconds, self.clock) = (path, busySeconds, clock)
         shownExperiment = nil
+        unsavedSubsets = UnsavedSubsets()
         folder = URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path
         guard URL(fileURLWithPath: path).path.utf8.count <= Self.longestPath else {
             throw StoreError.longPath(path: path, limit: Self.longestPath)
@@ -84,6 +86,7 @@ public final class Store: Sendable {
         busySeconds = 0.25
         clock = { Date() }
         shownExperiment = nil
+        unsavedSubsets = UnsavedSubsets()
         database = try StoreFile(path, busySeconds: busySeconds).openWithoutTraces()
     }
 
@@ -97,6 +100,7 @@ public final class Store: Sendable {
         busySeconds = store.busySeconds
         clock = store.clock
         shownExperiment = experiment
+        unsavedSubsets = store.unsavedSubsets
     }
 
     /// SQLite's limit, less the ending of the journal's name.

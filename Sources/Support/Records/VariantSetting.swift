@@ -51,6 +51,8 @@ extension VariantSetting {
     package static let stopFrequency = "d0"
     package static let noiseStep = "tau"
 
+    package var isPrompt: Bool { name.hasSuffix("prompt") }
+
     /// `4` for `4.0`.
     package static func text(ofNumber text: String) -> String {
         text.hasSuffix(".0") && Double(text) != nil ? String(text.dropLast(2)) : text

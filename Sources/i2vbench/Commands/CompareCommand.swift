@@ -66,7 +66,10 @@ struct CompareCommand: ExampleCommand {
     private var allowances: Allowances? { Allowances(allow.flatMap(HarnessOptions.list)) }
 
     @Option(
-        help: .value("folder", "Also write the comparison to this folder, as Markdown, LaTeX, CSV and JSON."))
+        help: .value(
+            "path",
+            "Also write the comparison to a .md, .tex, .csv, .json or .html file, or in all formats to a folder."
+        ))
     var out: String?
 
     @Flag(help: "Print the result as JSON.")
@@ -100,27 +103,20 @@ struct CompareCommand: ExampleCommand {
             !(failIfWorse && comparesItself),
             "both names stand for the same results, which would always pass. `i2vbench runs` lists the experiments "
                 + "of a folder; name an earlier one as FOLDER@N.")
+        let isForOthers = out != nil || markdown
+        let paths = try isForOthers ? ShortPaths(of: pairing.pairs.flatMap { [$0.run, $0.baseline] }) : nil
         let united = try pairing.pairs.map { pair in
             let runs = try zip([pair.run, pair.baseline], [system, baseline]).map { found, name in
                 var report = try found.report()
                 if let name { report.keepVideos(of: [name]) }
                 return report
             }
-            return try JoinedReport.united(runs)
+            return try JoinedReport.united(runs, shortening: paths)
         }
         let result = try compare(united.map(\.reports), of: pairing)
         let looksBack = system == nil && !failIfWorse && (out != nil || !json)
         let changes = try looksBack ? pairing.lookingBack(from: new)?.markdown : nil
-        if let out {
-            let folder = URL(fileURLWithPath: out, isDirectory: true)
-            try ReportFolder.update(
-                folder, replacing: ReportFolder.Group.all(of: ReportFormat.text), note: printToStandardError
-            ) {
-                try $0.write(result.document, formats: ReportFormat.text)
-                try $0.write(result.json(), as: "compare.json", in: .json)
-                if let changes { try $0.write(changes, as: "changes.md", in: .markdown) }
-            }
-        }
+        let written = try out.map { try write(result, changes: changes, to: $0) }
         if json {
             print(try result.json(), terminator: "")
         } else if let changes {
@@ -128,7 +124,7 @@ struct CompareCommand: ExampleCommand {
             let lines = changes.withoutControlCharacters.components(separatedBy: "\n")
             let fitted = lines.map { markdown || $0.hasPrefix("|") ? $0 : $0.withWrappedLines }
             print(fitted.joined(separator: "\n"), terminator: "")
-            if let out, !markdown { print("\ncomparison: \(out)/changes.md") }
+            if let written, !markdown { print("\ncomparison: \(written)") }
         } else if markdown {
             print(MarkdownRenderer().render(result.summary), terminator: "")
         } else {
@@ -136,13 +132,36 @@ struct CompareCommand: ExampleCommand {
             for matching in united.compactMap(\.matching).uniqued() {
                 print("samples of the experiments were matched \(matching)")
             }
-            if let out { print("comparison: \(out)/report.md") }
+            if let written { print("comparison: \(written)") }
         }
         switch result.outcome {
         case .failed: throw ExitStatus.worse.exit
         case .undecided: throw ExitStatus.undecided.exit
         case .passed, nil: break
         }
+    }
+
+    /// - Returns: the file to read first.
+    private func write(_ result: SuiteComparisons, changes: String?, to out: String) throws -> String {
+        if let file = OutputFile(out) {
+            let text = try file.format == .json ? result.json() : file.contents(of: result.document)
+            guard let text else { throw file.wrongEnding(for: "a comparison") }
+            let contents = file.format == .markdown ? changes ?? text : text
+            _ = try ReportFolder.write(
+                Array(contents.utf8), to: file, by: "i2vbench compare", note: printToStandardError)
+            return out
+        }
+
+        OutputFile.warning(aboutFolder: out).map(printToStandardError)
+        let folder = URL(fileURLWithPath: out, isDirectory: true)
+        try ReportFolder.update(
+            folder, replacing: ReportFolder.Group.all(of: ReportFormat.text), note: printToStandardError
+        ) {
+            try $0.write(result.document, formats: ReportFormat.text)
+            try $0.write(result.json(), as: "compare.json", in: .json)
+            if let changes { try $0.write(changes, as: "changes.md", in: .markdown) }
+        }
+        return changes == nil ? "\(out)/report.md" : "\(out)/changes.md"
     }
 
     /// A suite that cannot be compared is named. If none can, the reason of the first is thrown.

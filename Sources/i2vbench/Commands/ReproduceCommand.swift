@@ -2,6 +2,7 @@ import ArgumentParser
 import Files
 import Foundation
 import I2VBenchKit
+import Samples
 import Store
 
 struct ReproduceCommand: ExampleCommand {
@@ -52,7 +53,10 @@ struct ReproduceCommand: ExampleCommand {
         guard let reference = cell?.run ?? RunReference(argument: target) else {
             throw ValidationError("expected an experiment or RUN:TABLE:CELL, found “\(target)”.")
         }
-        let runs = try cell == nil ? reference.openAll(store: store).runs : [reference.open(store: store)]
+        let runs =
+            try cell == nil
+            ? reference.experiments.flatMap { try $0.openAll(store: store).runs }
+            : [reference.open(store: store)]
         let jobs = try runs.flatMap { run in
             if cell == nil { run.noteStatus() }
             let groups =
@@ -183,7 +187,13 @@ private struct Job {
         let experiment = try last.store.experiment(with: last.run).map { "@\($0.id)" } ?? ""
         arguments.insert(contentsOf: ["--check-inputs", "\(last.storePath)\(experiment):\(last.run)"], at: 1)
         let status = try Self.launch(arguments, in: last.directory)
-        if status != 0 { throw ExitCode(status) }
+        guard status != 0 else { return }
+        guard let missing = ResultsBundle(of: last.store)?.missingInputs, !missing.isEmpty else {
+            throw ExitCode(status)
+        }
+        throw SuiteError.unreadable(
+            file: missing.joined(separator: ", "),
+            reason: "not in the working directory, and not part of the bundle")
     }
 
     func execute() throws -> ReproductionCheck {

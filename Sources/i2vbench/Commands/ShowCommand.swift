@@ -45,6 +45,15 @@ struct ShowCommand: ExampleCommand {
     }
 
     func run() throws {
+        let isText = !(scoreParts || perFrame || json || summary)
+        let experiments = isText ? reference.experiments : [reference]
+        for (index, experiment) in experiments.enumerated() {
+            if experiments.count > 1 { print("\(index == 0 ? "" : "\n")\(experiment.path ?? "")\n") }
+            try show(experiment)
+        }
+    }
+
+    private func show(_ reference: RunReference) throws {
         let results = try reference.openAll(store: store, withShards: true)
         if scoreParts {
             let run = results.leadingRun

@@ -56,7 +56,9 @@ extension StudyCommand {
             let target =
                 out.map { URL(fileURLWithPath: $0, isDirectory: true) }
                 ?? (runs.count == 1 ? home : folder)
-            try ReportWriter().write(joined, to: target)
+            var writer = ReportWriter()
+            if out != nil { writer.shortPaths = try ShortPaths(of: [source]) }
+            try writer.write(joined, to: target)
             let page = target.appendingPathComponent("report.md")
             if json { return print(try jsonText(people)) }
             print(text(people, results, joined.content))

@@ -155,6 +155,22 @@ extension String {
         return lines.joined(separator: "\n")
     }
 
+    /// Breaks the words that are still too long, which are paths. A shell joins such lines again.
+    var withWrappedPaths: String {
+        let lines = components(separatedBy: "\n").map { line in
+            var rest = line[...]
+            var text = ""
+            while String(rest).terminalWidth > ConsoleTable.lineWidth {
+                var start = rest.prefix(ConsoleTable.lineWidth - 1)
+                while String(start).terminalWidth >= ConsoleTable.lineWidth { start.removeLast() }
+                text += start + "\\\n"
+                rest = rest.dropFirst(start.count)
+            }
+            return text + rest
+        }
+        return lines.joined(separator: "\n")
+    }
+
     /// The text broken at spaces into lines of at most `width` terminal cells. A longer word gets a line of its own.
     func wrapped(to width: Int = ConsoleTable.lineWidth) -> [String] {
         var lines: [String] = []

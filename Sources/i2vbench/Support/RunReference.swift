@@ -52,12 +52,23 @@ struct RunReference: ExpressibleByArgument, Hashable {
         return run
     }
 
+    /// The experiments that it stands for. Only a bundle can have several.
+    var experiments: [RunReference] {
+        let folders = path.flatMap { ResultsBundle(at: URL(fileURLWithPath: $0)) }?.experiments ?? []
+        return folders.isEmpty ? [self] : folders.map(RunReference.init(folder:))
+    }
+
     /// - Parameter withShards: whether the results of shards count before they are merged. They can only be read.
     func openAll(store option: String?, withShards: Bool = false) throws -> ExperimentResults {
         guard let named = path ?? option else {
             throw RunnerError.option(
                 "run", expected: "FOLDER@N, or a number together with --store", found: "\(number ?? 0)",
                 advice: "Add the database, as in --store runs/demo/store.sqlite.")
+        }
+        guard experiments.count == 1 else {
+            throw RunnerError.option(
+                "run", expected: "one experiment", found: "a bundle of several",
+                advice: "Name one of \(experiments.compactMap(\.path).joined(separator: ", ")).")
         }
         if PathKind(at: named) == nil, let mark = named.lastIndex(of: "@"),
             PathKind(at: named[..<mark] + "/store.sqlite") != nil
@@ -76,7 +87,8 @@ struct RunReference: ExpressibleByArgument, Hashable {
         let isLast = number == nil && experiment == nil && location.reportedRun == nil
         let shards = try isLast ? UnmergedShards(in: location.folder.path) : nil
         guard let shards else {
-            return try results(in: Store(path: location.file, access: .readOnly), at: location)
+            let found = try results(in: Store(path: location.file, access: .readOnly), at: location)
+            return ResultsBundle(of: found.store).map(found.placed) ?? found
         }
 
         if withShards, !location.isFile {

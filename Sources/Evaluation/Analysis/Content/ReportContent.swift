@@ -67,7 +67,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
     /// How the samples' own videos were cut to reference clips; empty for other references.
     package var referenceCuts: [String] = []
     /// What those notes affect that change numbers, also among the notes of `files`. `add(_:)` fills this and `notes`.
-    package private(set) var facts: [ScoreFact] = []
+    package internal(set) var facts: [ScoreFact] = []
     /// Whether the references were given apart from the test set.
     package var hasOtherReferences = false
     /// By the id of the system, as far as it is known.
@@ -86,25 +86,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var sequences: [Column: SampleSequence] = [:]
     /// False for runs of earlier versions, for joined runs, and for content that a program has put together.
     package var hasRecordedFactors = false
-
-    /// The same without the paths of this machine, for others.
-    public var withoutPaths: ReportContent {
-        var content = self
-        for (system, videos) in storedVideos {
-            for (index, video) in videos.enumerated() where video.path?.hasPrefix("/") == true {
-                content.storedVideos[system]?[index].path = video.path?.fileName
-            }
-        }
-        for place in systems.indices {
-            content.systems[place].folder = systems[place].folderName
-            content.systems[place].settings = systems[place].settings?.map { setting in
-                var short = setting
-                short.value = setting.value.replacing(#/(^|,)/[^,]*\//#) { $0.1 }
-                return short
-            }
-        }
-        return content
-    }
+    /// The folders in which its commands were given, as far as they are known.
+    package var projectFolders: [String] = []
 
     // Here and in other stored types, JSON keeps the first name of systems: variants.
     private enum CodingKeys: String, CodingKey {

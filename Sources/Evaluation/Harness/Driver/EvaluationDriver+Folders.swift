@@ -58,3 +58,21 @@ extension EvaluationDriver {
         }
     }
 }
+
+extension RunnerError {
+    fileprivate static func writing(to folder: URL, into input: String) -> RunnerError {
+        .option(
+            "--out", expected: "a folder apart from the inputs", found: folder.relativePath,
+            advice: "Results would be written into \(input); choose another folder.")
+    }
+}
+
+extension String {
+    /// The full path without links, ending in a slash. Its last parts need not exist.
+    var realFolder: String {
+        let url = URL(fileURLWithPath: self).standardizedFileURL
+        guard url.path != "/" else { return "/" }
+        if PathKind(at: url.path) != nil { return url.resolvingSymlinksInPath().path + "/" }
+        return url.path.parentFolder.realFolder + url.lastPathComponent + "/"
+    }
+}

@@ -18,6 +18,6 @@ extension EvaluationDriver {
                 }
             }
         }
-        return ExcerptMaker.Suite(run.name, try Report(joined.content)) { joined }
+        return ExcerptMaker.Suite(run.name, try Report(joined.content.withoutPaths)) { joined }
     }
 }

@@ -1,3 +1,4 @@
+import Analysis
 import Benchmarks
 import Checkpoints
 import Files

@@ -17,7 +17,7 @@ struct GalleryFiles {
 
     /// Samples with input images and previews; others show what is there.
     static let sampleLimit = 256
-    private static let videos = "assets/videos"
+    private static let videos = ExportRecord.videosFolder
 
     private var folder: URL { source.folder }
 
@@ -41,6 +41,12 @@ struct GalleryFiles {
         "\(videos)/\(file.sha256.prefix(16)).\(file.ending)"
     }
 
+    /// The path of a video's exact copy below the folder of a bundled report; nil if it has none.
+    static func copy(of file: VideoFile, in folder: URL) -> String? {
+        let name = freeCopyName(of: file, in: folder)
+        return PathKind(at: folder.appendingPathComponent(name).path) == .file ? name : nil
+    }
+
     /// The contact sheets of the run's own report, brought beside this one. They show video files as the run itself knew them,
     /// so a report that is made from the store alone takes them over.
     ///
@@ -59,6 +65,9 @@ struct GalleryFiles {
     private func input(_ sample: SampleRecord) throws -> String? {
         guard let input = source.input(of: sample) else { return nil }
         guard bundles || input.window != nil else { return reference(URL(fileURLWithPath: input.path)) }
+        // The recipient's figures need the whole image, which is named after its hash.
+        let whole = "\(PictureSource.inputFolder)/\(input.path.fileName)"
+        if bundles { _ = try bundled(URL(fileURLWithPath: input.path), as: whole) }
         let name = "\(PictureSource.inputFolder)/\(input.name)"
         try source.provide(name) { try PNGWriter.write(input.image(), to: $0) }
         return name
@@ -71,8 +80,9 @@ struct GalleryFiles {
         if previews.has(video) { return PreviewFiles.name(of: video) }
         let original = URL(fileURLWithPath: report.store.absolute(file.path))
         guard bundles else { return reference(original) }
-        if file.hasWebEnding { return copy ?? Self.copyName(of: file) }
-        // Without a preview, as where FFmpeg has no H.264 encoder, the page links to a copy of the file itself.
+        if let copy { return copy }
+        if file.hasWebEnding { return Self.copyName(of: file) }
+        // Without a preview, as where FFmpeg has no H.264 encoder, the page links to a copy of the folder of frames.
         let name = "\(Self.videos)/\(file.sha256.prefix(16))-\(original.lastPathComponent)"
         _ = try bundled(original, as: name)
         return name
@@ -82,14 +92,14 @@ struct GalleryFiles {
     func location(of file: VideoFile) throws -> String? {
         let original = report.store.absolute(file.path)
         guard bundles else { return original }
-        guard file.hasWebEnding else { return nil }
-        let name = freeCopyName(of: file)
+        guard PathKind(at: original) == .file || file.hasWebEnding else { return nil }
+        let name = Self.freeCopyName(of: file, in: folder)
         return exists(try bundled(URL(fileURLWithPath: original), as: name)) ? name : nil
     }
 
     /// A bundle of a damaged folder may have another video under the usual name. That file is neither shown nor replaced.
-    private func freeCopyName(of file: VideoFile) -> String {
-        let name = Self.copyName(of: file)
+    private static func freeCopyName(of file: VideoFile, in folder: URL) -> String {
+        let name = copyName(of: file)
         guard let found = try? FileHash.of(folder.appendingPathComponent(name).path), found != file.sha256
         else { return name }
         return name.replacing(file.sha256.prefix(16), with: file.sha256)

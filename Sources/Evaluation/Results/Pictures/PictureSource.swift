@@ -73,7 +73,7 @@ struct PictureSource {
 
 // Input images. The database has only their hashes, so a report keeps copies.
 extension PictureSource {
-    static let inputFolder = "assets/inputs"
+    static let inputFolder = ExportRecord.inputsFolder
 
     private static func name(ofInput hash: String) -> String { "\(inputFolder)/\(hash.prefix(16)).png" }
 

@@ -1,5 +1,6 @@
 import Analysis
 import Benchmarks
+import Files
 import Foundation
 import Media
 import Store
@@ -15,7 +16,7 @@ package struct PreviewBudget {
 
 /// The MP4 copies of a run's videos that are cropped, or that browsers do not play. Each is made only once.
 package struct PreviewFiles {
-    static let subfolder = "assets/previews"
+    static let subfolder = ExportRecord.previewsFolder
 
     private let source: PictureSource
     /// The videos within the budget, by their ids.

@@ -1,3 +1,4 @@
+import Analysis
 import Files
 import Foundation
 import Planning
@@ -33,13 +34,38 @@ struct ProjectFolder: Sendable {
 
     /// The words of the command and its plan file that may be paths in the project.
     private static func relativeNames(in plan: RunPlan, below folder: String) -> Set<String> {
-        var command = ShellWords(
-            Array((plan.invocation.words ?? ShellWords(parsing: plan.command)?.words ?? []).dropFirst(2)))
+        let names = possiblePaths(in: plan).map { String($0.trimmingPrefix(folder + "/")) }
+        return Set(names.filter { !$0.hasPrefix("/") && $0 != "." })
+    }
+
+    private static func arguments(of plan: RunPlan) -> [String] {
+        Array((plan.invocation.words ?? ShellWords(parsing: plan.command)?.words ?? []).dropFirst(2))
+    }
+
+    private static func possiblePaths(in plan: RunPlan) -> [String] {
+        var command = ShellWords(arguments(of: plan))
         for option in ["--out", "--store", "--suite", "--weights"] { command.remove(option) }
         let ofCommand = command.words.flatMap { $0.split(whereSeparator: ",=".contains) }
-        let ofPlan = (plan.invocation.planText ?? "").split { $0.isWhitespace || "[]{},\"'".contains($0) }
-        let names = (ofCommand + ofPlan).map { String($0.trimmingPrefix(folder + "/")) }
-        return Set(names.filter { !$0.hasPrefix("/") && $0 != "." })
+        return ofCommand.map(String.init) + wordsOfPlanFile(plan)
+    }
+
+    /// Its quoted texts and list items, and the single words of these.
+    static func wordsOfPlanFile(_ plan: RunPlan) -> [String] {
+        let items = (plan.invocation.planText ?? "").split { $0.isNewline || "[]{},\"'".contains($0) }
+        let words = items.flatMap { $0.split(whereSeparator: \.isWhitespace) }.map(String.init)
+        return (items.map { $0.trimmingCharacters(in: .whitespaces) } + words).uniqued()
+    }
+
+    /// The files and folders that the command and its plan name, and that exist. The plan itself is recorded, and not among them.
+    func namedFiles(of plan: RunPlan) -> [String] {
+        func full(_ name: String) -> String { name.hasPrefix("/") ? following(name) : "\(path)/\(name)" }
+        let planFile = Self.arguments(of: plan).first { name in
+            (try? String(contentsOfFile: full(name), encoding: .utf8)) ?? "" == plan.invocation.planText
+        }
+        return Self.possiblePaths(in: plan).filter { $0 != planFile && $0 != "." }.compactMap { name in
+            // The paths in a plan start in its folder.
+            [name, planFile?.resolving(name)].compactMap(\.self).first { PathKind(at: full($0)) != nil }
+        }
     }
 
     /// A word or a plan with today's full paths for the files in the project.

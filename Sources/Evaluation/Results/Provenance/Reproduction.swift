@@ -35,6 +35,11 @@ package struct Reproduction: Sendable {
         if let project, let recorded = plan.directory, project.path != recorded {
             notices.append("the experiment was made in \(recorded), and is repeated in \(project.path)")
         }
+        if let missing = ResultsBundle(of: store)?.missingInputs, !missing.isEmpty {
+            notices.append(
+                "these inputs did not travel with the bundle: \(missing.joined(separator: ", ")). "
+                    + "Ask its sender for them, and put them into the working directory")
+        }
         if plan.invocation.reportFolder != nil, plan.invocation.planText == nil {
             notices.append("that version did not record the plan file, so today's is used")
         }

@@ -84,17 +84,18 @@ package struct JoinedReport {
     ///
     /// - Returns: also how samples with different names were recognised; nil where there are none.
     /// - Throws: `ReportError`.
-    package static func united(_ runs: [StoredRun]) throws -> (reports: [Report], matching: String?) {
+    package static func united(_ runs: [StoredRun], shortening paths: ShortPaths? = nil) throws
+        -> (reports: [Report], matching: String?)
+    {
         var runs = runs
         let matching = nameSamples(of: &runs)
         var contents = try runs.map { try $0.ownContent() }
         try contents.shareSets(of: runs.map { [$0] })
+        if let paths { contents = contents.map { $0.shortening(paths) } }
         return (try contents.map { try Report($0, isRanked: false) }, matching)
     }
 
     package var suiteName: String { runs[0].report.suiteName }
-
-    package func checkDestination(_ folder: URL) throws { try runs[0].report.checkDestination(folder) }
 
     /// A finished video under the names of its report.
     package struct Video {
@@ -155,7 +156,7 @@ extension JoinedReport {
             var (all, shown, taken): ([SampleRecord], [String: String], Set<String>) = ([], [:], [])
             for (run, keys) in zip(runs, found.keys) {
                 for (var sample, key) in zip(run.samples, keys) where shown[key] == nil {
-                    if !taken.insert(sample.id).inserted { sample.sample.id += " of \(run.reference)" }
+                    if !taken.insert(sample.id).inserted { sample.sample.id += " of \(run.experimentName)" }
                     shown[key] = sample.id
                     all.append(sample)
                 }

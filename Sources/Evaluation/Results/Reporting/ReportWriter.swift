@@ -25,6 +25,8 @@ package struct ReportWriter {
     /// A bundle has all previews, whatever this allows.
     package var previewBudget = PreviewBudget()
     package var bold = Report.Bold.best
+    /// nil in a results folder, whose reports keep the full paths.
+    package var shortPaths: ShortPaths?
     /// Identifies the results, if this is a suite's own folder. Files in the other formats are then removed.
     var subject: String?
     /// As in `ReportFolder`.
@@ -69,7 +71,7 @@ package struct ReportWriter {
             }
             for picture in content.pictures { folder.keep(picture.path, in: .contactSheets) }
 
-            var report = try Report(bundles ? content.withoutPaths : content)
+            var report = try Report(shortPaths.map(content.shortening) ?? content)
             report.bold = bold
             if hasPages {
                 report.worstCasePictures = try WorstCasePictures(source: pictures).write(
@@ -154,10 +156,12 @@ package struct ReportWriter {
     /// The commands of the runs, and the plan files as these commands read them.
     private func writePlans(of runs: [StoredRun], to folder: ReportFolder) throws {
         let commands = runs.flatMap { $0.earlierRuns.map(\.command) + [$0.plan.command] }
-        try folder.write(commands.joined(separator: "\n") + "\n", as: "command.txt", in: .plan)
+        let lines = commands.joined(separator: "\n") + "\n"
+        try folder.write(shortPaths?.commands(lines) ?? lines, as: "command.txt", in: .plan)
         for (index, run) in runs.enumerated() {
             guard let text = run.plan.invocation.planText else { continue }
-            try folder.write(text, as: index == 0 ? "plan.yaml" : "plan-\(index + 1).yaml", in: .plan)
+            let name = index == 0 ? "plan.yaml" : "plan-\(index + 1).yaml"
+            try folder.write(shortPaths?.message(text) ?? text, as: name, in: .plan)
         }
     }
 
@@ -172,7 +176,8 @@ package struct ReportWriter {
         guard runs.count == 1 else { return }
 
         if formats.contains(.vbench) {
-            try runs[0].writeVBenchFiles(report, to: folder, location: galleries[0].location)
+            try runs[0].writeVBenchFiles(
+                report, to: folder, shortening: shortPaths, location: galleries[0].location)
         }
         if formats.contains(.npz) {
             for gap in try StatisticsFiles(runs[0]).write(to: folder).gaps { note(gap.description) }

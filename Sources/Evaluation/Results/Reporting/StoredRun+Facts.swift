@@ -131,7 +131,7 @@ extension StoredRun {
         guard !files.isEmpty else { return row }
         row.contents = SHA256.hex(of: files.map(\.name).sorted().joined(separator: "\n").utf8)
         // Where a run's own videos lie says nothing about them.
-        if system.kind == .imported { row.folder = Self.commonFolder(files.map(\.path)) }
+        if system.kind == .imported { row.folder = system.folder ?? Self.commonFolder(files.map(\.path)) }
         return row
     }
 

@@ -24,23 +24,28 @@ extension StoredRun {
 
     /// What VBench's scripts read, with the videos under their names.
     ///
-    /// - Parameter location: where the export finds a video; relative to the folder in a bundle, and nil if that lacks it.
-    func writeVBenchFiles(_ report: Report, to folder: ReportFolder, location: (VideoFile) throws -> String?)
-        throws
-    {
+    /// - Parameters:
+    ///   - paths: shortens the paths in the JSON files. The links lead to the videos all the same.
+    ///   - location: where the export finds a video; relative to the folder in a bundle, and nil if that lacks it.
+    func writeVBenchFiles(
+        _ report: Report, to folder: ReportFolder, shortening paths: ShortPaths?,
+        location: (VideoFile) throws -> String?
+    ) throws {
         let videos = Dictionary(
             try units.compactMap { unit in try unit.file.flatMap(location).map { (key(unit), $0) } },
             uniquingKeysWith: { first, _ in first })
         let samples = Dictionary(
             samples.map { ($0.id, $0.sample) }, uniquingKeysWith: { first, _ in first })
         let inputs = Dictionary(units.map { ($0.sample, $0.inputs?.values.labels) }) { $0 ?? $1 }
-        let names = VBenchFiles(
-            report, videos: videos, samples: samples, labels: inputs.compactMapValues(\.self))
+        func export(of videos: [ReportContent.VideoKey: String]) -> VBenchFiles {
+            VBenchFiles(report, videos: videos, samples: samples, labels: inputs.compactMapValues(\.self))
+        }
+        let names = export(of: videos.mapValues { paths?.path($0) ?? $0 })
         let files = try names.files()
         guard !files.isEmpty else { return }
         for file in files { try folder.write(file.text, as: file.path, in: .vbench) }
         try names.writeSubmissions(to: folder)
-        for (path, video) in names.officialNames() {
+        for (path, video) in export(of: videos).officialNames() {
             try folder.link(path, to: video.hasPrefix("/") ? video : folder.file(video).path, in: .vbench)
         }
     }

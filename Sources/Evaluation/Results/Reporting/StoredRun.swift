@@ -257,6 +257,7 @@ package struct StoredRun {
         content.hasOtherReferences = plan.reference?.paths != nil && plan.hashed.cuts == nil
         content.videoForms = videoForms
         content.storedVideos = storedVideos
+        content.projectFolders = plan.projectFolders(in: store)
         content.crops = automaticCrops
         content.chosenCategories = plan.suite.chosenCategories ?? []
         content.mainMetrics = mainMetrics

@@ -22,6 +22,8 @@ struct FileTree {
     /// The results folders that were skipped, apart from that of the running command.
     private(set) var results: [String] = []
     private let entersResults: Bool
+    /// The pages, pictures and tables that i2vbench has exported, by path below the root.
+    private var exported: Set<String> = []
 
     private struct Identity: Hashable {
         var device: UInt64
@@ -72,7 +74,10 @@ struct FileTree {
         if let own = Self.status(absolute(folder), followingLinks: true) { visited.insert(own.identity) }
         let position = folders.count
         folders.append(Folder(path: folder, files: []))
-        for name in names {
+        if names.contains(where: [ExportRecord.reportName, ExportRecord.excerptsName].contains) {
+            exported.formUnion(ExportRecord(in: absolute(folder)).paths.map { folder + $0 })
+        }
+        for name in names where !exported.contains(folder + name) {
             guard name.hasPrefix(".") else {
                 add(name, in: position)
                 continue
@@ -138,10 +143,13 @@ package enum ResultsLocation {
     /// That of the running command, whose database may be elsewhere.
     @TaskLocal package static var folder: String?
 
-    /// Whether a folder has a report or generated videos of ours.
+    /// Whether an experiment keeps its report or its generated videos in a folder.
     package static func holdsResults(_ folder: String) -> Bool {
         func has(_ name: String) -> Bool { PathKind(at: "\(folder)/\(name)") != nil }
-        return has(".i2vbench-files") || has("store.sqlite") && has("videos")
+        let record = ExportRecord(in: folder)
+        // The database of a bundle is an export like its other files.
+        let hasDatabase = has("store.sqlite") && !record.paths.contains("store.sqlite")
+        return record.isOfResults || hasDatabase && (record.hasReport || has("videos"))
     }
 }
 

@@ -1,5 +1,3 @@
-import Analysis
-
 /// A command line as words, parsed and quoted like a POSIX shell.
 package struct ShellWords: Sendable, Equatable {
     package var words: [String]
@@ -89,7 +87,7 @@ package struct ShellWords: Sendable, Equatable {
 
     /// Removes such an option, and returns it with its words.
     @discardableResult
-    mutating func remove(list option: String) -> [String] {
+    package mutating func remove(list option: String) -> [String] {
         var isInList = false
         let parts = Dictionary(grouping: words) { word in
             if word.hasPrefix("-") { isInList = word == option || word.hasPrefix(option + "=") }

@@ -1,0 +1,69 @@
+import Analysis
+import Files
+import Foundation
+import Hashing
+
+// Keeps the files that a user has edited.
+extension ReportFolder {
+    static func isPicture(_ path: String) -> Bool {
+        [".svg", ".png", ".gif"].contains(where: path.hasSuffix)
+    }
+
+    /// Renames an edited file to `NAME.edited`. A page or a figure keeps the pictures that it shows.
+    func setAsideIfEdited(_ path: String) throws {
+        guard let entry = entries[path], let written = entry.sha256.map({ [$0] }) ?? entry.pending,
+            exists(path), !written.contains(hash(of: path) ?? "")
+        else { return }
+
+        let copy = freeName { "\(path).\($0)" }
+        try Self.translating(file(copy)) { try FileManager.default.moveItem(at: file(path), to: file(copy)) }
+        if [".md", ".tex", ".html"].contains(where: path.hasSuffix) { try keepPictures(shownBy: copy) }
+        recordAsKept(copy)
+        note?("note: \(file(path).relativePath) was edited; that version is kept as \(copy)")
+    }
+
+    /// A picture that is named after its contents stays as it is. Any other may be replaced, so the page gets a copy of it.
+    private func keepPictures(shownBy page: String) throws {
+        let isLink = (try? FileManager.default.destinationOfSymbolicLink(atPath: file(page).path)) != nil
+        guard !isLink, let original = try? String(contentsOf: file(page), encoding: .utf8) else { return }
+
+        var text = original
+        for picture in entries.keys.sorted() where Self.isPicture(picture) && exists(picture) {
+            guard isInside(picture), Self.references(to: picture).contains(where: text.contains) else {
+                continue
+            }
+            if hash(of: picture).map({ StandalonePage.isName(picture, ofContents: $0) }) == true {
+                entries[picture]?.isKept = true
+                continue
+            }
+
+            let copy = freeName { "\(picture.withoutEnding).\($0)\(picture.suffix(4))" }
+            try Self.translating(file(copy)) {
+                try FileManager.default.copyItem(at: file(picture), to: file(copy))
+            }
+            recordAsKept(copy)
+            for (old, new) in zip(Self.references(to: picture), Self.references(to: copy)) {
+                text.replace(old, with: new)
+            }
+        }
+        if text != original { try Report.write(text, to: file(page)) }
+    }
+
+    /// How Markdown, HTML and our LaTeX figures name a picture.
+    private static func references(to picture: String) -> [String] {
+        ["(\(MarkdownText.destination(picture))", "\"\(picture)\"", "{\(picture)}", " \(picture)}"]
+    }
+
+    /// - Parameter name: puts `edited`, `edited-2` and so on into a path.
+    private func freeName(_ name: (String) -> String) -> String {
+        var number = 1
+        while true {
+            let path = name(number == 1 ? "edited" : "edited-\(number)")
+            if !exists(path) { return path }
+            number += 1
+        }
+    }
+
+    /// The record tells scans that the file is no sample. It has no hash, because the file is the user's.
+    func recordAsKept(_ path: String) { entries[path] = Entry(path: path, group: .excerpts, isKept: true) }
+}

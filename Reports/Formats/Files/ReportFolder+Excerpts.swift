@@ -1,0 +1,167 @@
+import Analysis
+import Files
+import Foundation
+import Hashing
+
+// Single pages, tables and figures.
+extension ReportFolder {
+    /// What has made the files that writing some excerpts would replace or remove.
+    package func origins(ofExcerpts names: [String]) -> [Origin] {
+        let own = current.filter(isOwn).map(\.path).sorted()
+        return (names.flatMap(paths(ofExcerpt:)) + own).filter(exists).compactMap { entries[$0]?.origin }
+    }
+
+    private func paths(ofExcerpt name: String) -> [String] {
+        current.map(\.path).filter { $0.hasPrefix(name + ".") || $0.hasPrefix(name + "/") }.sorted()
+    }
+
+    package struct WrittenExcerpts {
+        /// The paths of the files that are new or have other contents.
+        package var changed: [String] = []
+        /// Those where a file of the user's is in the way.
+        package var blocked: [String] = []
+
+        /// `main.tex, frames/`. The images of a figure count as one.
+        package static func list(_ paths: [String]) -> String {
+            let names = paths.map { path in path.firstIndex(of: "/").map { String(path[...$0]) } ?? path }
+            return names.uniqued().joined(separator: ", ")
+        }
+    }
+
+    /// Writes excerpts, and removes the earlier files of the same origin that are not among them.
+    ///
+    /// - Parameter spared: the names of excerpts whose earlier files stay.
+    package static func write(
+        _ excerpts: [ExcerptFiles], to url: URL, origin: Origin, sparing spared: [String] = [],
+        note: @escaping (String) -> Void
+    ) throws -> WrittenExcerpts {
+        try update(url, replacing: [.excerpts], origin: origin, note: note) { folder in
+            folder.adoptEarlierRecord(ofPlanThatWrote: excerpts.map(\.path))
+            let texts = excerpts.map { ExcerptFiles.File(path: $0.path, bytes: Array($0.text.utf8)) }
+            return try folder.write(texts + excerpts.flatMap(\.images), sparing: spared)
+        }
+    }
+
+    /// Writes one file that the user has named, with the pictures that it shows.
+    ///
+    /// - Parameter command: names the export in messages, such as `i2vbench report --table main`.
+    /// - Throws: `ReportError.incomparable` if the file is the user's, `ReportError.unwritable`.
+    package static func write(
+        _ bytes: [UInt8], to output: OutputFile, pictures: [ExcerptFiles.File] = [], by command: String,
+        note: @escaping (String) -> Void
+    ) throws -> WrittenExcerpts {
+        let name = output.url.lastPathComponent
+        let contents = output.format == .markdown ? StandalonePage.marked(bytes) : bytes
+        let origin = Origin("`\(command)` for \(name)")
+        return try update(output.folder, replacing: [.excerpts], origin: origin, note: note) { folder in
+            folder.adoptPage(name, replacedBy: pictures)
+            let harmless = [[], contents].map { SHA256.hex(of: $0) }
+            if folder.isForeign(name) {
+                guard harmless.contains(folder.hash(of: name) ?? "") else {
+                    throw ReportError.incomparable(
+                        what: output.url.relativePath,
+                        expected: "a new file, or one that i2vbench has exported",
+                        found: "another file", advice: "Delete it, or choose another name with --out.")
+                }
+                folder.record(name, in: .excerpts)
+            }
+            return try folder.write([ExcerptFiles.File(path: name, bytes: contents)] + pictures, sparing: [])
+        }
+    }
+
+    /// - Parameter files: pictures come last, because an edited page keeps those that it has shown.
+    private func write(_ files: [ExcerptFiles.File], sparing spared: [String]) throws -> WrittenExcerpts {
+        let earlier = current.filter { exists($0.path) }.sorted { $0.path < $1.path }
+        var written = WrittenExcerpts()
+        for file in files.uniqued(by: \.path) {
+            if hash(of: file.path) != SHA256.hex(of: file.bytes) {
+                if isForeign(file.path) {
+                    written.blocked.append(file.path)
+                } else {
+                    written.changed.append(file.path)
+                }
+            }
+            try writeIfChanged(file.bytes, as: file.path, in: .excerpts)
+        }
+        renewed.formUnion(spared.flatMap(paths(ofExcerpt:)))
+        noteLosses(among: earlier, changed: written.changed)
+        return written
+    }
+
+    /// A Markdown page and its pictures tell by themselves whether they were edited. That matters in a clone without the record,
+    /// and after Git has brought a newer page or changed the line endings.
+    private func adoptPage(_ name: String, replacedBy newPictures: [ExcerptFiles.File]) {
+        guard name.lowercased().hasSuffix(".md"), let page = StandalonePage.Written(at: file(name)) else {
+            return
+        }
+        let owner = entries[name]?.origin ?? origin
+        func adopt(_ path: String, isEdited: Bool) {
+            entries[path] = Entry(
+                path: path, group: .excerpts, sha256: isEdited ? "" : hash(of: path), origin: owner)
+        }
+        adopt(name, isEdited: page.isEdited)
+
+        let newHashes = newPictures.map { SHA256.hex(of: $0.bytes) }
+        for picture in page.pictures where entries[picture] == nil {
+            guard let found = hash(of: picture) else { continue }
+            if StandalonePage.isName(picture, ofContents: found) || newHashes.contains(found) {
+                adopt(picture, isEdited: false)
+            } else if newPictures.map(\.path).contains(picture) {
+                adopt(picture, isEdited: true)
+            } else {
+                recordAsKept(picture)
+                note?("note: \(file(picture).relativePath) is kept, because it may have been edited")
+            }
+        }
+    }
+
+    /// Earlier versions recorded only the name of a plan. It is this plan if it has written some of the same files.
+    private func adoptEarlierRecord(ofPlanThatWrote paths: [String]) {
+        guard let origin, paths.contains(where: { entries[$0]?.origin?.id == origin.name }) else { return }
+        for entry in entries.values where entry.origin?.id == origin.name {
+            entries[entry.path]?.origin?.plan = origin.plan
+        }
+    }
+
+    private func planFile(of origin: Origin) -> String? {
+        origin.plan.map {
+            URL(fileURLWithPath: $0, relativeTo: url.absoluteURL).absoluteURL.standardized.path
+        }
+    }
+
+    /// Names the files that this update removes, and those of other origins that it has replaced.
+    private func noteLosses(among earlier: [Entry], changed: [String]) {
+        for group in earlier.grouped(by: \.origin?.id) {
+            let paths = group.map(\.path)
+            let left = paths.filter { !renewed.contains($0) }
+            guard let other = group[0].origin, !isOwn(group[0]) else {
+                // Of a figure that stays, only single images may go.
+                let gone = left.filter { !$0.contains("/") }
+                if !gone.isEmpty {
+                    note?(
+                        "note: \(url.relativePath): removed \(WrittenExcerpts.list(gone)), which the plan no longer lists"
+                    )
+                }
+                continue
+            }
+
+            let replaced = paths.filter(changed.contains)
+            let sharesExcerpt = paths.contains { renewed.contains($0) && !$0.contains("/") }
+            guard sharesExcerpt || !replaced.isEmpty else { continue }
+            let plan = planFile(of: other).map {
+                RelativePath.text(to: $0, from: FileManager.default.currentDirectoryPath)
+            }
+            let source = plan ?? other.name
+            if !replaced.isEmpty {
+                note?(
+                    "warning: \(url.relativePath): replaced \(WrittenExcerpts.list(replaced)), which came from \(source); "
+                        + "to keep both, give one of them another name")
+            }
+            if !left.isEmpty {
+                note?(
+                    "warning: \(url.relativePath): \(WrittenExcerpts.list(left)) came from \(source), and may be outdated"
+                )
+            }
+        }
+    }
+}

@@ -1,0 +1,147 @@
+import Files
+import Foundation
+
+/// Replaces the full paths of a machine with short ones that still tell the inputs apart.
+///
+/// A path in the project becomes relative to it. Any other keeps as much of its end as is unique: `/data/x/test` and
+/// `/data/y/test` become `x/test` and `y/test`.
+package struct ShortPaths: Sendable {
+    private struct Root {
+        var path: String
+        var name: String
+    }
+
+    /// The longest first.
+    private var roots: [Root] = []
+    /// The first parts of the paths that are known to be paths, such as `scratch`. They need not exist on this machine.
+    private let topFolders: Set<Substring>
+
+    /// What may precede and follow a path in a message, a list or JSON.
+    private static let openers = Set(" \t\n([{“‘\"'`=,:")
+    private static let closers = Set(" \t\n()[]”’\"'`,;|\\")
+
+    /// - Parameters:
+    ///   - projects: the folders in which the commands were given.
+    ///   - commands: a line for each. The files that they name are told apart.
+    ///   - values: further texts that are paths, or lists of paths, if they start with a slash.
+    package init(projects: [String], commands: [String], values: [String] = []) {
+        let projects = projects.filter { $0 != "/" }.uniqued()
+        let words = commands.flatMap { $0.split(separator: "\n") }.flatMap { line in
+            Self.arguments(of: String(line))?.filter { !$0.isPrompt }.map(\.text) ?? []
+        }
+        let pieces = (words + values).flatMap(Self.pieces)
+        topFolders = Set(projects.compactMap { $0.split(separator: "/").first })
+        roots = projects.map { Root(path: $0, name: ".") }
+
+        let paths = pieces.filter(Self.isPathValue).map(Self.fixedPart).uniqued().sorted()
+        func isBelow(_ path: String, _ folders: [String]) -> Bool {
+            folders.contains { path.hasPrefix($0 + "/") }
+        }
+        let outside = paths.filter { !projects.contains($0) && !isBelow($0, projects + paths) }
+        let inside =
+            paths.filter { isBelow($0, projects) }.map(message) + pieces.filter { !$0.hasPrefix("/") }
+        let uses = Dictionary(grouping: outside.flatMap(\.ends) + inside, by: \.self)
+        for path in outside {
+            let name = path.ends.last { uses[$0]?.count == 1 } ?? path.ends[0]
+            roots.append(Root(path: path, name: name))
+        }
+        roots.sort { $0.path.count > $1.path.count }
+    }
+
+    /// A value that is one path.
+    package func path(_ path: String) -> String {
+        guard path.hasPrefix("/") else { return path }
+        return root(at: path[...]).map { Self.rest(of: path[...], after: $0) } ?? path.fileName
+    }
+
+    /// Command lines. Prompts stay as they are.
+    package func commands(_ text: String) -> String {
+        text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+            guard let arguments = Self.arguments(of: String(line)) else { return message(String(line)) }
+            let words = arguments.map { $0.isPrompt ? $0.text : message($0.text) }
+            return words == arguments.map(\.text) ? String(line) : ShellWords(words).text
+        }.joined(separator: "\n")
+    }
+
+    /// A text of i2vbench or of a user's script that may name files, such as the reason of a failure.
+    package func message(_ text: String) -> String {
+        guard text.utf8.contains(UInt8(ascii: "/")) else { return text }
+        var result = ""
+        var rest = text[...]
+        while let slash = rest.firstIndex(of: "/") {
+            result += rest[..<slash]
+            rest = rest[slash...]
+            let mayStart = slash == text.startIndex || Self.openers.contains(text[text.index(before: slash)])
+            let root = mayStart ? root(at: rest) : nil
+            let end = rest.dropFirst(root?.path.count ?? 0).firstIndex(where: Self.closers.contains)
+            let word = rest[..<(end ?? rest.endIndex)]
+            if let root {
+                result += Self.rest(of: word, after: root)
+            } else if mayStart, isPath(String(word)) {
+                result += String(word).fileName
+            } else {
+                result += "/"
+                rest = rest.dropFirst()
+                continue
+            }
+            rest = rest[word.endIndex...]
+        }
+        return result + rest
+    }
+
+    private func root(at text: Substring) -> Root? {
+        roots.first { root in
+            guard text.hasPrefix(root.path) else { return false }
+            let after = text.dropFirst(root.path.count)
+            guard let next = after.first else { return true }
+            let endsSentence = next == "." && after.dropFirst().first?.isWhitespace != false
+            return endsSentence || "/@:#".contains(next) || Self.closers.contains(next)
+        }
+    }
+
+    private static func rest(of path: Substring, after root: Root) -> String {
+        let rest = path.dropFirst(root.path.count)
+        let isInProject = root.name == "." && rest.hasPrefix("/") && rest.count > 1
+        return isInProject ? String(rest.dropFirst()) : root.name + rest
+    }
+
+    /// For a whole argument or setting. A single part, as in `/noise`, has to exist.
+    private static func isPathValue(_ text: String) -> Bool {
+        let parts = text.split(separator: "/")
+        guard text.hasPrefix("/"), !text.hasPrefix("//"), !parts.isEmpty else { return false }
+        return parts.count > 1 || PathKind(at: text) != nil
+    }
+
+    /// For a word in a message, which may also be part of a name, as in “B (8 /16)”.
+    private func isPath(_ word: String) -> Bool {
+        let parts = word.split(separator: "/")
+        guard parts.count > 1, Self.isPathValue(word) else { return false }
+        let isKnown = topFolders.contains(parts[0]) || PathKind(at: "/\(parts[0])") == .folder
+        return isKnown || parts.count > 3 || parts[parts.count - 1].contains(".")
+    }
+
+    /// Without a last slash, and without the parts of a pattern such as `{model}/*.mp4`.
+    private static func fixedPart(of path: String) -> String {
+        let parts = path.split(separator: "/")
+        let fixed = parts.prefix { !$0.contains(where: "*?{".contains) }
+        return "/" + (fixed.isEmpty ? parts[...] : fixed).joined(separator: "/")
+    }
+
+    /// The items of `name=a,b` or `kind:a`.
+    private static func pieces(of word: String) -> [String] {
+        word.replacing("=/", with: ",/").replacing(":/", with: ",/").split(separator: ",").map(String.init)
+    }
+
+    private struct Argument {
+        var text: String
+        var isPrompt: Bool
+    }
+
+    private static func arguments(of line: String) -> [Argument]? {
+        guard let words = ShellWords(parsing: line)?.words else { return nil }
+        return zip([""] + words, words).map { before, word in
+            let option = word.contains("=") ? word.prefix { $0 != "=" } : before[...]
+            return Argument(text: word, isPrompt: option.hasSuffix("prompt"))
+        }
+    }
+}

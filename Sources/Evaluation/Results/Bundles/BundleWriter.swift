@@ -1,0 +1,112 @@
+import Analysis
+import Files
+import Foundation
+import Planning
+import Reports
+import Store
+import Workers
+
+/// Adds the databases to a bundle whose reports and videos are written, and lists the inputs that stay behind.
+package struct BundleWriter {
+    static let experimentsFolder = "experiments"
+    private static let databaseName = "store.sqlite"
+
+    private let results: [ExperimentResults]
+    private let folder: URL
+
+    package init(_ results: [ExperimentResults], to folder: URL) {
+        self.results = results
+        self.folder = folder
+    }
+
+    /// False if the folder is that of the results themselves.
+    private var needsDatabases: Bool {
+        let own = folder.resolvingSymlinksInPath().path + "/"
+        return !results.contains { results in
+            let home = ResultsBundle(of: results.store)?.folder ?? results.folder
+            let homes = [home] + results.runs.map(\.home)
+            return homes.contains { $0.resolvingSymlinksInPath().path + "/" == own }
+        }
+    }
+
+    /// The folder of each database. Reports of several experiments name their models after these.
+    private var places: [String] {
+        guard results.count > 1 else { return ["."] }
+        let names = results.map(\.folder.standardizedFileURL.lastPathComponent)
+        return names.enumerated().map { index, name in
+            let isRepeated = names[..<index].contains(name)
+            return "\(Self.experimentsFolder)/\(name)\(isRepeated ? "-\(index + 1)" : "")"
+        }
+    }
+
+    /// - Throws: `ReportError.unwritable` if the folder has the database of other results.
+    package func checkFolder() throws {
+        guard needsDatabases else { return }
+        try ReportFolder(folder).requireFree([Self.databaseName, ResultsBundle.Contents.fileName])
+    }
+
+    package func write(shortening paths: ShortPaths, note: @escaping (String) -> Void) throws {
+        guard needsDatabases else { return }
+        let contents = ResultsBundle.Contents(
+            databases: places,
+            inputs: try results.flatMap(\.runs).flatMap { try inputs(of: $0, paths) }.uniqued())
+        let bundle = ResultsBundle(folder: folder, contents: contents)
+
+        try ReportFolder.update(folder, replacing: [], note: note) { files in
+            for (results, place) in zip(results, places) {
+                let sent = try sentResults(of: results, at: place, in: bundle)
+                let name = place == "." ? Self.databaseName : "\(place)/\(Self.databaseName)"
+                try files.makeLasting(name) { file in
+                    try results.store.writeCopy(of: sent, to: file.path) { paths.message($0) }
+                }
+            }
+            let text = try CanonicalJSON.text(contents, .readable) + "\n"
+            try files.makeLasting(ResultsBundle.Contents.fileName) { try Report.write(text, to: $0) }
+        }
+    }
+
+    private func sentResults(of results: ExperimentResults, at place: String, in bundle: ResultsBundle) throws
+        -> SentResults
+    {
+        let first = results.runs[0]
+        let experiment = try results.experiment ?? first.store.experiment(with: first.id)
+        var sent = SentResults(experiment: experiment?.id)
+        for run in results.runs {
+            let stored = try run.report()
+            sent.runs.append(run.id)
+            sent.carriedRuns += stored.carried.flatMap(\.sources).filter { $0.folder == nil }.map(\.run)
+            for (position, system) in stored.rows.enumerated() {
+                sent.videoFolders[run.id, default: [:]][position] = system.folder
+            }
+
+            let home = bundle.home(ofTestSet: run.name)
+            let root = place == "." ? "" : "../../"
+            let start = root + (home == folder ? "" : home.lastPathComponent + "/")
+            for file in stored.units.compactMap(\.file) {
+                sent.videoPaths[file.sha256] = GalleryFiles.copy(of: file, in: home).map { start + $0 }
+            }
+        }
+        return sent
+    }
+
+    /// The files and folders that a run's command has read, as the bundle's commands name them.
+    private func inputs(of run: ExperimentResults.Run, _ paths: ShortPaths) throws -> [String] {
+        if let earlier = ResultsBundle(of: run.store) { return earlier.contents.inputs }
+        let stored = try StoredRun(alone: run.id, in: run.store)
+        let named = ProjectFolder(of: stored.plan, in: run.store)?.namedFiles(of: stored.plan) ?? []
+        var inputs = named.map(paths.path)
+
+        for program in stored.plan.inputs.programs ?? [] {
+            let files = try run.store.program(program.key)?.inputs ?? []
+            inputs += files.map(\.fullPath).filter { file in
+                stored.plan.projectFolders(in: run.store).contains { file.hasPrefix($0 + "/") }
+            }.map(paths.path)
+        }
+
+        // The command need not name these, as with `sweep .`, or with a table that lists clips.
+        let finished = stored.units.filter { stored.plan.systems[$0.system].kind == .imported }
+        let files = stored.units.compactMap(\.inputs?.sourcePath) + finished.compactMap(\.file?.path)
+        let unnamed = files.map(paths.path).filter { file in !inputs.contains { file.hasPrefix($0 + "/") } }
+        return inputs + unnamed.map { String($0.prefix { $0 != "/" }) }.filter { $0 != ".." }
+    }
+}

@@ -1,0 +1,75 @@
+import Analysis
+import Files
+import Foundation
+import Reports
+import Store
+
+/// A folder from `report --bundle`, as its recipient reads it.
+package struct ResultsBundle: Sendable {
+    /// `contents.json`
+    struct Contents: Codable, Sendable {
+        /// The folders that have a database: `.`, or `experiments/NAME` for each of several experiments.
+        var databases: [String]
+        /// The test sets, scripts and other files that the commands read, which the bundle does not have.
+        var inputs: [String]
+
+        static let fileName = "contents.json"
+    }
+
+    package let folder: URL
+    let contents: Contents
+
+    init(folder: URL, contents: Contents) {
+        self.folder = folder
+        self.contents = contents
+    }
+
+    /// nil for any other folder.
+    package init?(at folder: URL) {
+        let file = folder.appendingPathComponent(Contents.fileName)
+        guard let text = try? String(contentsOf: file, encoding: .utf8),
+            let contents = try? CanonicalJSON.value(Contents.self, text),
+            // The folder may have become the results folder of a later command.
+            !ExportRecord(in: folder.path).isOfResults
+        else { return nil }
+        self.init(folder: folder, contents: contents)
+    }
+
+    /// The bundle that a database is part of.
+    package init?(of store: Store) {
+        let own = store.path.parentFolder
+        let above = URL(fileURLWithPath: own.isEmpty ? "." : own).standardizedFileURL.path.parentFolder
+        let isNested = above.fileName == BundleWriter.experimentsFolder
+        let root = isNested ? above.parentFolder : own
+        self.init(at: URL(fileURLWithPath: root.isEmpty ? "." : root, isDirectory: true))
+    }
+
+    /// The results folders of a bundle of several experiments; empty for that of one.
+    package var experiments: [String] {
+        contents.databases.filter { $0 != "." }.map { "\(folder.relativePath)/\($0)" }
+    }
+
+    /// The inputs that are not in the working directory either.
+    package var missingInputs: [String] { contents.inputs.filter { PathKind(at: $0) == nil } }
+
+    /// The folder of a test set's report. Only a bundle of several test sets has subfolders.
+    func home(ofTestSet name: String) -> URL {
+        let subfolder = ExperimentResults.folder(ofSuite: name, in: folder)
+        return ReportFolder(subfolder).hasReport ? subfolder : folder
+    }
+}
+
+extension ExperimentResults {
+    /// The same results, with the folders that their reports have in a bundle.
+    package func placed(in bundle: ResultsBundle) -> ExperimentResults {
+        var results = self
+        // Test sets without a run were not sent.
+        results.suites.removeAll { $0.run == nil }
+        for index in results.suites.indices {
+            let home = bundle.home(ofTestSet: results.suites[index].name)
+            results.suites[index].run?.home = home
+            results.suites[index].run?.destination = home
+        }
+        return results
+    }
+}

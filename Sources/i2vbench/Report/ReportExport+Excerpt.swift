@@ -1,0 +1,75 @@
+import ArgumentParser
+import Files
+import Foundation
+import I2VBenchKit
+import Store
+
+// One table or figure.
+extension ReportExport {
+    private func files() throws -> [ExcerptFiles] {
+        for name in results.flatMap(\.missingSuites) {
+            printToStandardError("note: \(name) has not been run yet")
+        }
+        if try !options.paper && isBySuite() {
+            let suites = try found.grouped(by: \.name).map {
+                try suite(joined($0), named: $0[0].name)
+            }
+            return try ExcerptMaker(suites).files(for: request)
+        }
+        let runs = try found.map(read)
+        if !options.paper, let joined = try JoinedReport(runs, withPublished: options.withPublished) {
+            return try ExcerptMaker([suite(joined)]).files(for: request)
+        }
+        guard options.paper || request.subject.contains("-table-") else {
+            return try ExcerptMaker(testSets(runs)).files(for: request)
+        }
+
+        let suites = try suitesOfPaper(runs)
+        let tables = try paperDocument(suites).tablesByName
+        guard let table = tables.first(where: { $0.name == request.subject }) else {
+            throw RunnerError.unknownName(kind: "table", request.subject, tables.map(\.name))
+        }
+        return try ExcerptMaker(suites).files(of: TableExcerpt(table), for: request)
+    }
+
+    /// Experiments on different test sets. Those with the same name, such as two folders of videos, go by their results folders.
+    private func testSets(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.Suite] {
+        try runs.grouped(by: \.report.suiteName).flatMap { alike -> [ExcerptMaker.Suite] in
+            if let joined = try JoinedReport(alike, withPublished: options.withPublished) {
+                return [try suite(joined)]
+            }
+            return try alike.map { run in
+                try suite(
+                    JoinedReport(run.report, home: run.home, withPublished: options.withPublished),
+                    named: run.home.lastPathComponent)
+            }
+        }
+    }
+
+    func deliverExcerpt() throws {
+        let files = try files()
+        for warning in files.flatMap(\.warnings).uniqued() {
+            printToStandardError("warning: \(request.title): \(warning)")
+        }
+        guard let out else {
+            try require(
+                files.count == 1 && files[0].images.isEmpty,
+                "These formats need several files. Add --out FOLDER.")
+            guard request.options.listsRows else { return print(files[0].text, terminator: "") }
+            return print(files[0].text.withoutControlCharacters.withWrappedLines.withWrappedPaths)
+        }
+        let command = "i2vbench report --\(request.kind.rawValue) \(request.subject)"
+        if let file = options.outputFile {
+            return try write(Array(files[0].text.utf8), to: file, pictures: files[0].images, by: command)
+        }
+
+        let folder = URL(fileURLWithPath: out, isDirectory: true)
+        // The origin has the files' names, so that other tables, figures and formats stay.
+        let origin = ReportFolder.Origin("`\(command)` for \(files.map(\.path).joined(separator: ", "))")
+        let written = try ReportFolder.write(files, to: folder, origin: origin, note: printToStandardError)
+        guard written.blocked.isEmpty else { throw ExitCode.failure }
+        for file in files {
+            print("\(request.kind.rawValue): \(folder.appendingPathComponent(file.path).relativePath)")
+        }
+    }
+}

@@ -1,0 +1,121 @@
+import ArgumentParser
+import Files
+import Foundation
+import I2VBenchKit
+import Store
+
+// Whole reports and bundles.
+extension ReportExport {
+    func writeFolder(formats: Set<ReportFormat>) throws {
+        let bundle = options.bundle ? out.map { BundleWriter(results, to: URL(fileURLWithPath: $0)) } : nil
+        try bundle?.checkFolder()
+        // The statistics are computed from cached features, which a bundle does not have.
+        let hasFeatures = results.allSatisfy { ResultsBundle(of: $0.store) == nil }
+        try writeReports(
+            formats: hasFeatures || options.formats != "all" ? formats : formats.subtracting([.npz]))
+        if let shortPaths { try bundle?.write(shortening: shortPaths, note: printToStandardError) }
+    }
+
+    private func writeReports(formats: Set<ReportFormat>) throws {
+        if !options.paper, try isBySuite() { return try writeSuites(formats: formats) }
+
+        let runs = try found.map(read)
+        let folder = try folder(otherwise: runs.count == 1 && !options.paper ? found[0].destination : nil)
+        if !options.paper, let joined = try JoinedReport(runs, withPublished: options.withPublished) {
+            try writer(formats).write(joined, to: folder)
+            try removeLeftovers()
+            return printPlace(folder, formats)
+        }
+        try Report.write(
+            try paperDocument(suitesOfPaper(runs)), to: folder,
+            formats: formats.intersection(ReportFormat.text))
+        print("tables: \(folder.relativePath)")
+    }
+
+    /// Earlier versions kept the reports of other experiments in a results folder.
+    private func removeLeftovers() throws {
+        let results = results[0]
+        guard out == nil, results.isLastExperiment else { return }
+        try ResultFiles(of: results.store, in: results.folder).removeLeftovers(beside: results)
+    }
+
+    private func folder(otherwise own: URL?) throws -> URL {
+        guard let folder = out.map({ URL(fileURLWithPath: $0, isDirectory: true) }) ?? own else {
+            throw RunnerError.option(
+                "--out", expected: "an output folder for these tables", found: "nothing",
+                advice: "Add --out FOLDER.")
+        }
+        return folder
+    }
+
+    private func writer(_ formats: Set<ReportFormat>) -> ReportWriter {
+        var writer = ReportWriter(formats: formats, bundles: isBundle)
+        writer.bold = options.bold
+        writer.shortPaths = shortPaths
+        writer.note = printToStandardError
+        if isBundle { writer.summary = Self.summary }
+        return writer
+    }
+
+    /// What `show --summary` adds to `report.json`. The Python package loads a bundle from the two.
+    private static func summary(of report: Report, runs: [StoredRun]) throws -> String {
+        var summary = report.summary(folder: nil)
+        summary["state"] = (runs.map(\.record.state).first { $0 != .finished } ?? .finished).rawValue
+        summary["suite_name"] = runs[0].suiteName
+        return try jsonText(summary)
+    }
+
+    private func printPlace(_ folder: URL, _ formats: Set<ReportFormat>) {
+        print(
+            "report: \((formats.contains(.markdown) ? folder.appendingPathComponent("report.md") : folder).relativePath)"
+        )
+    }
+
+    private func writeSuites(formats: Set<ReportFormat>) throws {
+        let folder = try folder(otherwise: only?.destination)
+        let byName = results.flatMap(\.suites).grouped(by: \.name)
+        let suites = try byName.map { entries in
+            let name = entries[0].name
+            let place = ExperimentResults.folder(ofSuite: name, in: folder)
+            let runs = entries.compactMap(\.run)
+            guard !runs.isEmpty else { return SweepDocument.Suite(name, nil) }
+            let joined = try joined(runs)
+            return SweepDocument.Suite(name, try writer(formats).write(joined, to: place))
+        }
+
+        try removeLeftovers()
+        var document = try document(of: suites)
+        document.isBesidePaperTables =
+            folder.standardizedFileURL.path == only?.folder.standardizedFileURL.path
+        document.linksDetails = only?.isSingleAblation == true
+        var groups: Set<ReportFolder.Group> = formats.contains(.markdown) ? [.markdown, .charts] : []
+        if formats.contains(.html) { groups.insert(.html) }
+        try ReportFolder.update(folder, replacing: groups, note: printToStandardError) { files in
+            try document.write(to: files, formats: formats)
+            if isBundle, let plan = only?.experiment?.plan {
+                try files.write(shortPaths?.message(plan) ?? plan, as: "plan.yaml", in: .plan)
+            }
+            guard isBundle, formats.contains(.json) else { return }
+            let statuses = byName.map { entries -> JSONObject in
+                let suite = entries.first { $0.run != nil } ?? entries[0]
+                return [
+                    "suite": suite.name, "status": suite.status,
+                    "folder": SweepDocument.folder(ofSuite: suite.name),
+                ]
+            }
+            try files.write(jsonText(["suite_statuses": statuses]), as: ReportWriter.summaryName, in: .json)
+        }
+
+        if let only, only.isSingleAblation {
+            try ResultFiles.linkReport(of: only, from: folder, note: printToStandardError)
+            return printPlace(folder, formats)
+        }
+        guard suites.count > 1 else { return printPlace(results[0].runs[0].destination, formats) }
+        let names = suites.map { suite in
+            let status = suite.pages.map { $0.report.content.provenance.suiteStatus ?? .current } ?? .notRun
+            return status == .current ? suite.name : "\(suite.name) (\(status.label))"
+        }
+        print("test sets: \(names.joined(separator: ", "))".withoutControlCharacters)
+        printPlace(folder, formats)
+    }
+}

@@ -1,0 +1,128 @@
+import ArgumentParser
+import Files
+import Foundation
+import I2VBenchKit
+import Store
+
+/// The results that `report` shows, grouped into the reports that its options ask for.
+struct ReportExport {
+    let results: [ExperimentResults]
+    let request: ExcerptRequest
+    let options: ReportCommand
+    /// A bundle without `--out` gets its reports again.
+    let out: String?
+    /// Whether the folder is, or becomes, a bundle.
+    let isBundle: Bool
+    /// nil for what stays on this machine: the reports of a results folder, and the list of files in a terminal.
+    let shortPaths: ShortPaths?
+
+    var found: [ExperimentResults.Run] { results.flatMap(\.runs) }
+    /// nil if there are several experiments.
+    var only: ExperimentResults? { results.count == 1 ? results[0] : nil }
+
+    init(_ results: [ExperimentResults], request: ExcerptRequest, by options: ReportCommand) throws {
+        self.results = results
+        self.request = request
+        self.options = options
+
+        let runs = results.flatMap(\.runs)
+        let bundles = results.map { ResultsBundle(of: $0.store) }
+        let isWholeBundle = options.runs.count == 1 && bundles[0] != nil
+        let staysInBundle = isWholeBundle && options.out == nil && !options.excerpt.isSingle && !options.paper
+        let ownFolder = runs.count == 1 ? runs[0].destination : bundles[0]?.folder
+        out = staysInBundle ? ownFolder?.relativePath : options.out
+        isBundle = options.bundle || staysInBundle
+
+        let isForOthers = out != nil || isBundle || options.excerpt.isSingle && !request.options.listsRows
+        shortPaths = try isForOthers ? ShortPaths(of: runs) : nil
+    }
+
+    func shown(_ content: ReportContent) -> ReportContent { shortPaths.map(content.shortening) ?? content }
+
+    func read(_ run: ExperimentResults.Run) throws -> (report: StoredRun, home: URL) {
+        var report = try run.report()
+        if let margins = options.margin.margins { try report.judge(with: margins) }
+        return (report, run.home)
+    }
+
+    /// The page for all test sets.
+    func document(of suites: [SweepDocument.Suite]) throws -> SweepDocument {
+        let commands = try results.commands()
+        return SweepDocument(
+            title: only?.title ?? "Results by test set", command: shortPaths?.commands(commands) ?? commands,
+            suites,
+            paperTables: only?.paperTables ?? [:])
+    }
+
+    /// The runs in the layout of the papers' tables, which is also the only one for runs on different suites.
+    func paperDocument(_ suites: [ExcerptMaker.Suite]) throws -> Document {
+        let reports = suites.map(\.report)
+        guard options.paper || Set(reports.map(\.content.suite.id)).count > 1 else {
+            let samples = reports.map { Set($0.content.scores.map(\.video.sample)) }
+            let common = samples.dropFirst().reduce(samples[0]) { $0.intersection($1) }
+            let strangers = samples.reduce(Set()) { $0.union($1) }.subtracting(common).sorted()
+            let names = strangers.prefix(3).joined(separator: ", ") + (strangers.count > 3 ? ", …" : "")
+            throw RunnerError.option(
+                "runs", expected: "experiments over the same samples",
+                found: names.isEmpty
+                    ? "others"
+                    : common.isEmpty
+                        ? "no sample that all experiments have"
+                        : "samples that some experiments lack: \(names)",
+                advice: "Score the folders together: `i2vbench score A B` matches their videos.")
+        }
+        let status = reports.compactMap(\.content.provenance.suiteStatus).first { $0 != .current }
+        return PaperDocument(
+            try ExcerptMaker(suites).reports(for: request), withPublished: options.withPublished
+        )
+        .document.marked(status)
+    }
+
+    /// One report for the runs on each suite, so that their models are ranked together; one for each run where they cannot be.
+    func suitesOfPaper(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.Suite] {
+        try runs.grouped(by: \.report.record.suite.name).flatMap { own -> [ExcerptMaker.Suite] in
+            do {
+                if own.count > 1, let joined = try JoinedReport(own, withPublished: true) {
+                    return [try suite(joined)]
+                }
+            } catch let error as ReportError {
+                printToStandardError(
+                    "note: the experiments on \(own[0].report.record.suite.name) are not ranked together: \(error)"
+                )
+            }
+            return try own.map { try suite(JoinedReport($0.report, home: $0.home, withPublished: true)) }
+        }
+    }
+
+    func suite(_ joined: JoinedReport, named name: String? = nil) throws -> ExcerptMaker.Suite {
+        ExcerptMaker.Suite(name ?? joined.suiteName, try Report(shown(joined.content))) { joined }
+    }
+
+    /// Whether each suite gets a report or a table of its own.
+    func isBySuite() throws -> Bool {
+        if results.contains(where: { $0.suites.count > 1 }) { return true }
+        if results.count == 1 { return results[0].isSweep && out == nil }
+
+        // The papers' tables have no columns for custom test sets.
+        let runs = results.flatMap(\.runs)
+        let suites = try runs.map { try $0.store.run($0.id).suite }
+        let areCustom = try runs.allSatisfy { try $0.hasCustomTestSet }
+        return areCustom && Set(runs.map(\.name)).count > 1 && Set(suites.map(\.hash)).count > 1
+    }
+
+    /// - Parameter runs: of one test set.
+    func joined(_ runs: [ExperimentResults.Run]) throws -> JoinedReport {
+        var stored = try runs.map(read)
+        let suiteCount = Set(results.flatMap(\.suites).map(\.name)).count
+        for index in stored.indices { stored[index].report.suiteCount = suiteCount }
+        guard var joined = try JoinedReport(stored, withPublished: options.withPublished) else {
+            throw RunnerError.option(
+                "runs", expected: "experiments over the same samples",
+                found: "others in the test set \(runs[0].name)",
+                advice: "Report the sweeps one by one.")
+        }
+        joined.content.suite.name = runs[0].name
+        if let note = try results.noteOnOtherWeights(of: runs[0]) { joined.content.add([note]) }
+        return joined
+    }
+}

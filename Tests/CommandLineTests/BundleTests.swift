@@ -1,0 +1,79 @@
+import Foundation
+import SharedCases
+import TestSupport
+import Testing
+
+@Suite("A bundle in the hands of its recipient", .slow, .withReports)
+struct BundleTests {
+    private let sender: ClipsProject
+    private let recipient: ClipsProject
+
+    private static let sweep = "sweep clips --model model.py --weights demo --metrics flicker,fid"
+
+    init() throws {
+        // With so many samples, FID is tested, and that test reads the features.
+        sender = try ClipsProject(samples: 50)
+        recipient = try ClipsProject(samples: 0)
+        try sender.project.write(Project.generator, to: "model.py")
+        for name in ["a", "b"] { try sender.project.write(name, to: "\(name).pt") }
+    }
+
+    private func send(_ results: String) throws {
+        try sender.run("report \(results) --bundle --formats markdown,html --out sent")
+        try FileManager.default.moveItem(
+            atPath: sender.project.path("sent"), toPath: recipient.project.path("got"))
+    }
+
+    private func table(of results: String, in project: ClipsProject) throws -> String {
+        try project.run("report \(results) --table summary --formats csv").output
+    }
+
+    @Test func itIsReadLikeItsResultsAndReproducedWithItsInputs() throws {
+        try sender.run(Self.sweep + " --vary ckpt=a.pt,b.pt --limit 2 --seeds 7 --no-report")
+        try sender.run(Self.sweep + " --vary ckpt=a.pt,b.pt --no-report")
+        try send("runs/clips")
+
+        #expect(try recipient.column("SELECT count(*) FROM feature", in: "got") == ["0"])
+        #expect(try recipient.column("SELECT count(*) FROM experiments", in: "got") == ["1"])
+        #expect(try table(of: "got", in: recipient) == table(of: "runs/clips", in: sender))
+        #expect(try recipient.run("show got").output == sender.run("show runs/clips").output)
+        let comparison = "--system 1 --baseline 2 --markdown"
+        #expect(
+            try recipient.run("compare got \(comparison)").output.split(separator: "\n").filter {
+                $0.hasPrefix("|")
+            }
+                == sender.run("compare runs/clips \(comparison)").output.split(separator: "\n").filter {
+                    $0.hasPrefix("|")
+                })
+        for path in try recipient.column("SELECT DISTINCT path FROM current_scores", in: "got") {
+            #expect(FileManager.default.fileExists(atPath: recipient.project.path("got/" + path)))
+        }
+
+        let inputs = ["clips", "model.py", "a.pt", "b.pt"]
+        let refusal = try recipient.run("reproduce got --execute", status: 65).errors
+        for input in inputs {
+            #expect(refusal.contains(input))
+            try FileManager.default.moveItem(
+                atPath: sender.project.path(input), toPath: recipient.project.path(input))
+        }
+        try recipient.run("reproduce got --execute --no-report")
+    }
+
+    @Test func aBundleOfSeveralExperimentsHasAllOfThem() throws {
+        for name in ["a", "b"] {
+            try sender.run(Self.sweep + " --vary ckpt=\(name).pt --limit 2 --out \(name) --no-report")
+        }
+        try send("a b")
+        #expect(try table(of: "got", in: recipient) == table(of: "a b", in: sender))
+    }
+
+    @Test func theDatabaseOfOtherResultsIsNeverReplaced() throws {
+        for name in ["a", "b"] {
+            try sender.run(Self.sweep + " --vary ckpt=\(name).pt --limit 2 --out \(name) --no-report")
+        }
+        let scores = try sender.scores(in: "b")
+        #expect(
+            try Tool.run(["report", "a", "--bundle", "--out", "b"], in: sender.project.path("")).status != 0)
+        #expect(try sender.scores(in: "b") == scores)
+    }
+}

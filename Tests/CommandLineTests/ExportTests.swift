@@ -1,0 +1,90 @@
+import Foundation
+import SharedCases
+import TestSupport
+import Testing
+
+@Suite("What leaves a results folder", .slow, .withReports)
+struct ExportTests {
+    private let clips: ClipsProject
+    private var project: Project { clips.project }
+
+    private static let sweep = "sweep clips \(ClipsProject.quick) --metrics flicker"
+
+    init() throws { clips = try ClipsProject(samples: 6) }
+
+    @Test func exportsInATestSetAreNoSamplesAndHideNone() throws {
+        try clips.run(Self.sweep)
+        for export in [
+            "--out clips/results.md", "--figure frames --out clips/figures", "--out clips/boats",
+            "--out clips",
+            "--bundle --out clips/cars", "--out clips/scores-copy.csv",
+        ] {
+            try clips.run("report runs/clips \(export)")
+        }
+
+        try clips.run(Self.sweep + " --out again --no-report")
+        #expect(try clips.scores(in: "again") == clips.scores(in: "runs/clips"))
+        try clips.run("score clips --metrics flicker --out scored --no-report")
+        #expect(try clips.scores(in: "scored").count == 6)
+    }
+
+    @Test func theEndingChoosesTheFormat() throws {
+        try clips.run(Self.sweep)
+        for (ending, format) in ["tex": "latex", "csv": "csv", "json": "json", "html": "html"] {
+            try clips.run("report runs/clips --table main --out paper/table.\(ending)")
+            let printed = try clips.run("report runs/clips --table main --formats \(format)").output
+            #expect(try project.text("paper/table.\(ending)") == printed)
+        }
+        try clips.run("report runs/clips --out all.csv")
+        #expect(try project.text("all.csv") == project.text("runs/clips/clips/scores.csv"))
+
+        try clips.run("report runs/clips --table main --formats csv --out other.tex", status: 64)
+        try project.write("mine", to: "mine.tex")
+        try clips.run("report runs/clips --table main --out mine.tex", status: 65)
+        #expect(try project.text("mine.tex") == "mine")
+
+        try project.write("", to: "folder.tex/notes.txt")
+        try clips.run("report runs/clips --table main --out folder.tex")
+        #expect(try project.text("folder.tex/main.md").contains("| "))
+    }
+
+    @Test func noExportHasAPathOfTheMachine() throws {
+        let data = try Project()
+        for (seed, folder) in ["x", "y"].enumerated() {
+            for number in 0..<2 { try data.put("\(folder)/test/\(number).npy", 10 * seed + number) }
+        }
+        try data.write("damaged", to: "y/test/2.npy")
+        try project.run(
+            [
+                "score", data.path("x/test"), data.path("y/test"), "--metrics", "flicker", "--out",
+                data.path("out"),
+            ],
+            status: 2)
+        for export in ["--out sent/page.md", "--out sent/page.tex", "--bundle --out sent/bundle"] {
+            try project.run(["report", data.path("out")] + export.components(separatedBy: " "))
+        }
+
+        #expect(try project.text("sent/page.md").contains("i2vbench score x/test y/test --metrics flicker"))
+        let secret = Data("\(FileManager.default.temporaryDirectory.path)/".utf8)
+        for path in try FileManager.default.subpathsOfDirectory(atPath: project.path("sent")) {
+            let contents = FileManager.default.contents(atPath: project.path("sent/" + path))
+            #expect(contents?.range(of: secret) == nil, "\(path)")
+        }
+    }
+
+    @Test func aScoreLeadsToItsSource() throws {
+        try clips.run(Self.sweep)
+        let sources = try clips.column("SELECT source FROM current_scores ORDER BY sample", in: "runs/clips")
+        let samples = try clips.column("SELECT sample FROM current_scores ORDER BY sample", in: "runs/clips")
+        #expect(sources == samples.map { project.path("clips/\($0).npy") })
+
+        let table = try clips.run("report runs/clips --table worst-cases --formats csv").output
+        let listed = table.split(whereSeparator: \.isNewline).dropFirst().map { row in
+            row.split(separator: ",").suffix(3).joined(separator: ",")
+        }
+        let lowest = try clips.column(
+            "SELECT path || ',' || prompt || ',clips/' || sample || '.npy' FROM current_scores ORDER BY value LIMIT 5",
+            in: "runs/clips")
+        #expect(listed == lowest)
+    }
+}
