@@ -115,13 +115,16 @@ package struct ExcerptMaker {
         if mayBeEmpty(request), !ExcerptRegistry.tablesOfMeans.contains(name) { return .empty(named: name) }
         let outline = ResultOutline(systems: [], metrics: [], categories: nil)
         let family = name.hasPrefix("categories-") ? "categories" : name
-        let known = results.tableNames
+        let known = results.tableNames.filter { $0 != name }
         guard let entry = ExcerptRegistry(outline).tables.first(where: { $0.names.contains(family) }) else {
             throw RunnerError.unknownName(kind: "table", name, known)
         }
         var advice = entry.need.map { ["It needs \($0.rawValue)."] } ?? []
         if name == "ablation" {
             advice.append("Unless they differ in a component, it needs the plain style.")
+        }
+        if ExcerptRegistry.tablesOfMeans.contains(name), name != "ablation" {
+            advice.append("It needs a metric that has a value.")
         }
         if request.isNarrowed { advice.append("The selection may leave it empty.") }
         advice.append("The tables are: \(known.joined(separator: ", ")).")
