@@ -186,11 +186,12 @@ private struct Job {
         guard arguments[0] != "import-scores" else { return }
         let experiment = try last.store.experiment(with: last.run).map { "@\($0.id)" } ?? ""
         arguments.insert(contentsOf: ["--check-inputs", "\(last.storePath)\(experiment):\(last.run)"], at: 1)
-        let status = try Self.launch(arguments, in: last.directory)
+
+        // A word of the command may only look like an input, so the check decides. Its messages would obscure the cause.
+        let missing = ResultsBundle(of: last.store)?.missingInputs ?? []
+        let status = try Self.launch(arguments, in: last.directory, isSilent: !missing.isEmpty)
         guard status != 0 else { return }
-        guard let missing = ResultsBundle(of: last.store)?.missingInputs, !missing.isEmpty else {
-            throw ExitCode(status)
-        }
+        guard !missing.isEmpty else { throw ExitCode(status) }
         throw SuiteError.unreadable(
             file: missing.joined(separator: ", "),
             reason: "not in the working directory, and not part of the bundle")
@@ -222,11 +223,14 @@ private struct Job {
     }
 
     /// Runs this program again; its report goes to standard error, so that the comparison alone is the result.
-    private static func launch(_ arguments: [String], in directory: String?) throws -> Int32 {
+    private static func launch(_ arguments: [String], in directory: String?, isSilent: Bool = false) throws
+        -> Int32
+    {
         let process = Process()
         process.executableURL = URL(fileURLWithPath: try ProgramFile.path())
         process.arguments = arguments
-        process.standardOutput = FileHandle.standardError
+        process.standardOutput = isSilent ? FileHandle.nullDevice : FileHandle.standardError
+        if isSilent { process.standardError = FileHandle.nullDevice }
         if let directory { process.currentDirectoryURL = URL(fileURLWithPath: directory, isDirectory: true) }
         try process.run()
         process.waitUntilExit()

@@ -38,8 +38,12 @@ package struct ShortPaths: Sendable {
             folders.contains { path.hasPrefix($0 + "/") }
         }
         let outside = paths.filter { !projects.contains($0) && !isBelow($0, projects + paths) }
-        let inside =
-            paths.filter { isBelow($0, projects) }.map(message) + pieces.filter { !$0.hasPrefix("/") }
+        // A relative path takes its name too. Other words, such as the name of a test set, do not.
+        let relative = pieces.filter { piece in
+            !piece.hasPrefix("/") && projects.contains { PathKind(at: "\($0)/\(piece)") != nil }
+        }
+        let operands = commands.flatMap(Self.operands)
+        let inside = paths.filter { isBelow($0, projects) }.map(message) + relative + operands
         let uses = Dictionary(grouping: outside.flatMap(\.ends) + inside, by: \.self)
         for path in outside {
             let name = path.ends.last { uses[$0]?.count == 1 } ?? path.ends[0]
@@ -130,6 +134,11 @@ package struct ShortPaths: Sendable {
     /// The items of `name=a,b` or `kind:a`.
     private static func pieces(of word: String) -> [String] {
         word.replacing("=/", with: ",/").replacing(":/", with: ",/").split(separator: ",").map(String.init)
+    }
+
+    /// The words before the first option.
+    private static func operands(of command: String) -> [String] {
+        Array((ShellWords(parsing: command)?.words ?? []).prefix { !$0.hasPrefix("-") })
     }
 
     private struct Argument {

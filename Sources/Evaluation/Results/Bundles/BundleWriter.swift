@@ -33,9 +33,12 @@ package struct BundleWriter {
     private var places: [String] {
         guard results.count > 1 else { return ["."] }
         let names = results.map(\.folder.standardizedFileURL.lastPathComponent)
-        return names.enumerated().map { index, name in
-            let isRepeated = names[..<index].contains(name)
-            return "\(Self.experimentsFolder)/\(name)\(isRepeated ? "-\(index + 1)" : "")"
+        let numbered = zip(names, results).map { name, results in
+            names.count { $0 == name } > 1 ? "\(name)-run-\(results.runs[0].id)" : name
+        }
+        return numbered.enumerated().map { index, name in
+            let isRepeated = numbered.count { $0 == name } > 1
+            return "\(Self.experimentsFolder)/\(isRepeated ? "\(index + 1)-" : "")\(name)"
         }
     }
 
@@ -107,6 +110,6 @@ package struct BundleWriter {
         let finished = stored.units.filter { stored.plan.systems[$0.system].kind == .imported }
         let files = stored.units.compactMap(\.inputs?.sourcePath) + finished.compactMap(\.file?.path)
         let unnamed = files.map(paths.path).filter { file in !inputs.contains { file.hasPrefix($0 + "/") } }
-        return inputs + unnamed.map { String($0.prefix { $0 != "/" }) }.filter { $0 != ".." }
+        return inputs + unnamed.map { String($0.prefix { $0 != "/" }) }.filter { !["", ".."].contains($0) }
     }
 }

@@ -15,7 +15,7 @@ extension ShortPaths {
             projects += plan.projectFolders(in: run.store)
             commands += [plan.command, try run.store.experiment(with: run.id)?.command ?? ""]
             values += plan.systems.flatMap { $0.settings ?? [] }.filter { !$0.isPrompt }.map(\.value)
-            values += ProjectFolder.wordsOfPlanFile(plan)
+            values += ProjectFolder.valuesInPlanFile(plan)
             values.append(URL(fileURLWithPath: run.store.path).standardizedFileURL.path.parentFolder)
         }
         self.init(projects: projects, commands: commands, values: values)

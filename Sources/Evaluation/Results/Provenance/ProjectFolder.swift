@@ -1,8 +1,10 @@
 import Analysis
+import Benchmarks
 import Files
 import Foundation
 import Planning
 import Store
+import Yams
 
 /// Where the command of a run has to be given today. Its project may have been moved or copied, with or without the results.
 struct ProjectFolder: Sendable {
@@ -46,14 +48,23 @@ struct ProjectFolder: Sendable {
         var command = ShellWords(arguments(of: plan))
         for option in ["--out", "--store", "--suite", "--weights"] { command.remove(option) }
         let ofCommand = command.words.flatMap { $0.split(whereSeparator: ",=".contains) }
-        return ofCommand.map(String.init) + wordsOfPlanFile(plan)
+        return ofCommand.map(String.init) + valuesInPlanFile(plan)
     }
 
-    /// Its quoted texts and list items, and the single words of these.
-    static func wordsOfPlanFile(_ plan: RunPlan) -> [String] {
-        let items = (plan.invocation.planText ?? "").split { $0.isNewline || "[]{},\"'".contains($0) }
-        let words = items.flatMap { $0.split(whereSeparator: \.isWhitespace) }.map(String.init)
-        return (items.map { $0.trimmingCharacters(in: .whitespaces) } + words).uniqued()
+    /// The values in its plan file, without those that describe the paper's files.
+    static func valuesInPlanFile(_ plan: RunPlan) -> [String] {
+        func values(in node: Node) -> [String] {
+            if let items = node.sequence { return items.flatMap(values) }
+            guard let mapping = node.mapping else { return [node.string ?? ""].filter { !$0.isEmpty } }
+            return mapping.flatMap { key, value -> [String] in
+                let name = key.string ?? ""
+                return name == "paper" || name.hasSuffix("prompt") ? [] : values(in: value)
+            }
+        }
+        // The plan was checked when it ran.
+        guard let text = plan.invocation.planText, let root = try? YAMLReader.compose(text, file: "plan")
+        else { return [] }
+        return values(in: root).uniqued()
     }
 
     /// The files and folders that the command and its plan name, and that exist. The plan itself is recorded, and not among them.
