@@ -26,6 +26,12 @@ struct ExportTests {
         #expect(try clips.scores(in: "again") == clips.scores(in: "runs/clips"))
         try clips.run("score clips --metrics flicker --out scored --no-report")
         #expect(try clips.scores(in: "scored").count == 6)
+
+        // A clone may have the page and its pictures without the record.
+        try FileManager.default.removeItem(atPath: project.path("clips/.i2vbench-paper"))
+        try FileManager.default.removeItem(atPath: project.path("clips/scores-copy.csv"))
+        try clips.run(Self.sweep + " --out cloned --no-report")
+        #expect(try clips.scores(in: "cloned") == clips.scores(in: "runs/clips"))
     }
 
     @Test func theEndingChoosesTheFormat() throws {

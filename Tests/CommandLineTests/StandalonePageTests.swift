@@ -110,6 +110,28 @@ struct StandalonePageTests {
         #expect(others == ["results.md", ".i2vbench-paper", "results-assets/3-videos.gif"])
     }
 
+    @Test func aCopyOfThePageKeepsItsPictures() throws {
+        try clips.run("report runs/clips --out repo/results.md")
+        let before = try pictures(of: "results.md")
+        try clips.project.write(try clips.project.text("repo/results.md"), to: "repo/README.md")
+
+        try changeResults()
+        try clips.run("report runs/clips --out repo/results.md")
+        #expect(try pictures(of: "README.md") == before)
+    }
+
+    @Test func otherLineEndingsAreNoEdit() throws {
+        let export = "report runs/clips --table main --out repo/table.tex"
+        try clips.run(export)
+        let written = try files()
+        for path in written.keys.map({ "repo/" + $0 }) {
+            try clips.project.write(try clips.project.text(path).replacing("\n", with: "\r\n"), to: path)
+        }
+
+        try clips.run(export)
+        #expect(try files() == written)
+    }
+
     @Test func anEditedFigureKeepsItsFrames() throws {
         func frames(of file: String) throws -> [Data?] {
             let all = try files()

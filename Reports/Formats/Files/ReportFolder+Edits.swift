@@ -12,7 +12,8 @@ extension ReportFolder {
     /// Renames an edited file to `NAME.edited`. A page or a figure keeps the pictures that it shows.
     func setAsideIfEdited(_ path: String) throws {
         guard let entry = entries[path], let written = entry.sha256.map({ [$0] }) ?? entry.pending,
-            exists(path), !written.contains(hash(of: path) ?? "")
+            exists(path), !written.contains(hash(of: path) ?? ""),
+            !written.contains(where: hashesWithOtherLineEndings(of: path).contains)
         else { return }
 
         let copy = freeName { "\(path).\($0)" }
@@ -20,6 +21,28 @@ extension ReportFolder {
         if [".md", ".tex", ".html"].contains(where: path.hasSuffix) { try keepPictures(shownBy: copy) }
         recordAsKept(copy)
         note?("note: \(file(path).relativePath) was edited; that version is kept as \(copy)")
+    }
+
+    /// Git can change the line endings of a text, which is no edit.
+    func hashesWithOtherLineEndings(of path: String) -> [String] {
+        guard let text = try? String(contentsOf: file(path), encoding: .utf8) else { return [] }
+        let unix = text.replacing("\r\n", with: "\n")
+        return [unix, unix.replacing("\n", with: "\r\n")].map { SHA256.hex(of: $0.utf8) }
+    }
+
+    /// Keeps the outdated pictures that another Markdown file of the folder shows, such as a copy of a page.
+    func keepPicturesOfCopies() {
+        let outdated = current.filter { isOwn($0) && Self.isPicture($0.path) && !renewed.contains($0.path) }
+        guard !outdated.isEmpty else { return }
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: url.path)) ?? []
+        for name in names where name.lowercased().hasSuffix(".md") && isForeign(name) {
+            guard PathKind(at: file(name).path) == .file,
+                let text = try? String(contentsOf: file(name), encoding: .utf8)
+            else { continue }
+            for picture in outdated where Self.references(to: picture.path).contains(where: text.contains) {
+                entries[picture.path]?.isKept = true
+            }
+        }
     }
 
     /// A picture that is named after its contents stays as it is. Any other may be replaced, so the page gets a copy of it.

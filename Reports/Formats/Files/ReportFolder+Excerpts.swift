@@ -84,6 +84,7 @@ extension ReportFolder {
             try writeIfChanged(file.bytes, as: file.path, in: .excerpts)
         }
         renewed.formUnion(spared.flatMap(paths(ofExcerpt:)))
+        keepPicturesOfCopies()
         noteLosses(among: earlier, changed: written.changed)
         return written
     }
@@ -104,7 +105,10 @@ extension ReportFolder {
         let newHashes = newPictures.map { SHA256.hex(of: $0.bytes) }
         for picture in page.pictures where entries[picture] == nil {
             guard let found = hash(of: picture) else { continue }
-            if StandalonePage.isName(picture, ofContents: found) || newHashes.contains(found) {
+            let versions = [found] + hashesWithOtherLineEndings(of: picture)
+            if versions.contains(where: {
+                StandalonePage.isName(picture, ofContents: $0) || newHashes.contains($0)
+            }) {
                 adopt(picture, isEdited: false)
             } else if newPictures.map(\.path).contains(picture) {
                 adopt(picture, isEdited: true)

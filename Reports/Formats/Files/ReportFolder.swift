@@ -102,7 +102,8 @@ package final class ReportFolder {
             return
         }
 
-        let lines = text.split(separator: "\n").map(String.init)
+        // Git may have changed the line endings.
+        let lines = text.split { $0 == "\n" || $0 == "\r\n" }.map(String.init)
         header = lines.first.flatMap { try? CanonicalJSON.value(Header.self, $0) } ?? Header()
         if header.subject != nil { header.isResults = true }
         for line in lines.dropFirst() {

@@ -26,6 +26,12 @@ package struct ExportRecord {
     /// Whether an experiment keeps its own report here.
     package private(set) var isOfResults = false
 
+    /// Whether a file is the animation of a Markdown page. People commit it without the record, and earlier versions kept none.
+    package static func isAnimationOfPage(_ name: String, in folder: String) -> Bool {
+        folder.hasSuffix("-assets/")
+            && name.wholeMatch(of: #/[0-9]+-videos(-[0-9a-f]{12})?(\.edited(-[0-9]+)?)?\.gif/#) != nil
+    }
+
     /// Empty for a folder without records.
     package init(in folder: String) {
         for name in [Self.reportName, Self.excerptsName] {

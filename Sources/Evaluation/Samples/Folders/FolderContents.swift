@@ -78,6 +78,7 @@ struct FileTree {
             exported.formUnion(ExportRecord(in: absolute(folder)).paths.map { folder + $0 })
         }
         for name in names where !exported.contains(folder + name) {
+            if ExportRecord.isAnimationOfPage(name, in: folder) { continue }
             guard name.hasPrefix(".") else {
                 add(name, in: position)
                 continue
