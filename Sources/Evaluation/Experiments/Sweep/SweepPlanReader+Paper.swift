@@ -7,7 +7,8 @@ import Yams
 extension SweepPlanReader {
     /// These can also stand beside `folder`, for all entries.
     private static let selectionKeys = [
-        "variants", "metrics", "suites", "categories", "hide", "rename", "latex", "cite", "width", "formats",
+        "variants", "metrics", "test_sets", "suites", "categories", "hide", "rename", "latex", "cite",
+        "width", "formats",
     ]
     private static let tableKeys = ["style", "intervals", "marks", "bold", "quoted", "seed_std", "seconds"]
 
@@ -80,7 +81,9 @@ extension SweepPlanReader {
         request.options.width = width(in: fields(with: "width"))
         request.variants = texts("variants")
         request.metrics = texts("metrics")
-        request.suites = texts("suites")
+        // Released plans say `suites`. An entry's own choice counts, whichever key the common one has.
+        let keys = ["test_sets", "suites"]
+        request.suites = keys.first { own?.node($0) != nil }.map(texts) ?? keys.flatMap(texts)
         request.samples = texts("samples")
         request.frames = texts("frames")
         request.categories = texts("categories")
