@@ -325,6 +325,7 @@ struct PlanText {
     }
 
     private func label(_ metric: MetricInfo) -> String {
+        if plan.findings.defaultMetrics?.leftOut.contains(metric.id) == true { return " (left out)" }
         if preview?.downloads.metrics.contains(metric.id) == true { return Self.awaited }
         if let unavailable = metric.unavailable { return " unavailable: " + unavailable.reason }
         return metric.weights.map { " (\($0.rawValue) weights)" } ?? ""
