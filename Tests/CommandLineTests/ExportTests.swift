@@ -78,6 +78,25 @@ struct ExportTests {
         }
     }
 
+    @Test func theWorstCasesAreTheLargestLossesOfAnyVariant() throws {
+        // Only one variant has noise, so it has all the largest losses.
+        for number in 0..<6 {
+            try project.put("noisy/\(number).npy", number)
+            let still = Project.arrayHeader(shape: "4, 16, 16, 3") + Data(count: 4 * 16 * 16 * 3)
+            try project.write(still, to: "baseline/\(number).npy")
+            for (level, name) in ["one", "two"].enumerated() {
+                let last = Data(repeating: UInt8(20 + level), count: 16 * 16 * 3)
+                try project.write(still.dropLast(last.count) + last, to: "\(name)/\(number).npy")
+            }
+        }
+        try clips.run("score baseline one two noisy --metrics flicker --out out --no-report")
+        let lowest = try clips.column("SELECT path FROM current_scores ORDER BY value LIMIT 5", in: "out")
+
+        let table = try clips.run("report out --table worst-cases --formats csv").output
+        let files = table.matches(of: #/[a-z]+/[0-9]\.npy/#).map { project.path(String($0.0)) }
+        #expect(files == lowest)
+    }
+
     @Test func aScoreLeadsToItsSource() throws {
         try clips.run(Self.sweep)
         let sources = try clips.column("SELECT source FROM current_scores ORDER BY sample", in: "runs/clips")

@@ -12,8 +12,6 @@ struct WorstCaseSection: ReportSection {
     /// The columns whose texts may be long.
     static let longColumns = ["Prompt", "Source", "File"]
 
-    private static let listedVideos = 5
-
     /// A video's worst score, by how far it is below its model's mean.
     private struct LowScore {
         var video: ReportContent.VideoKey
@@ -88,7 +86,7 @@ struct WorstCaseSection: ReportSection {
     /// nil without videos, or without scores to order them by.
     private var tableOfLowestScores: Table? {
         guard !content.storedVideos.isEmpty else { return nil }
-        let rows = lowestScores.prefix(Self.listedVideos).map { low in
+        let rows = lowestScores.prefix(WorstCases.listedVideos).map { low in
             let values = [
                 Table.Cell(low.metric.titleWithUnit), cell(low.value, of: low.metric),
                 cell(low.mean, of: low.metric),
@@ -117,7 +115,7 @@ struct WorstCaseSection: ReportSection {
 
     private func table(of cases: [WorstCase]) -> Table? {
         guard !cases.isEmpty else { return nil }
-        let listed = cases.prefix(Self.listedVideos)
+        let listed = cases.prefix(WorstCases.listedVideos)
         let hasLosses = listed.contains { $0.loss != nil }
         let scores = Dictionary(lowestScores.map { ($0.video, $0) }) { first, _ in first }
         let rows = listed.map { worst in

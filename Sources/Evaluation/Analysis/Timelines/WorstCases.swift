@@ -37,6 +37,8 @@ package struct WorstCases: Sendable {
     private var timelines: [VideoKey: ReportContent.Timeline] = [:]
     private let measures: [FrameMeasure]
 
+    /// The rows of the table `worst-cases`. Pictures and `report.json` have more.
+    package static let listedVideos = 5
     /// Most videos that are listed for their loss, and for their events alone.
     private static let lossLimit = 12
     private static let eventLimit = 4
@@ -114,7 +116,9 @@ package struct WorstCases: Sendable {
         let ordered = notable.indices.sorted(by: precedes).map { notable[$0] }
         let byModel = ordered.filter(hasLost).grouped(by: \.video.system)
         let each = max(2, 6 / max(1, byModel.count))
-        let candidates = Set(byModel.flatMap { $0.prefix(each).map(\.video) })
+        // The table lists the largest losses, whichever models they belong to.
+        let largest = ordered.filter(hasLost).prefix(Self.listedVideos)
+        let candidates = Set((byModel.flatMap { $0.prefix(each) } + largest).map(\.video))
         let losers = ordered.filter { candidates.contains($0.video) }.prefix(Self.lossLimit)
         let listed = Set(losers.map(\.video))
         let others = ordered.filter { !listed.contains($0.video) && $0.events?.isEmpty == false }
