@@ -110,6 +110,21 @@ struct StandalonePageTests {
         #expect(others == ["results.md", ".i2vbench-paper", "results-assets/3-videos.gif"])
     }
 
+    @Test func anEditedReportOfAResultsFolderKeepsItsPictures() throws {
+        func pictures(of page: String) throws -> [Data?] {
+            try clips.project.text("runs/clips/" + page).matches(of: #/!\[[^\]]*\]\(([^)]*)\)/#).map {
+                FileManager.default.contents(atPath: clips.project.path("runs/clips/\($0.1)"))
+            }
+        }
+        let before = try pictures(of: "report.md")
+        try #require(!before.isEmpty)
+        try clips.project.write(
+            "Mine\n" + (try clips.project.text("runs/clips/report.md")), to: "runs/clips/report.md")
+
+        try changeResults()
+        #expect(try pictures(of: "report.md.edited") == before)
+    }
+
     @Test func aCopyOfThePageKeepsItsPictures() throws {
         try clips.run("report runs/clips --out repo/results.md")
         let before = try pictures(of: "results.md")

@@ -51,7 +51,8 @@ extension ReportFolder {
         guard !isLink, let original = try? String(contentsOf: file(page), encoding: .utf8) else { return }
 
         var text = original
-        for picture in entries.keys.sorted() where Self.isPicture(picture) && exists(picture) {
+        for picture in entries.keys.sorted() + picturesOfSubfolders(in: original)
+        where Self.isPicture(picture) && exists(picture) {
             guard isInside(picture), Self.references(to: picture).contains(where: text.contains) else {
                 continue
             }
@@ -70,6 +71,17 @@ extension ReportFolder {
             }
         }
         if text != original { try Report.write(text, to: file(page)) }
+    }
+
+    /// The page of a sweep also shows pictures from the reports of its test sets.
+    private func picturesOfSubfolders(in page: String) -> [String] {
+        let paths = page.matches(of: #/\]\(([^()\s]+/assets/[^()\s/]+)\)/#).compactMap {
+            $0.1.removingPercentEncoding
+        }
+        return paths.uniqued().filter { path in
+            let report = ReportFolder(file(path.parentFolder.parentFolder))
+            return entries[path] == nil && report.entries["assets/" + path.fileName] != nil
+        }
     }
 
     /// How Markdown, HTML and our LaTeX figures name a picture.
