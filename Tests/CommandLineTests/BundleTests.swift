@@ -59,6 +59,32 @@ struct BundleTests {
         try recipient.run("reproduce got --execute --no-report")
     }
 
+    @Test func oneTestSetOfAPlanInASubfolderKeepsItsVerdictsAndIsReproduced() throws {
+        let project = sender.project
+        let plan = """
+            test_sets: [{suite: '\(project.path("clips"))', limit: 6}, {suite: '\(project.path("split.csv"))', limit: 6}]
+            models: [{model: '\(project.path("model.py"))', options: {ckpt: '\(project.path("a.pt"))'}}, still]
+            metrics: [flicker]
+            """
+        try project.write(plan, to: "plans/plan.yaml")
+        try sender.run("sweep plans/plan.yaml --no-report")
+        try project.write("# edited", to: "plans/plan.yaml")
+        try send("runs/plan/clips")
+
+        let json = "--out report.json"
+        try sender.run("report runs/plan/clips \(json)")
+        try recipient.run("report got \(json)")
+        for side in [sender, recipient] {
+            #expect(try side.project.text("report.json").contains("\"suite_count\" : 2"))
+        }
+
+        for input in ["clips", "split.csv", "model.py", "a.pt"] {
+            try FileManager.default.moveItem(
+                atPath: project.path(input), toPath: recipient.project.path(input))
+        }
+        try recipient.run("reproduce got --execute --no-report")
+    }
+
     @Test func aBundleOfSeveralExperimentsHasAllOfThem() throws {
         for name in ["a", "b"] {
             try sender.run(Self.sweep + " --vary ckpt=\(name).pt --limit 2 --out \(name) --no-report")

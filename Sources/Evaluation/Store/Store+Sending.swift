@@ -19,6 +19,8 @@ package struct SentResults: Sendable {
     package var videoPaths: [String: String] = [:]
     /// By run and variant: the folder that finished videos came from, which their copies no longer tell.
     package var videoFolders: [Int64: [Int: String]] = [:]
+    /// By the text of a plan file: the same with short paths.
+    package var planTexts: [String: String] = [:]
 
     package init(experiment: Int64?) { self.experiment = experiment }
 }
@@ -115,6 +117,14 @@ extension Store {
                         """,
                     arguments: ["key": "$.variants[\(variant)].folder", "folder": folder, "run": run])
             }
+        }
+        for (old, new) in sent.planTexts {
+            try database.execute(
+                sql: """
+                    UPDATE run SET plan = json_set(plan, '$.planText', :new) WHERE json_extract(plan, '$.planText') = :old;
+                    UPDATE recorded_suite SET run_plan = json_set(run_plan, '$.planText', :new)
+                    WHERE json_extract(run_plan, '$.planText') = :old
+                    """, arguments: ["old": old, "new": new])
         }
         for (hash, path) in sent.videoPaths {
             try database.run("UPDATE video SET path = ? WHERE sha256 = ?", [path, hash])

@@ -95,6 +95,9 @@ extension ReportExport {
             if isBundle, let plan = only?.experiment?.plan {
                 try files.write(shortPaths?.message(plan) ?? plan, as: "plan.yaml", in: .plan)
             }
+            if isBundle, let commands = try shortPaths?.commands(results.commands()) {
+                try files.write(commands + "\n", as: "command.txt", in: .plan)
+            }
             guard isBundle, formats.contains(.json) else { return }
             let statuses = byName.map { entries -> JSONObject in
                 let suite = entries.first { $0.run != nil } ?? entries[0]

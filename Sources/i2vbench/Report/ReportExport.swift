@@ -113,8 +113,11 @@ struct ReportExport {
     /// - Parameter runs: of one test set.
     func joined(_ runs: [ExperimentResults.Run]) throws -> JoinedReport {
         var stored = try runs.map(read)
-        let suiteCount = Set(results.flatMap(\.suites).map(\.name)).count
-        for index in stored.indices { stored[index].report.suiteCount = suiteCount }
+        // One experiment knows how many test sets share its error rate, also if a bundle has only one of them.
+        if results.count > 1 {
+            let suiteCount = Set(results.flatMap(\.suites).map(\.name)).count
+            for index in stored.indices { stored[index].report.suiteCount = suiteCount }
+        }
         guard var joined = try JoinedReport(stored, withPublished: options.withPublished) else {
             throw RunnerError.option(
                 "runs", expected: "experiments over the same samples",

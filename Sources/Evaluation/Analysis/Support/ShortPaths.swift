@@ -16,6 +16,9 @@ package struct ShortPaths: Sendable {
     /// The first parts of the paths that are known to be paths, such as `scratch`. They need not exist on this machine.
     private let topFolders: Set<Substring>
 
+    /// Leads from the folder in which a text is read back to the project.
+    private var wayToProject = ""
+
     /// What may precede and follow a path in a message, a list or JSON.
     private static let openers = Set(" \t\n([{“‘\"'`=,:")
     private static let closers = Set(" \t\n()[]”’\"'`,;|\\")
@@ -67,6 +70,14 @@ package struct ShortPaths: Sendable {
         }.joined(separator: "\n")
     }
 
+    /// The text of a plan file, whose paths start in its own folder.
+    package func plan(_ text: String, at file: String) -> String {
+        let folders = path(file).split(separator: "/").dropLast().filter { $0 != "." }
+        var paths = self
+        paths.wayToProject = folders.contains("..") ? "" : String(repeating: "../", count: folders.count)
+        return paths.message(text)
+    }
+
     /// A text of i2vbench or of a user's script that may name files, such as the reason of a failure.
     package func message(_ text: String) -> String {
         guard text.utf8.contains(UInt8(ascii: "/")) else { return text }
@@ -80,9 +91,9 @@ package struct ShortPaths: Sendable {
             let end = rest.dropFirst(root?.path.count ?? 0).firstIndex(where: Self.closers.contains)
             let word = rest[..<(end ?? rest.endIndex)]
             if let root {
-                result += Self.rest(of: word, after: root)
+                result += wayToProject + Self.rest(of: word, after: root)
             } else if mayStart, isPath(String(word)) {
-                result += String(word).fileName
+                result += wayToProject + String(word).fileName
             } else {
                 result += "/"
                 rest = rest.dropFirst()

@@ -57,7 +57,12 @@ package struct BundleWriter {
 
         try ReportFolder.update(folder, replacing: [], note: note) { files in
             for (results, place) in zip(results, places) {
-                let sent = try sentResults(of: results, at: place, in: bundle)
+                var sent = try sentResults(of: results, at: place, in: bundle)
+                for plan in try results.runs.map({ try $0.record.decodedPlan() }) {
+                    guard let text = plan.invocation.planText, let file = ProjectFolder.planFile(of: plan)
+                    else { continue }
+                    sent.planTexts[text] = paths.plan(text, at: file)
+                }
                 let name = place == "." ? Self.databaseName : "\(place)/\(Self.databaseName)"
                 try files.makeLasting(name) { file in
                     try results.store.writeCopy(of: sent, to: file.path) { paths.message($0) }

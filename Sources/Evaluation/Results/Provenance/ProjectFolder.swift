@@ -67,12 +67,19 @@ struct ProjectFolder: Sendable {
         return values(in: root).uniqued()
     }
 
+    /// As the command names it; nil for a command that was given a test set.
+    static func planFile(of plan: RunPlan) -> String? {
+        guard plan.invocation.planText != nil, let input = arguments(of: plan).first,
+            ["yaml", "yml"].contains(input.fileEnding)
+        else { return nil }
+        // A table of samples can be YAML too. The plan then lists it.
+        return valuesInPlanFile(plan).contains(input) ? nil : input
+    }
+
     /// The files and folders that the command and its plan name, and that exist. The plan itself is recorded, and not among them.
     func namedFiles(of plan: RunPlan) -> [String] {
         func full(_ name: String) -> String { name.hasPrefix("/") ? following(name) : "\(path)/\(name)" }
-        let planFile = Self.arguments(of: plan).first { name in
-            (try? String(contentsOfFile: full(name), encoding: .utf8)) ?? "" == plan.invocation.planText
-        }
+        let planFile = Self.planFile(of: plan)
         return Self.possiblePaths(in: plan).filter { $0 != planFile && $0 != "." }.compactMap { name in
             // The paths in a plan start in its folder.
             [name, planFile?.resolving(name)].compactMap(\.self).first { PathKind(at: full($0)) != nil }
