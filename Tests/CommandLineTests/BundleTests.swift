@@ -14,6 +14,7 @@ struct BundleTests {
         // With so many samples, FID is tested, and that test reads the features.
         sender = try ClipsProject(samples: 50)
         recipient = try ClipsProject(samples: 0)
+        try FileManager.default.removeItem(atPath: recipient.project.path("split.csv"))
         try sender.project.write(Project.generator, to: "model.py")
         for name in ["a", "b"] { try sender.project.write(name, to: "\(name).pt") }
     }
