@@ -82,7 +82,12 @@ struct ProjectFolder: Sendable {
         let planFile = Self.planFile(of: plan)
         return Self.possiblePaths(in: plan).filter { $0 != planFile && $0 != "." }.compactMap { name in
             // The paths in a plan start in its folder.
-            [name, planFile?.resolving(name)].compactMap(\.self).first { PathKind(at: full($0)) != nil }
+            let found = [name, planFile?.resolving(name)].compactMap(\.self).first {
+                PathKind(at: full($0)) != nil
+            }
+            return found.map {
+                $0.hasPrefix("/") ? $0 : RelativePath.text(to: full($0).standardizedPath, from: path)
+            }
         }
     }
 
