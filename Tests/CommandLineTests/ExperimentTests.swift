@@ -155,8 +155,13 @@ struct ExperimentTests {
         try sweep.run("sweep plan.yaml")
         #expect(!sweep.exists("runs/plan/videos/report.md"))
         #expect(try project.text("runs/plan/report.md").contains("(videos-report/report.md)"))
-        try sweep.run("report runs/plan --out .", status: 64)
         #expect(try FileManager.default.contentsOfDirectory(atPath: project.path("A")).count == 4)
+
+        // An export may go there, because scans skip its files.
+        _ = project.takeCalls()
+        try sweep.run("report runs/plan --out .")
+        try sweep.run("sweep plan.yaml")
+        #expect(project.takeCalls() == 0)
     }
 
     @Test func resultsBelowTheScoredFolderAreNotScored() throws {

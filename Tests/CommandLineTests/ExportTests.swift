@@ -1,5 +1,6 @@
 import Foundation
 import SharedCases
+import Statistics
 import TestSupport
 import Testing
 
@@ -79,14 +80,14 @@ struct ExportTests {
     }
 
     @Test func theWorstCasesAreTheLargestLossesOfAnyVariant() throws {
-        // Only one variant has noise, so it has all the largest losses.
-        for number in 0..<6 {
-            try project.put("noisy/\(number).npy", number)
-            let still = Project.arrayHeader(shape: "4, 16, 16, 3") + Data(count: 4 * 16 * 16 * 3)
-            try project.write(still, to: "baseline/\(number).npy")
-            for (level, name) in ["one", "two"].enumerated() {
-                let last = Data(repeating: UInt8(20 + level), count: 16 * 16 * 3)
-                try project.write(still.dropLast(last.count) + last, to: "\(name)/\(number).npy")
+        // One variant has far more noise than the others, so it has all the largest losses.
+        var random = SplitMix64(seed: 1)
+        for (name, noise) in ["baseline": 20, "one": 30, "two": 30, "noisy": 90] as KeyValuePairs {
+            for number in 0..<6 {
+                let levels = 100...UInt8(100 + noise + (name == "noisy" ? 10 * number : 0))
+                let pixels = (0..<4 * 16 * 16 * 3).map { _ in UInt8.random(in: levels, using: &random) }
+                try project.write(
+                    Project.arrayHeader(shape: "4, 16, 16, 3") + pixels, to: "\(name)/\(number).npy")
             }
         }
         try clips.run("score baseline one two noisy --metrics flicker --out out --no-report")
