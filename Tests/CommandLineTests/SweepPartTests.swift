@@ -31,13 +31,12 @@ struct SweepPartTests {
         #expect(again.status == 0, "\(again.errors)")
         let page = try String(contentsOfFile: out + "/aquarium/details.md", encoding: .utf8)
         #expect(page.contains("ConsistI2V (published)") && page.contains("guided less w/o FrameInit"))
-        let reported = try Tool.run(
-            [
-                "report", out + ":2", "--with-published", "--formats", "markdown", "--out",
-                fixture.path("again"),
-            ])
+
+        // An export with --out would have shorter paths.
+        try FileManager.default.removeItem(atPath: out + "/aquarium/details.md")
+        let reported = try Tool.run(["report", out + ":2", "--with-published", "--formats", "markdown"])
         #expect(reported.status == 0, "\(reported.errors)")
-        #expect(try String(contentsOfFile: fixture.path("again/details.md"), encoding: .utf8) == page)
+        #expect(try String(contentsOfFile: out + "/aquarium/details.md", encoding: .utf8) == page)
 
         // A plan may ask for them itself, in whichever way it is carried out.
         let asking = try SweepFixture(Self.text + "\nwith_published: true")
