@@ -34,7 +34,7 @@ struct SweepPartTests {
 
         // An export with --out would have shorter paths.
         try FileManager.default.removeItem(atPath: out + "/aquarium/details.md")
-        let reported = try Tool.run(["report", out + ":2", "--with-published", "--formats", "markdown"])
+        let reported = try Tool.run(["report", out + ":2", "--with-published"])
         #expect(reported.status == 0, "\(reported.errors)")
         #expect(try String(contentsOfFile: out + "/aquarium/details.md", encoding: .utf8) == page)
 
