@@ -197,7 +197,7 @@ struct CaveatTests {
         #expect(
             Set(names).isSuperset(of: ["main", "summary", "ablation", "categories"]))
         #expect(names.contains("distribution-metrics") == (fault != .notInSubset))
-        for (results, format) in [(full, ExcerptFormat.markdown), (SelectedResults(report), .json)] {
+        for (results, format) in [(full, OutputFormat.markdown), (SelectedResults(report), .json)] {
             for name in names {
                 let text = try results.files(ofTable: name, in: format).text.lowercased()
                 #expect(text.contains(fault.rawValue) == isTouched(name), "\(name) as \(format)")

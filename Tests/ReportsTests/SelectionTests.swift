@@ -31,7 +31,7 @@ extension SelectedResults {
         self.init([Suite("Test set", styled)], selection: selection)
     }
 
-    func files(ofTable name: String, in format: ExcerptFormat, width: PageWidth? = nil) throws -> ExcerptFiles
+    func files(ofTable name: String, in format: OutputFormat, width: PageWidth? = nil) throws -> ExcerptFiles
     {
         var options = ExcerptOptions(name: name)
         options.width = width

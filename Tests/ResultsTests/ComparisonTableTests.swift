@@ -55,7 +55,7 @@ struct ComparisonTableTests {
         return try Report(content, bootstrap: ClusterBootstrap(resamples: 100))
     }
 
-    private func file(_ format: ExcerptFormat, suites: [String] = ["folder"]) throws -> ExcerptFiles {
+    private func file(_ format: OutputFormat, suites: [String] = ["folder"]) throws -> ExcerptFiles {
         var request = request
         request.formats = [format]
         try request.check()

@@ -2,20 +2,25 @@ import Analysis
 import Files
 import Foundation
 
+/// The format of a single file. The raw value is its name in `--formats`.
+package enum OutputFormat: String, Sendable, CaseIterable {
+    case markdown, latex, csv, json, html, svg, xlsx
+
+    /// With its full stop.
+    package var ending: String {
+        switch self {
+        case .markdown: ".md"
+        case .latex: ".tex"
+        default: "." + rawValue
+        }
+    }
+}
+
 /// The single file that `--out` names. Its ending chooses the format.
 package struct OutputFile {
-    package enum Format: String, CaseIterable {
-        case markdown = "md"
-        case latex = "tex"
-        case csv, json, html, svg, xlsx
-
-        /// What `--formats` calls it.
-        package var name: String { self == .markdown ? "markdown" : self == .latex ? "latex" : rawValue }
-    }
-
     /// A symbolic link is followed, so that it stays a link.
     package let url: URL
-    package let format: Format
+    package let format: OutputFormat
 
     package var folder: URL {
         let path = url.relativePath.parentFolder
@@ -29,7 +34,7 @@ package struct OutputFile {
 
     /// nil for a folder: one that exists, or a path without one of our endings.
     package init?(_ path: String) {
-        let format = Format.allCases.first { path.lowercased().hasSuffix("." + $0.rawValue) }
+        let format = OutputFormat.allCases.first { path.lowercased().hasSuffix($0.ending) }
         guard let format, PathKind(at: path) != .folder else { return nil }
         self.format = format
 
@@ -47,7 +52,7 @@ package struct OutputFile {
         guard let ending = others.first(where: { path.lowercased().hasSuffix("." + $0) }),
             PathKind(at: path) == nil
         else { return nil }
-        let endings = Format.allCases.map { "." + $0.rawValue }.joined(separator: ", ")
+        let endings = OutputFormat.allCases.map(\.ending).joined(separator: ", ")
         return
             "warning: \(path) becomes a folder, because --out writes no .\(ending) file; it writes \(endings)"
     }

@@ -36,7 +36,7 @@ package final class ReportPages {
     }
 
     /// `report.json`, `report.tex` or `scores.xlsx`; nil for other formats.
-    package func contents(in format: OutputFile.Format) throws -> [UInt8]? {
+    package func contents(in format: OutputFormat) throws -> [UInt8]? {
         switch format {
         case .json: Array(try JSONRenderer().render(report, page: firstPage).utf8)
         case .latex: Array(LaTeXRenderer().render(details).utf8)

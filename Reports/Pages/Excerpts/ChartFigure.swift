@@ -16,7 +16,7 @@ package struct ChartFigure: Excerpt {
         ChartFigure(EmptyChart(title: name.replacing("-", with: " ").withCapital), facts: [])
     }
 
-    package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
+    package func files(in format: OutputFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
         let width = options.width ?? .column
         let explanation = (drawing.subtitle.sentences + facts).joined(separator: " ")
         let caption = options.title(otherwise: drawing.title + ".") + " " + explanation
@@ -43,7 +43,7 @@ package struct ChartFigure: Excerpt {
             var files = ExcerptFiles(text, format, options)
             files.images = [ExcerptFiles.File(path: image.path, bytes: Array(svg.utf8))]
             return files
-        case .svg, .csv, .json: return image
+        case .svg, .csv, .json, .xlsx: return image
         }
     }
 }

@@ -1,17 +1,13 @@
 /// A table or a figure that is used outside its report.
 package protocol Excerpt {
     /// - Parameter format: one that its kind has.
-    func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles
+    func files(in format: OutputFormat, _ options: ExcerptOptions) throws -> ExcerptFiles
 }
 
-package enum ExcerptFormat: String, Sendable, CaseIterable {
-    case markdown, latex, html, csv, json, svg
-
-    package static let ofTables: [ExcerptFormat] = [.markdown, .latex, .html, .csv, .json]
-    package static let ofCharts: [ExcerptFormat] = [.latex, .svg, .markdown, .html]
-    package static let ofFrames: [ExcerptFormat] = [.latex, .markdown, .html]
-
-    var fileExtension: String { self == .markdown ? "md" : self == .latex ? "tex" : rawValue }
+extension OutputFormat {
+    package static let ofTables: [OutputFormat] = [.markdown, .latex, .html, .csv, .json]
+    package static let ofCharts: [OutputFormat] = [.latex, .svg, .markdown, .html]
+    package static let ofFrames: [OutputFormat] = [.latex, .markdown, .html]
 }
 
 package struct ExcerptOptions: Sendable {
@@ -60,9 +56,9 @@ package struct ExcerptFiles {
     /// What does not fit or cannot be printed.
     package var warnings: [String] = []
 
-    init(_ text: String, _ format: ExcerptFormat, _ options: ExcerptOptions) {
+    init(_ text: String, _ format: OutputFormat, _ options: ExcerptOptions) {
         self.text = text
-        path = "\(options.name).\(format.fileExtension)"
+        path = options.name + format.ending
     }
 
     init(_ floats: [LaTeXRenderer.Float], needs package: String, _ options: ExcerptOptions) {

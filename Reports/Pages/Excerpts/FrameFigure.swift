@@ -59,7 +59,7 @@ package struct FrameFigure: Excerpt {
         self.isPrinted = isPrinted
     }
 
-    package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
+    package func files(in format: OutputFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
         let caption = options.title(otherwise: title) + " " + explanation
         let width = options.width ?? (samples.count > 1 ? .full : .column)
         let grid = Grid(self, width: width)

@@ -34,13 +34,13 @@ package struct TableExcerpt: Excerpt {
         return excerpt
     }
 
-    package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
+    package func files(in format: OutputFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
         var files = try rendered(in: format, options)
         files.warnings += warnings
         return files
     }
 
-    private func rendered(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
+    private func rendered(in format: OutputFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
         switch format {
         case .latex:
             let floats = tables(options).enumerated().map { index, table in
@@ -56,7 +56,7 @@ package struct TableExcerpt: Excerpt {
                 try HTMLRenderer(title: options.name).render(document(options)), format, options)
         case .markdown where options.listsRows:
             return ExcerptFiles(tables(options).map(Self.list).joined(separator: "\n\n"), format, options)
-        case .markdown, .svg:
+        case .markdown, .svg, .xlsx:
             return ExcerptFiles(
                 MarkdownRenderer(turnsTables: options.turnsTables).render(document(options)), .markdown,
                 options)

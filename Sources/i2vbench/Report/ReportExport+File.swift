@@ -57,7 +57,7 @@ extension ReportExport {
                 advice: "Add --figure main, or the name of another chart.")
         }
         throw RunnerError.option(
-            "--out", expected: "one test set for a .\(file.format.rawValue) file", found: "\(suites.count)",
+            "--out", expected: "one test set for a \(file.format.ending) file", found: "\(suites.count)",
             advice: "Name one as FOLDER/TESTSET, or write all scores to a .csv file.")
     }
 
@@ -83,7 +83,7 @@ extension OutputFile {
     /// For a document that has only text and tables.
     func wrongEnding(for subject: String) -> RunnerError {
         .option(
-            "--out", expected: "a format that can hold \(subject)", found: ".\(format.rawValue)",
+            "--out", expected: "a format that can hold \(subject)", found: format.ending,
             advice: "Use .md, .tex, .csv or .html, or name a folder.")
     }
 }

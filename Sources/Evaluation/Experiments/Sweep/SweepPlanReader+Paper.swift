@@ -108,7 +108,8 @@ extension SweepPlanReader {
         }
 
         // Common formats go to the entries that have them.
-        let unsuited = ExcerptFormat.allCases.filter { !request.possibleFormats.contains($0) }.map(\.rawValue)
+        let excerptFormats = OutputFormat.ofTables + OutputFormat.ofCharts
+        let unsuited = excerptFormats.filter { !request.possibleFormats.contains($0) }.map(\.rawValue)
         let formats = texts("formats").filter { own?.node("formats") != nil || !unsuited.contains($0) }
         do {
             try request.setFormats(formats.isEmpty ? ["latex"] : formats)

@@ -155,7 +155,7 @@ extension ExcerptRequest {
     fileprivate var isNarrowed: Bool { !variants.isEmpty || !metrics.isEmpty || !categories.isEmpty }
 
     package func files(of excerpt: some Excerpt) throws -> [ExcerptFiles] {
-        let standard: ExcerptFormat = kind == .table ? .markdown : .latex
+        let standard: OutputFormat = kind == .table ? .markdown : .latex
         return try (formats.isEmpty ? [standard] : formats).map { try excerpt.files(in: $0, options) }
     }
 }

@@ -18,7 +18,7 @@ package struct ExcerptRequest: Sendable {
     package var subject: String
     package var options: ExcerptOptions
     /// Empty for the default.
-    package var formats: [ExcerptFormat] = []
+    package var formats: [OutputFormat] = []
     package var style = TableStyle.full
     package var bold = Report.Bold.best
 
@@ -63,16 +63,16 @@ package struct ExcerptRequest: Sendable {
         isPlainTableOfMeans || style.isPlain && subject.hasPrefix("categories")
     }
 
-    package var possibleFormats: [ExcerptFormat] {
+    package var possibleFormats: [OutputFormat] {
         kind == .table
-            ? ExcerptFormat.ofTables : showsFrames ? ExcerptFormat.ofFrames : ExcerptFormat.ofCharts
+            ? OutputFormat.ofTables : showsFrames ? OutputFormat.ofFrames : OutputFormat.ofCharts
     }
 
     /// - Throws: `RunnerError.unknown` for a format that this kind does not have.
     package mutating func setFormats(_ names: [String]) throws {
         formats = try names.map { name in
             // `tables` is what whole reports call their CSV tables.
-            let format = ExcerptFormat(rawValue: name == "tables" ? "csv" : name)
+            let format = OutputFormat(rawValue: name == "tables" ? "csv" : name)
             guard let format, possibleFormats.contains(format) else {
                 throw RunnerError.unknownName(
                     kind: "format of this \(kind.rawValue)", name, possibleFormats.map(\.rawValue))
