@@ -112,6 +112,19 @@ import Testing
                 "not run for 1 network"))
     }
 
+    @Test(
+        .enabled(if: PublishedWeights.trainedCopies != nil, PublishedWeights.trainedCopiesReason),
+        .withReports)
+    func thePageCountsTheSkippedCheckOfAnotherFileInTheCache() throws {
+        try FileManager.default.copyItem(
+            atPath: try #require(PublishedWeights.trainedCopies) + "/raft-sintel.pth",
+            toPath: workspace.path("cache/raft-things.pth"))
+        let result = try score(metric: "dynamic_degree")
+        #expect(result.errors.contains("could not check raft_things"), "\(result.errors)")
+        let page = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
+        #expect(page.contains("not run for 1 network"))
+    }
+
     @Test(.enabled(if: hasInputs, "needs published weights, and the inputs of their checks"))
     func publishedWeightsPass() throws {
         try FileManager.default.copyItem(

@@ -97,15 +97,7 @@ extension EvaluationDriver {
         let checker = checker(observer, interruption)
         var results: [WeightCheck] = []
         for planned in quickChecks(of: plans) {
-            // A damaged file in the cache is labelled custom, but was asked for as the official one.
-            let choices = planned.choices.filter { planned.isOfOfficialWeights || $0 == .official }
-            guard
-                planned.isOfOfficialWeights || planned.weights.contains(where: { $0.provenance == .custom }),
-                let choice = choices.first(where: {
-                    (try? KnownAnswer.Bench($0, locator: context.locator).identities(of: planned.answer))?
-                        .map(\.sha256) == planned.hashes
-                })
-            else { continue }
+            guard let choice = weightChoice(for: planned) else { continue }
             results.append(try checker.check(planned.answer, weights: choice))
         }
         let failed = results.filter { $0.verdict == .failed }
@@ -153,12 +145,26 @@ extension EvaluationDriver {
                 $0.id == check.answer.id && $0.weights == check.hashes && $0.verdict != .notChecked
             }
             if let known = ofShards ?? checker.cached(check.answer, weights: check.hashes) { return known }
-            guard check.isOfOfficialWeights, check.answer.isQuick else { return nil }
+            let isExpectedToPass = check.isOfOfficialWeights || weightChoice(for: check) != nil
+            guard check.answer.isQuick, isExpectedToPass else { return nil }
             var result = checker.blank(check.answer, weights: check.hashes)
             result.reason = "i2vbench weights check had not run it on this device"
             return result
         }
         return results.isEmpty ? nil : results
+    }
+
+    /// The choice that gives a check the plan's weights; nil if no answer is known for them.
+    private func weightChoice(for planned: PlannedCheck) -> WeightChoice? {
+        // A damaged file in the cache is labelled custom, but was asked for as the official one.
+        let isCustom = planned.weights.contains { $0.provenance == .custom }
+        guard planned.isOfOfficialWeights || isCustom else { return nil }
+
+        let choices = planned.choices.filter { planned.isOfOfficialWeights || $0 == .official }
+        return choices.first { choice in
+            let bench = KnownAnswer.Bench(choice, locator: context.locator)
+            return (try? bench.identities(of: planned.answer))?.map(\.sha256) == planned.hashes
+        }
     }
 
     private func quickChecks(of plans: [RunPlan]) -> [PlannedCheck] {
