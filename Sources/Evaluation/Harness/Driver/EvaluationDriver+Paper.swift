@@ -1,3 +1,4 @@
+import Analysis
 import Reports
 import Results
 import Store
@@ -18,6 +19,7 @@ extension EvaluationDriver {
                 }
             }
         }
-        return ExcerptMaker.Suite(run.name, try Report(joined.content.withoutPaths)) { joined }
+        let content = joined.content.shortening(try ShortPaths(of: [run]))
+        return ExcerptMaker.Suite(run.name, try Report(content)) { joined }
     }
 }
