@@ -261,4 +261,16 @@ struct OldStoreTests {
         #expect(result.output.contains("2 of 2 raters started, 2 finished"))
         #expect(result.output.contains("100.0* [34.2, 100.0]"), "\(result.output)")
     }
+
+    @Test("The ending of --out chooses the format of a study's report")
+    func studyAsFile() throws {
+        let result = try tool(["study", "report", "39c53d8/several", "--out", "study.json", "--json"])
+        let printed = try JSONSerialization.jsonObject(with: Data(result.output.utf8)) as? [String: Any]
+        #expect(printed?["answers"] as? Int == 2)
+
+        let file = try Data(contentsOf: URL(fileURLWithPath: workspace.path("study.json")))
+        let report = try JSONSerialization.jsonObject(with: file) as? [String: Any]
+        let people = (report?["content"] as? [String: Any])?["people"] as? [String: Any]
+        #expect(people?["answers"] as? Int == 2)
+    }
 }

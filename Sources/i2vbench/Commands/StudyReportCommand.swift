@@ -24,8 +24,8 @@ extension StudyCommand {
 
         @Option(
             help: .value(
-                "folder",
-                "Folder for the report (default: the results folder, or the study's if it covers several experiments)."
+                "path",
+                "A folder for the report, or a file such as results.md (default: the results folder, or the study's if it covers several experiments)."
             ))
         var out: String?
 
@@ -53,15 +53,35 @@ extension StudyCommand {
                 0]
             let home =
                 source.home.standardizedFileURL.path == runs[0].home.path ? source.destination : runs[0].home
-            let target =
-                out.map { URL(fileURLWithPath: $0, isDirectory: true) }
-                ?? (runs.count == 1 ? home : folder)
+            if !json { print(text(people, results, joined.content)) }
+            try write(joined, of: source, defaultFolder: runs.count == 1 ? home : folder)
+            if json { print(try jsonText(people)) }
+        }
+
+        private func write(_ joined: JoinedReport, of source: ExperimentResults.Run, defaultFolder: URL)
+            throws
+        {
+            if let out, let file = OutputFile(out) {
+                let content = joined.content.shortening(try ShortPaths(of: [source]))
+                let pages = ReportPages(try Report(content))
+                let document = SweepDocument(
+                    title: source.name, command: content.provenance.command,
+                    [SweepDocument.Suite(source.name, pages)], paperTables: [:])
+                var target = ReportFile(file, givenAs: out, by: "i2vbench study report")
+                if json { target.announce = printToStandardError }
+                return try target.write(document, suites: [pages], reports: [source.name: joined])
+            }
+
             var writer = ReportWriter()
-            if out != nil { writer.shortPaths = try ShortPaths(of: [source]) }
+            if let out {
+                OutputFile.warning(aboutFolder: out).map(printToStandardError)
+                writer.shortPaths = try ShortPaths(of: [source])
+            }
+            let target = out.map { URL(fileURLWithPath: $0, isDirectory: true) } ?? defaultFolder
             try writer.write(joined, to: target)
+            guard !json else { return }
+
             let page = target.appendingPathComponent("report.md")
-            if json { return print(try jsonText(people)) }
-            print(text(people, results, joined.content))
             let here = FileManager.default.currentDirectoryPath + "/"
             print(
                 "report: \(page.path.hasPrefix(here) ? String(page.path.dropFirst(here.count)) : page.path)")

@@ -60,7 +60,8 @@ extension ReportExport {
         }
         let command = "i2vbench report --\(request.kind.rawValue) \(request.subject)"
         if let file = options.outputFile {
-            return try write(Array(files[0].text.utf8), to: file, pictures: files[0].images, by: command)
+            let target = ReportFile(file, givenAs: out, by: command)
+            return try target.write(Array(files[0].text.utf8), pictures: files[0].images)
         }
 
         let folder = URL(fileURLWithPath: out, isDirectory: true)
