@@ -57,7 +57,7 @@ struct BundleTests {
             try FileManager.default.moveItem(
                 atPath: sender.project.path(input), toPath: recipient.project.path(input))
         }
-        try recipient.run("reproduce got --execute --no-report")
+        #expect(try !recipient.run("reproduce got --execute --no-report").errors.contains("stored video"))
     }
 
     @Test func oneTestSetOfAPlanInASubfolderKeepsItsVerdictsAndIsReproduced() throws {
@@ -92,6 +92,19 @@ struct BundleTests {
         }
         try send("a b")
         #expect(try table(of: "got", in: recipient) == table(of: "a b", in: sender))
+    }
+
+    @Test func aBundleInTheRecipientsOwnFolderOfExperimentsNamesItsInputs() throws {
+        try sender.run(Self.sweep + " --vary ckpt=a.pt --limit 2 --no-report")
+        try send("runs/clips")
+        let files = FileManager.default
+        try files.createDirectory(
+            atPath: recipient.project.path("experiments"), withIntermediateDirectories: false)
+        try files.moveItem(
+            atPath: recipient.project.path("got"), toPath: recipient.project.path("experiments/got"))
+
+        let notes = try recipient.run("reproduce experiments/got").errors
+        for input in ["clips", "model.py", "a.pt"] { #expect(notes.contains(input)) }
     }
 
     @Test func theDatabaseOfOtherResultsIsNeverReplaced() throws {

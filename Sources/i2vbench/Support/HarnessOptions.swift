@@ -143,7 +143,7 @@ struct WorkOptions: ParsableArguments {
         context.retriesCrashed = crashes.retryCrashed
         context.keepsVideos = edits.keepVideos
         context.writesReports = !reports.noReport
-        context.otherStores = [originalStore].compactMap(\.self)
+        context.originalStore = originalStore
     }
 
     /// Runs `body` with a console and Ctrl-C. Returns nil if this process had something else to do: a dry run, a check of the

@@ -37,8 +37,10 @@ package struct EvaluationContext: Sendable {
     package var keepsVideos = false
     /// Whether pages and pictures are written. Without them, the database gets the same contents.
     package var writesReports = true
-    /// Further databases whose names for the code of custom models and metrics apply: those of a merge or a reproduction.
+    /// Further databases whose names for the code of custom models and metrics apply: those of a merge.
     package var otherStores: [String] = []
+    /// The database of the experiment that the command repeats. It identifies the code of scripts, but supplies no videos.
+    package var originalStore: String?
     var programs = ExternalPrograms()
     var survey = NeighbourSurvey()
 
@@ -59,7 +61,10 @@ package struct EvaluationContext: Sendable {
     package var storePath: String { store ?? folder.path + "/store.sqlite" }
 
     /// All databases whose results may be mixed; its own is the first.
-    var stores: [String] { [storePath] + otherStores + spareFolders.map { $0 + "/store.sqlite" } }
+    var stores: [String] {
+        let original = originalStore.map { [$0] } ?? []
+        return [storePath] + otherStores + original + spareFolders.map { $0 + "/store.sqlite" }
+    }
 
     /// The databases of the other results folders in `runs/` and of their shards, if the command may take their finished work.
     var neighbours: [String] {

@@ -27,7 +27,7 @@ extension EvaluationDriver {
     package func checkInputs(against run: Int64, in store: Store, observer: any RunObserver) throws {
         let configuration = requests[0].configuration
         var driver = self
-        driver.context.otherStores.append(store.path)
+        driver.context.originalStore = store.path
         let resolved = try context.withSettings(compute, isScoring: false) {
             try driver.plans(observer, Interruption())[0]
         }

@@ -73,7 +73,8 @@ extension EvaluationDriver {
 
     func reuseNotes(for plans: [ResolvedPlan]) throws -> [String] {
         let decision = try reuseDecision(for: plans, part: part)
-        return decision.warnings.map { "warning: \($0)" } + decision.notes.map { "note: \($0)" }
+        let reuse = context.originalStore == nil ? decision.notes : []
+        return decision.warnings.map { "warning: \($0)" } + reuse.map { "note: \($0)" }
     }
 
     func notePrograms(of plans: [ResolvedPlan], _ observer: any RunObserver) {

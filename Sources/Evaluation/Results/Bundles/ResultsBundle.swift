@@ -37,11 +37,16 @@ package struct ResultsBundle: Sendable {
 
     /// The bundle that a database is part of.
     package init?(of store: Store) {
-        let own = store.path.parentFolder
-        let above = URL(fileURLWithPath: own.isEmpty ? "." : own).standardizedFileURL.path.parentFolder
-        let isNested = above.fileName == BundleWriter.experimentsFolder
-        let root = isNested ? above.parentFolder : own
-        self.init(at: URL(fileURLWithPath: root.isEmpty ? "." : root, isDirectory: true))
+        let path = store.path.parentFolder
+        let folder = URL(fileURLWithPath: path.isEmpty ? "." : path, isDirectory: true)
+        if let bundle = ResultsBundle(at: folder) {
+            self = bundle
+            return
+        }
+
+        let parent = folder.standardizedFileURL.deletingLastPathComponent()
+        guard parent.lastPathComponent == BundleWriter.experimentsFolder else { return nil }
+        self.init(at: parent.deletingLastPathComponent())
     }
 
     /// The results folders of a bundle of several experiments; empty for that of one.
