@@ -51,10 +51,11 @@ enum LaTeXText {
 
     /// The same text with signs that need no package.
     static func withoutPackages(_ text: String) -> String {
-        [
+        let opened = text.replacing(#/(^|[\s({\[])\\textquotedbl\{\}/#) { match in "\(match.1)``" }
+        return [
             ("\\textquotedbl{}", "''"), ("\\textquotesingle{}", "'"), ("\\textasciigrave{}", "`"),
             ("$\\checkmark$", "$\\surd$"),
-        ].reduce(text) { $0.replacing($1.0, with: $1.1) }
+        ].reduce(opened) { $0.replacing($1.0, with: $1.1) }
     }
 
     /// Numbers below zero have a minus instead of a hyphen.
