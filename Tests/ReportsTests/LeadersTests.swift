@@ -230,6 +230,9 @@ import Testing
             try Report(ablation).allFindings.last
                 == "CLIPSIM can favour static videos. Add dynamic_degree to --metrics."
         )
+        var failed = ablation
+        failed.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))
+        #expect(try !Report(failed).findingsText.contains("--metrics"))
         // A metric that lack of motion does not improve needs no others.
         ablation.metrics[0].id = "clipsim"
         ablation.metrics[0].family = .text

@@ -288,9 +288,13 @@ extension CategoryResults {
         var rows = categories.first.map(row)
         if categories.omitted > 0 { rows.append(CategoryChart.Row(title: categories.gap, values: [])) }
         rows += categories.last.map(row) + [row(nil)]
+
+        // The axis covers only the means, so any gap looks large.
+        let mayBeChance = isOfOneModel && leading.distinct.isEmpty
+        let explanation = mayBeChance ? "means over videos; the gaps may be chance" : "means over videos"
         return CategoryChart(
             title: metric.title + " by category",
-            subtitle: ChartSubtitle("means over videos", labels: suite.chartLabels),
+            subtitle: ChartSubtitle(explanation, labels: suite.chartLabels),
             axisTitle: metric.titleWithUnit, description: metric.title + " by category",
             series: systems.map { suite.labels[$0.id] }, rows: rows, variants: systems.map(\.id))
     }

@@ -280,7 +280,8 @@ extension PageSuite {
         let component = design.step(from: lead.winner, to: lead.loser)?.component
         let subject = component ?? "“\(labels[lead.winner])”"
         return
-            "With \(subject), videos change less between frames, which flatters \(name(lead.metric))."
+            "With \(subject), videos change less between frames: they have fewer artefacts, or less motion, "
+            + "which would favour \(name(lead.metric))."
     }
 
     /// Every video has the same weight, so one large category can outvote all others.
@@ -332,9 +333,12 @@ extension PageSuite {
     private func unchecked(_ leads: [Lead]) -> Finding? {
         let favoured = leads.map(\.metric).uniqued().filter(\.favoursStaticVideos)
         guard dynamicDegree == nil, !favoured.isEmpty else { return nil }
+
+        let wasRequested = content.metrics.contains(where: \.measuresMotion)
         return Finding(
             kind: .uncheckedLead, title: "\(names(favoured).withCapital) can favour static videos.",
-            text: "Add dynamic_degree to --metrics.")
+            text: wasRequested
+                ? "Dynamic degree would show that, but has no values." : "Add dynamic_degree to --metrics.")
     }
 
     /// Says in which metrics doing nothing scores best.
