@@ -145,7 +145,8 @@ public struct PlanResolver: Sendable {
         resolved.settingWarnings =
             (sources.generators?.warnings ?? []) + resolved.programWarnings + clips.frames.unusedOptions
             + FrameOptionEffects(plan).unused
-        resolved.clipWarnings = sources.warnings + (referenceClips?.warnings ?? []) + plan.avoidableFacts
+        resolved.clipWarnings = sources.warnings + plan.avoidableFacts
+        resolved.cutWarnings = referenceClips?.warnings ?? []
         resolved.hasShortReferences = referenceClips?.hasShortVideos ?? false
         if let referenceClips, referenceClips.hasOnlyShortVideos {
             let advice = referenceClips.adviceOnShortVideos.map { "; \($0)" } ?? ""

@@ -25,12 +25,20 @@ package struct PlanWarnings {
         get throws {
             let inputs =
                 try GeneratorInputs(resolved, decoder: decoder).warnings + missingVideos
-                + resolved.clipWarnings
+                + cutWarnings + resolved.clipWarnings
             var notices = missingWeights + inputs.map(Notice.init(note:))
             notices += Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
             notices += fewSamples.map(Notice.init(note:)) + Self.sentences(smallSets)
             return notices + (unusedMargins + metricAdvice + ignoredGroups).map(Notice.init(note:))
         }
+    }
+
+    /// Empty if nothing reads the reference clips, because all their metrics lack weights.
+    private var cutWarnings: [String] {
+        let readers = plan.metrics.filter(\.readsReferences)
+        let lackWeights = readers.allSatisfy { $0.unavailable != nil && !awaited.contains($0.id) }
+        let areScored = plan.systems.contains { $0.kind == .reference }
+        return !readers.isEmpty && lackWeights && !areScored ? [] : resolved.cutWarnings
     }
 
     private var ignoredGroups: [String] {

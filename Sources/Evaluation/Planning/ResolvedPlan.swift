@@ -194,6 +194,8 @@ public struct ResolvedPlan: Sendable {
     package var findImageWindows: (@Sendable () throws -> [ImageWindow?])?
     /// What is known about the reference clips before the first video.
     var clipWarnings: [String] = []
+    /// Those about how the real videos are cut.
+    var cutWarnings: [String] = []
     /// The finished videos of folders and manifests.
     package var videoTable = VideoTable([])
     /// Names the settings that do not take effect.

@@ -10,6 +10,8 @@ import Statistics
 struct PlanText {
     let plan: RunPlan
     let estimate: PlanEstimate
+    /// Whether the estimate counts networks that are yet to be downloaded.
+    var awaitsDownload = false
     /// What a dry run knows beside the plan and its estimate.
     private var preview: PlanPreview?
     /// Whether it is one of several suites.
@@ -288,8 +290,9 @@ struct PlanText {
         if !estimate.untimed.isEmpty {
             facts.append("time unknown")
         } else if seconds >= 1 {
-            facts.append(
-                "\(plan.hashed.stopping == nil ? "about" : "at most") \(ProgressReporter.duration(seconds))")
+            let bound = plan.hashed.stopping == nil ? "about" : "at most"
+            let condition = awaitsDownload ? " once the weights are downloaded" : ""
+            facts.append("\(bound) \(ProgressReporter.duration(seconds))\(condition)")
         }
         let models = variants.count == 1 ? variants[0].withShownTitle.title : "\(variants.count) variants"
         let subject =

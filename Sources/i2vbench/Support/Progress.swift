@@ -233,8 +233,9 @@ final class ConsoleObserver: NoticeObserver {
     private let secondsPerVideo = Mutex<Double?>(nil)
 
     /// Prints what will be done and how long it takes, once for each test set and its models.
-    @Sendable func announce(_ plan: RunPlan, _ estimate: PlanEstimate) {
-        let text = PlanText(plan: plan, estimate: estimate)
+    @Sendable func announce(_ plan: RunPlan, _ estimate: PlanEstimate, awaitsDownload: Bool) {
+        var text = PlanText(plan: plan, estimate: estimate)
+        text.awaitsDownload = awaitsDownload
         if let warning = text.emptyAblation, !Self.hasAnnounced(warning.topic) { receive(warning) }
         announceHeadline(text)
         if let warning = estimate.memoryWarning(), !Self.hasAnnounced(.memory) {

@@ -78,7 +78,7 @@ extension EvaluationDriver {
                 plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan),
                 triesDevice: announce != nil && !leavesDeviceToWorkers)
             try earlier.add(plan)
-            announce?(plan.plan, estimate)
+            announce?(plan.plan, estimate, !draft.downloads.isEmpty)
             return estimate
         }
     }

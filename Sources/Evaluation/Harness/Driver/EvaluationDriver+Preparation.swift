@@ -33,7 +33,7 @@ extension EvaluationDriver {
                 plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan),
                 relatedStores: related, triesDevice: !leavesDeviceToWorkers)
             if requests.count > 1 { try earlier.add(plan) }
-            announce?(plan.plan, estimate)
+            announce?(plan.plan, estimate, false)
             estimates.append(estimate)
         }
 

@@ -59,7 +59,7 @@ package struct EvaluationDriver: Sendable {
     package var checkNames: (@Sendable (NameCatalog) throws -> Void)?
 
     /// Is told each plan with its time before anything else, and again after a download.
-    package var announce: (@Sendable (RunPlan, PlanEstimate) -> Void)?
+    package var announce: (@Sendable (RunPlan, PlanEstimate, _ awaitsDownload: Bool) -> Void)?
 
     package init(_ requests: [Request], context: EvaluationContext) {
         precondition(!requests.isEmpty, "a command evaluates something")

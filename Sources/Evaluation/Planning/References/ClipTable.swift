@@ -125,7 +125,7 @@ extension ClipTable {
         {
             remarks += "; paired metrics follow the frame rates instead of the stride"
         }
-        if models.contains(where: \.hasCutVideos) {
+        if models.contains(where: { $0.hasCutVideos && $0.cut.pace != .stride(1) }) {
             remarks += "; at stride 1 where the real video is only as long as the generated one"
         }
         guard groups.count > 1 else { return texts[0] + remarks }
