@@ -27,7 +27,8 @@ import Testing
         let names = ReportContent.names(
             of: runs.map { run in
                 let parts = (run.provenance.reference ?? "runs/all:1").split(separator: ":")
-                return (run.systems[0], String(parts[0]), Int64(parts[1]) ?? 0)
+                return ReportContent.RunSystem(
+                    run.systems[0], store: String(parts[0]), run: Int64(parts[1]) ?? 0, experiment: nil)
             }, areScoredAlike: { _, _ in true })
         return try ReportContent.joined(
             zip(runs, names).map { run, name in

@@ -1,19 +1,33 @@
+import Files
 import Statistics
 
 extension ReportContent {
+    /// A system of one of several runs.
+    package struct RunSystem {
+        var system: System
+        /// The place of its store.
+        var store: String
+        var run: Int64
+        /// The number of its experiment, if that has several test sets. Each of these has another run.
+        var experiment: Int64?
+
+        package init(_ system: System, store: String, run: Int64, experiment: Int64?) {
+            self.system = system
+            self.store = store
+            self.run = run
+            self.experiment = experiment
+        }
+    }
+
     /// What a report of several runs calls their systems, so that different ones have different names: by their folders, with as
     /// much of the paths as tells them apart.
     ///
-    /// - Parameters:
-    ///   - rows: the systems of all runs, each with the place of its store and the number of its run.
-    ///   - areScoredAlike: whether two of them that have the same videos also have the same scores.
-    package static func names(
-        of rows: [(system: System, store: String, run: Int64)], areScoredAlike: (Int, Int) -> Bool
-    ) -> [String] {
+    /// - Parameter areScoredAlike: whether two of them that have the same videos also have the same scores.
+    package static func names(of rows: [RunSystem], areScoredAlike: (Int, Int) -> Bool) -> [String] {
         // Where a run made the videos, its own folder says more.
-        let folders = rows.map { system, store, _ -> [String] in
-            let own = system.weights == nil ? system.folder : nil
-            return (own ?? store).split(separator: "/").map(String.init)
+        let folders = rows.map { row -> [String] in
+            let own = row.system.weights == nil ? row.system.folder : nil
+            return (own ?? row.store).split(separator: "/").map(String.init)
         }
         var names = rows.map(\.system.id)
         func places(_ name: String) -> [Int] { names.indices.filter { names[$0] == name } }
@@ -34,6 +48,13 @@ extension ReportContent {
             }
             let needsStore = Set(places.map { rows[$0].run }).count < places.count
             for place in places {
+                // A model has one row, whatever runs its test sets have.
+                if enough == nil, let experiment = rows[place].experiment,
+                    Set(places.map { rows[$0].store }).count == 1
+                {
+                    names[place] = "\(name) (\(rows[place].store.fileName)@\(experiment))"
+                    continue
+                }
                 // Two runs over the same folder differ in what it held, or in how it was scored.
                 if enough == nil, needsStore {
                     names[place] = "\(folders[place].last ?? name) (\(rows[place].store):\(rows[place].run))"

@@ -34,7 +34,7 @@ package struct BundleWriter {
         guard results.count > 1 else { return ["."] }
         let names = results.map(\.folder.standardizedFileURL.lastPathComponent)
         let numbered = zip(names, results).map { name, results in
-            names.count { $0 == name } > 1 ? "\(name)-run-\(results.runs[0].id)" : name
+            names.count { $0 == name } > 1 ? "\(name)-\(results.experiment?.id ?? results.runs[0].id)" : name
         }
         return numbered.enumerated().map { index, name in
             let isRepeated = numbered.count { $0 == name } > 1

@@ -43,10 +43,9 @@ package struct JoinedReport {
         }
         let rowsOfRuns = reports.map(\.rows)
         let rows = systems.map { run, place in
-            (
-                system: rowsOfRuns[run][place], store: reports[run].place,
-                run: reports[run].record.id
-            )
+            ReportContent.RunSystem(
+                rowsOfRuns[run][place], store: reports[run].place, run: reports[run].record.id,
+                experiment: reports[run].suiteCount > 1 ? reports[run].experiment?.id : nil)
         }
         let names = ReportContent.names(of: rows) { one, other in
             reports[systems[one].run].hasSameBases(
