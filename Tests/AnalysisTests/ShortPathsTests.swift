@@ -32,6 +32,20 @@ import Testing
         #expect(shortened(command) == command)
     }
 
+    @Test func namesAndPromptsStayInAPlan() {
+        let paths = ShortPaths(
+            projects: ["/scratch/project"], commands: ["sweep plan.yaml"],
+            values: ["/ours/v1", "/ours/v1/model.pt"],
+            usersTexts: ["/ours/v1", "text \"/media/logo\" /etc/a.png"])
+        let texts = #"name: /ours/v1, negative_prompt: "text \"/media/logo\" /etc/a.png""#
+        #expect(paths.message(texts + ", ckpt: /ours/v1/model.pt") == texts + ", ckpt: v1/model.pt")
+    }
+
+    @Test func aPathMayEndAMapping() {
+        let paths = ShortPaths(projects: [], commands: [], values: ["/data/a/model.pt", "/data/b/model.pt"])
+        #expect(paths.message("{ckpt: /data/a/model.pt}") == "{ckpt: a/model.pt}")
+    }
+
     @Test func aMessageKeepsTheNamesOfItsFiles() {
         let paths = ShortPaths(projects: ["/scratch/project"], commands: ["score /data/x/test /data/y/test"])
         #expect(paths.message("/data/y/test/a.mp4: no frames") == "y/test/a.mp4: no frames")

@@ -6,7 +6,7 @@ extension ReportContent {
         let settings = systems.flatMap { $0.settings ?? [] }.filter { !$0.isPrompt }.map(\.value)
         let paths = ShortPaths(
             projects: projectFolders, commands: (provenance.earlierCommands ?? []) + [provenance.command],
-            values: settings + systems.compactMap(\.folder))
+            values: settings + systems.compactMap(\.folder), usersTexts: systems.map(\.title))
         return shortening(paths)
     }
 

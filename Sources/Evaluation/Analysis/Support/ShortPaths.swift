@@ -16,6 +16,9 @@ package struct ShortPaths: Sendable {
     /// The first parts of the paths that are known to be paths, such as `scratch`. They need not exist on this machine.
     private let topFolders: Set<Substring>
 
+    /// The words of names and prompts that look like paths, such as `/media/logo`.
+    private let usersWords: Set<Substring>
+
     /// Leads from the folder in which a text is read back to the project.
     private var wayToProject = ""
 
@@ -27,7 +30,13 @@ package struct ShortPaths: Sendable {
     ///   - projects: the folders in which the commands were given.
     ///   - commands: a line for each. The files that they name are told apart.
     ///   - values: further texts that are paths, or lists of paths, if they start with a slash.
-    package init(projects: [String], commands: [String], values: [String] = []) {
+    ///   - usersTexts: names and prompts. Their words also stay as they are inside a plan or a message.
+    package init(projects: [String], commands: [String], values: [String] = [], usersTexts: [String] = []) {
+        usersWords = Set(
+            usersTexts.flatMap { text in
+                text.indices.filter { text[$0] == "/" }.map { Self.word(at: text[$0...]) }
+            })
+
         let projects = projects.filter { $0 != "/" }.uniqued()
         let words = commands.flatMap { $0.split(separator: "\n") }.flatMap { line in
             Self.arguments(of: String(line))?.filter { !$0.isPrompt }.map(\.text) ?? []
@@ -86,7 +95,9 @@ package struct ShortPaths: Sendable {
         while let slash = rest.firstIndex(of: "/") {
             result += rest[..<slash]
             rest = rest[slash...]
-            let mayStart = slash == text.startIndex || Self.openers.contains(text[text.index(before: slash)])
+            let startsWord =
+                slash == text.startIndex || Self.openers.contains(text[text.index(before: slash)])
+            let mayStart = startsWord && !usersWords.contains(Self.word(at: rest))
             let root = mayStart ? root(at: rest) : nil
             let end = rest.dropFirst(root?.path.count ?? 0).firstIndex(where: Self.closers.contains)
             let word = rest[..<(end ?? rest.endIndex)]
@@ -104,13 +115,18 @@ package struct ShortPaths: Sendable {
         return result + rest
     }
 
+    /// A brace can be part of a path, as in `{model}/*.mp4`, but also ends a mapping in YAML.
+    private static func word(at text: Substring) -> Substring {
+        text.prefix { $0 != "}" && !closers.contains($0) }
+    }
+
     private func root(at text: Substring) -> Root? {
         roots.first { root in
             guard text.hasPrefix(root.path) else { return false }
             let after = text.dropFirst(root.path.count)
             guard let next = after.first else { return true }
             let endsSentence = next == "." && after.dropFirst().first?.isWhitespace != false
-            return endsSentence || "/@:#".contains(next) || Self.closers.contains(next)
+            return endsSentence || "/@:#}".contains(next) || Self.closers.contains(next)
         }
     }
 

@@ -10,15 +10,19 @@ extension ShortPaths {
         var projects: [String] = []
         var commands: [String] = []
         var values: [String] = []
+        var usersTexts: [String] = []
         for run in runs {
             let plan = try run.record.decodedPlan()
             projects += plan.projectFolders(in: run.store)
             commands += [plan.command, try run.store.experiment(with: run.id)?.command ?? ""]
-            values += plan.systems.flatMap { $0.settings ?? [] }.filter { !$0.isPrompt }.map(\.value)
+
+            let settings = plan.systems.flatMap { $0.settings ?? [] }
+            usersTexts += plan.systems.map(\.title) + settings.filter(\.isPrompt).map(\.value)
+            values += settings.filter { !$0.isPrompt }.map(\.value)
             values += ProjectFolder.valuesInPlanFile(plan)
             values.append(URL(fileURLWithPath: run.store.path).standardizedFileURL.path.parentFolder)
         }
-        self.init(projects: projects, commands: commands, values: values)
+        self.init(projects: projects, commands: commands, values: values, usersTexts: usersTexts)
     }
 }
 
