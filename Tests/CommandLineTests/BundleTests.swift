@@ -50,6 +50,10 @@ struct BundleTests {
             #expect(FileManager.default.fileExists(atPath: recipient.project.path("got/" + path)))
         }
 
+        let worstCases = try recipient.project.text("got/tables/worst-cases.md")
+        let file = try #require(worstCases.firstMatch(of: #/[\w/]*videos/[\w/.-]+\.mp4/#))
+        #expect(FileManager.default.fileExists(atPath: recipient.project.path("got/\(file.0)")))
+
         let inputs = ["clips", "model.py", "a.pt", "b.pt"]
         let refusal = try recipient.run("reproduce got --execute", status: 65).errors
         for input in inputs {
@@ -86,12 +90,43 @@ struct BundleTests {
         try recipient.run("reproduce got --execute --no-report")
     }
 
+    @Test func namesAndPromptsThatLookLikePathsAreReproduced() throws {
+        let plan = """
+            test_sets: [{suite: demo, limit: 1}]
+            models: [{model: consisti2v, name: /ours/v1, negative_prompt: text /usr/logo}]
+            options: {steps: 1, frames: 4}
+            metrics: [flicker]
+            """
+        try sender.project.write(plan, to: "plan.yaml")
+        try sender.run("sweep plan.yaml --no-report")
+        try send("runs/plan")
+
+        #expect(try recipient.project.text("got/plan.yaml") == plan)
+        #expect(try table(of: "got", in: recipient) == table(of: "runs/plan", in: sender))
+        try recipient.run("reproduce got --execute --no-report")
+    }
+
     @Test func aBundleOfSeveralExperimentsHasAllOfThem() throws {
         for name in ["a", "b"] {
             try sender.run(Self.sweep + " --vary ckpt=\(name).pt --limit 2 --out \(name) --no-report")
         }
         try send("a b")
         #expect(try table(of: "got", in: recipient) == table(of: "a b", in: sender))
+    }
+
+    @Test func twoExperimentsOnSeveralTestSetsHaveARowEach() throws {
+        for weights in ["a.pt", "b.pt"] {
+            let plan = """
+                test_sets: [{suite: clips, limit: 2}, {suite: split.csv, limit: 2}]
+                models: [{model: model.py, name: ours, options: {ckpt: \(weights)}}]
+                metrics: [flicker]
+                """
+            try sender.project.write(plan, to: "plan.yaml")
+            try sender.run("sweep plan.yaml --no-report")
+        }
+        let page = try sender.run("report runs/plan@1 runs/plan@2 --table main").output
+        let names = page.matches(of: #/ours \((.+?)\)/#).map { String($0.1) }
+        #expect(Set(names) == ["plan@1", "plan@2"])
     }
 
     @Test func aBundleInTheRecipientsOwnFolderOfExperimentsNamesItsInputs() throws {

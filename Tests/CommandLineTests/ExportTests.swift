@@ -35,6 +35,18 @@ struct ExportTests {
         #expect(try clips.scores(in: "cloned") == clips.scores(in: "runs/clips"))
     }
 
+    @Test func thePicturesOfAnUnfinishedExportAreNoSamples() throws {
+        try clips.run(Self.sweep)
+        // This stops the export after its pictures, as a kill might.
+        try project.write("mine", to: "clips/export/details.md")
+        #expect(
+            try Tool.run(["report", "runs/clips", "--out", "clips/export"], in: project.path("")).status != 0)
+        try #require(FileManager.default.fileExists(atPath: project.path("clips/export/assets")))
+
+        try clips.run(Self.sweep + " --out again --no-report")
+        #expect(try clips.scores(in: "again") == clips.scores(in: "runs/clips"))
+    }
+
     @Test func theEndingChoosesTheFormat() throws {
         try clips.run(Self.sweep)
         for (ending, format) in ["tex": "latex", "csv": "csv", "json": "json", "html": "html"] {
@@ -53,6 +65,12 @@ struct ExportTests {
         try project.write("", to: "folder.tex/notes.txt")
         try clips.run("report runs/clips --table main --out folder.tex")
         #expect(try project.text("folder.tex/main.md").contains("| "))
+    }
+
+    @Test func quotationMarksOpenAndCloseInLaTeX() throws {
+        try clips.run(Self.sweep + " --no-report")
+        let table = try clips.run(#"report runs/clips --table main --formats latex --caption "Wet""#).output
+        #expect(table.contains("``Wet''"))
     }
 
     @Test func noExportHasAPathOfTheMachine() throws {

@@ -237,9 +237,8 @@ extension ReportFolder {
         try requireFree([path])
         try setAsideIfEdited(path)
 
-        // The file is recorded first, so that it is still ours if the process is killed.
         let pending = expected.map { [hash(of: path), $0].compactMap(\.self) }
-        try append(Entry(path: path, group: group, pending: pending, origin: origin))
+        try openJournal().append(Entry(path: path, group: group, pending: pending, origin: origin))
         try Self.translating(file(path)) {
             try FileManager.default.createDirectory(
                 at: file(path).deletingLastPathComponent(), withIntermediateDirectories: true)
@@ -328,19 +327,14 @@ extension ReportFolder {
         return parent.hasPrefix(url.resolvingSymlinksInPath().path + "/")
     }
 
-    private func append(_ entry: Entry) throws {
-        let record = file(recordName)
+    /// Starts an update, so that files can be recorded before they are written.
+    package func openJournal() throws -> ReportJournal {
         if header.subject != nil || !exists(recordName) {
             // Until the update has ended, the folder shows neither the old results nor the new ones.
             header.subject = nil
             try save()
         }
-        try Self.translating(record) {
-            let handle = try FileHandle(forWritingTo: record)
-            try handle.seekToEnd()
-            try handle.write(contentsOf: Data(("\n" + CanonicalJSON.text(entry)).utf8))
-            try handle.close()
-        }
+        return ReportJournal(record: file(recordName))
     }
 
     private func save() throws {

@@ -97,6 +97,21 @@ struct GalleryFiles {
         return exists(try bundled(URL(fileURLWithPath: original), as: name)) ? name : nil
     }
 
+    /// Makes the content name the bundle's copies of the videos, instead of files that its recipient lacks.
+    func nameCopies(in content: inout ReportContent) throws {
+        var copies: [String: String] = [:]
+        for file in report.units.compactMap(\.file) {
+            copies[report.inProject(file.path)] = try location(of: file)
+        }
+
+        for system in report.plan.systems.map(\.id) {
+            for (index, video) in content.storedVideos[system, default: []].enumerated() {
+                guard let copy = video.path.flatMap({ copies[$0] }) else { continue }
+                content.storedVideos[system]?[index].path = copy
+            }
+        }
+    }
+
     /// A bundle of a damaged folder may have another video under the usual name. That file is neither shown nor replaced.
     private static func freeCopyName(of file: VideoFile, in folder: URL) -> String {
         let name = copyName(of: file)
@@ -112,6 +127,7 @@ struct GalleryFiles {
         guard !exists(copy) || isLink, exists(original), copy != original else {
             return exists(copy) ? copy : original
         }
+        try source.journal?.announce(picture: name)
         try RunnerError.makeFolder(copy.path.parentFolder)
         do {
             // A link that an earlier bundle has left may lead nowhere.

@@ -5,6 +5,7 @@ import Foundation
 import Hashing
 import Media
 import Planning
+import Reports
 import Store
 import Tensor
 
@@ -14,6 +15,8 @@ struct PictureSource {
     let runs: [(report: StoredRun, home: URL)]
     /// The folder of the report.
     let folder: URL
+    /// Records each picture before it is written; nil while the folder's report is not being updated.
+    var journal: ReportJournal?
     private var videos: [ReportContent.VideoKey: ShownVideo] = [:]
     private let videosBySample: [String: [ShownVideo]]
 
@@ -45,6 +48,7 @@ struct PictureSource {
     func provide(_ name: String, draw: (_ path: String) throws -> Void) throws {
         let path = folder.appendingPathComponent(name).path
         guard PathKind(at: path) != .file else { return }
+        try journal?.announce(picture: name)
         try RunnerError.makeFolder(path.parentFolder)
         guard let earlier = find(name).flatMap(FileManager.default.contents) else { return try draw(path) }
         try PartialFile.translating(MediaError.init) { try PartialFile.write(earlier, to: path) }

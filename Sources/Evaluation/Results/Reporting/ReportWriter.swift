@@ -54,8 +54,7 @@ package struct ReportWriter {
         for index in runs.indices {
             if let warning = try runs[index].report.forgetOverwrittenFiles() { note("warning: \(warning)") }
         }
-        let pictures = try PictureSource(runs, folder: url, inputs: inputs)
-        let galleries = runs.map { GalleryFiles(report: $0.report, source: pictures, bundles: bundles) }
+        var pictures = try PictureSource(runs, folder: url, inputs: inputs)
 
         // Writing some formats of the same results again leaves the folder up to date.
         let shown =
@@ -65,7 +64,13 @@ package struct ReportWriter {
         return try ReportFolder.update(url, replacing: replacedGroups, subject: subject, note: note) {
             folder in
             folder.source = source
+            pictures.journal = try folder.openJournal()
+            let galleries = runs.map { GalleryFiles(report: $0.report, source: pictures, bundles: bundles) }
+
             var content = joined.content
+            if bundles, formats.contains(.html) {
+                for files in galleries { try files.nameCopies(in: &content) }
+            }
             if runs.count == 1 {
                 content.pictures = try contactSheets(galleries[0], home: runs[0].home, inputs)
             }

@@ -73,7 +73,7 @@ extension StoredRun {
         return basis
     }
 
-    private func inProject(_ path: String) -> String {
+    func inProject(_ path: String) -> String {
         plan.directory.map { String(path.trimmingPrefix($0 + "/")) } ?? path
     }
 
