@@ -47,6 +47,19 @@ struct ClipCaveatTests {
         #expect(try caveats(after: run).contains(.found(.assumedCut)))
     }
 
+    @Test func aCutIsNotMentionedIfItsMetricsLackWeights() throws {
+        try model.write((0..<16).map { scenes[0].frame(3 * $0) }, to: "real/\(scenes[0].id).mkv")
+        try model.writeScript(declaring: "frame_stride=3, frames=16")
+        for (weights, isMentioned) in [("demo", true), ("official", false)] {
+            let command =
+                "run real --generator model.py --metrics flicker,fid --offline --weights \(weights) --out \(weights)"
+            let result = try Tool.run(
+                command.split(separator: " ").map(String.init), in: model.project.path(""))
+            #expect(result.output.contains("Temporal flickering"))
+            #expect((result.output + result.errors).contains("--reference-stride") == isMentioned)
+        }
+    }
+
     @Test func equalNamesAloneLinkNoReference() throws {
         for scene in scenes {
             let frames = (0..<scene.length).map { scene.frame($0).pixels.map { 255 - $0 } }

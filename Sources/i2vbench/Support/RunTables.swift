@@ -94,13 +94,19 @@ struct RunTables {
     }
 
     private func notes(isDetailed: Bool) -> [Notice] {
-        let shown = content.typedNotes.filter {
-            isDetailed || $0.fact != nil || content.omissions.contains($0.text ?? "")
+        let shown = content.typedNotes.filter { note in
+            isDetailed || note.fact.map(changesNumbers) == true || content.omissions.contains(note.text ?? "")
         }
         var notes = shown.texts.map { Notice(note: $0).prefixed("note: ") }
         notes += unavailable + skips
         if let pending { notes.append(Notice(pending)) }
         return notes + failures.map { Notice($0) }
+    }
+
+    /// False if all metrics that a fact is about lack their weights.
+    private func changesNumbers(_ fact: ScoreFact) -> Bool {
+        let affected = content.metrics.filter { fact.metrics?.contains($0.id) ?? true }
+        return affected.isEmpty || affected.contains { $0.unavailable == nil }
     }
 
     /// A line for each reason, with the metrics that it holds for and the first videos.
