@@ -47,11 +47,10 @@ extension ReportContent {
                 Set(places.map { folders[$0].suffix(length) }).count == places.count
             }
             let needsStore = Set(places.map { rows[$0].run }).count < places.count
+            let haveOneStore = Set(places.map { rows[$0].store }).count == 1
             for place in places {
                 // A model has one row, whatever runs its test sets have.
-                if enough == nil, let experiment = rows[place].experiment,
-                    Set(places.map { rows[$0].store }).count == 1
-                {
+                if enough == nil, haveOneStore, let experiment = rows[place].experiment {
                     names[place] = "\(name) (\(rows[place].store.fileName)@\(experiment))"
                     continue
                 }

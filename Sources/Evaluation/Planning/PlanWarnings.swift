@@ -36,9 +36,9 @@ package struct PlanWarnings {
     /// Empty if nothing reads the reference clips, because all their metrics lack weights.
     private var cutWarnings: [String] {
         let readers = plan.metrics.filter(\.readsReferences)
-        let lackWeights = readers.allSatisfy { $0.unavailable != nil && !awaited.contains($0.id) }
+        let areUnread = !readers.isEmpty && readers.allSatisfy(lacksWeights)
         let areScored = plan.systems.contains { $0.kind == .reference }
-        return !readers.isEmpty && lackWeights && !areScored ? [] : resolved.cutWarnings
+        return areUnread && !areScored ? [] : resolved.cutWarnings
     }
 
     private var ignoredGroups: [String] {
@@ -76,12 +76,14 @@ package struct PlanWarnings {
         plan.metrics.filter { plan.findings.defaultMetrics?.leftOut.contains($0.id) != true }
     }
 
-    private var computed: [MetricInfo] {
-        metrics.filter { $0.unavailable == nil || awaited.contains($0.id) }
+    private func lacksWeights(_ metric: MetricInfo) -> Bool {
+        metric.unavailable != nil && !awaited.contains(metric.id)
     }
 
+    private var computed: [MetricInfo] { metrics.filter { !lacksWeights($0) } }
+
     private var missingWeights: [Notice] {
-        let absent = metrics.filter { $0.unavailable != nil && !awaited.contains($0.id) }
+        let absent = metrics.filter(lacksWeights)
         let misfits = absent.compactMap { metric -> Problem? in
             guard let gap = metric.unavailable, gap.cause == .otherWeights else { return nil }
             return Problem(metric: metric.id, text: "will not be computed: \(gap.reason) \(gap.remedy)")

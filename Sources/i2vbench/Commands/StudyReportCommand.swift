@@ -66,7 +66,7 @@ extension StudyCommand {
                 let pages = ReportPages(try Report(content))
                 let document = SweepDocument(
                     title: source.name, command: content.provenance.command,
-                    [SweepDocument.Suite(source.name, pages)], paperTables: [:])
+                    [SweepDocument.Suite(source.name, pages)])
                 var target = ReportFile(file, givenAs: out, by: "i2vbench study report")
                 if json { target.announce = printToStandardError }
                 return try target.write(document, suites: [pages], reports: [source.name: joined])

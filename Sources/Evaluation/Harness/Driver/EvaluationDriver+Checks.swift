@@ -145,8 +145,8 @@ extension EvaluationDriver {
                 $0.id == check.answer.id && $0.weights == check.hashes && $0.verdict != .notChecked
             }
             if let known = ofShards ?? checker.cached(check.answer, weights: check.hashes) { return known }
-            let isExpectedToPass = check.isOfOfficialWeights || weightChoice(for: check) != nil
-            guard check.answer.isQuick, isExpectedToPass else { return nil }
+            guard check.answer.isQuick else { return nil }
+            guard check.isOfOfficialWeights || weightChoice(for: check) != nil else { return nil }
             var result = checker.blank(check.answer, weights: check.hashes)
             result.reason = "i2vbench weights check had not run it on this device"
             return result
