@@ -14,6 +14,7 @@ enum Migrations {
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
         ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
         ("16-factors", factors), ("17-sources", sources), ("18-analysis", analysis), ("19-origins", origins),
+        ("20-means", means),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -54,6 +55,9 @@ extension Migrations {
 
     /// No table changes. The views that are made anew know the factors of finished videos, and the baseline.
     static let factors = ""
+
+    /// No table changes. The views that are made anew have the means of the reports.
+    static let means = ""
 
     /// What made a number, what files were like, and results of ended runs that stay as they are.
     static let history = """

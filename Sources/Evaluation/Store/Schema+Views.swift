@@ -179,25 +179,7 @@ extension Schema {
         LEFT JOIN run_score ON run_score.video = video.id AND run_score.run = shown.run AND run_score.metric = shown.metric
         LEFT JOIN score ON score.id = run_score.score;
 
-        -- One row for each variant and metric that has a value: the mean over videos, or the value of a distribution metric.
-        CREATE VIEW IF NOT EXISTS summary_values AS
-        WITH shown AS MATERIALIZED (
-            SELECT * FROM runs JOIN variants USING (run) JOIN metrics USING (run)
-        ), found AS (
-            SELECT run, variant, metric, count(value) AS count, avg(value) AS value FROM video_scores
-            WHERE status = 'finished' GROUP BY run, variant, metric
-            UNION ALL
-            SELECT shown.run, shown.variant, shown.metric, count, value FROM shown
-            JOIN set_score ON (set_score.run, set_score.variant, set_score.metric) = (shown.run, shown.position, shown.metric)
-            WHERE is_distribution AND carried_from IS NULL
-            UNION ALL
-            SELECT shown.run, shown.variant, shown.metric, json_extract(entry.value, '$.count'), json_extract(entry.value, '$.value')
-            FROM shown JOIN carried_metric USING (run, metric), json_each(carried_metric.details, '$.sets') AS entry
-            WHERE carried_from IS NOT NULL AND json_extract(entry.value, '$.system') = shown.position
-        )
-        SELECT run, suite, variant, short_name, frameinit, tcond, scond, metric, value, count, scale, direction,
-            is_distribution, metric_weights, generator_weights, carried_from
-        FROM found JOIN shown USING (run, variant, metric);
+        \(summaryView)
 
         CREATE VIEW IF NOT EXISTS current_scores AS
         SELECT * FROM video_scores WHERE run IN (SELECT run FROM runs WHERE is_current);

@@ -1,0 +1,67 @@
+extension Schema {
+    /// The means of a report, also while a run is going on. They follow `CommonSamples` of `Analysis`.
+    static let summaryView = """
+        -- One row for each variant and metric that has a value: the mean over videos, or the value of a distribution metric.
+        -- Ranked variants are averaged over the samples that they all have.
+        CREATE VIEW IF NOT EXISTS summary_values AS
+        WITH shown AS MATERIALIZED (
+            SELECT * FROM runs JOIN variants USING (run) JOIN metrics USING (run)
+        ), competing AS MATERIALIZED (
+            SELECT variant.run, label AS variant FROM run, json_each(plan, '$.variants') AS entry
+            JOIN variant ON (variant.run, variant.position) = (run.id, entry.key)
+            WHERE json_extract(plan, '$.stopping') IS NULL AND NOT coalesce(json_extract(entry.value, '$.isControl'), 0)
+                AND NOT coalesce(json_extract(entry.value, '$.isReal'), 0)
+        ), scored AS MATERIALIZED (
+            SELECT run, metric, variant, sample, count(value) AS count, sum(value) AS total FROM video_scores
+            WHERE status = 'finished' GROUP BY run, metric, variant, sample
+        ), candidates AS MATERIALIZED (
+            SELECT run, metric, variant, sample FROM scored JOIN competing USING (run, variant)
+        ), \(withoutShortVariants("candidates", as: "remaining")), \(withoutShortVariants("remaining", as: "ranked")),
+        ranked_variants AS MATERIALIZED (
+            SELECT run, metric, variant, count(*) OVER (PARTITION BY run, metric) AS variants
+            FROM ranked GROUP BY run, metric, variant
+        ), common AS MATERIALIZED (
+            SELECT run, metric, sample FROM ranked JOIN ranked_variants USING (run, metric, variant)
+            GROUP BY run, metric, sample HAVING count(*) = max(variants)
+        ), limited AS MATERIALIZED (
+            SELECT run, metric, variant FROM ranked_variants WHERE (run, metric) IN (SELECT run, metric FROM common)
+        ), found AS (
+            SELECT run, variant, metric, sum(count) AS count, sum(total) / sum(count) AS value FROM scored
+            LEFT JOIN limited USING (run, metric, variant) LEFT JOIN common USING (run, metric, sample)
+            WHERE limited.run IS NULL OR common.run IS NOT NULL
+            GROUP BY run, variant, metric
+            UNION ALL
+            SELECT shown.run, shown.variant, shown.metric, coalesce(json_extract(details, '$.compared.count'), count),
+                coalesce(json_extract(details, '$.compared.value'), value)
+            FROM shown
+            JOIN set_score ON (set_score.run, set_score.variant, set_score.metric) = (shown.run, shown.position, shown.metric)
+            WHERE is_distribution AND carried_from IS NULL
+            UNION ALL
+            SELECT shown.run, shown.variant, shown.metric, json_extract(entry.value, '$.count'), json_extract(entry.value, '$.value')
+            FROM shown JOIN carried_metric USING (run, metric), json_each(carried_metric.details, '$.sets') AS entry
+            WHERE carried_from IS NOT NULL AND json_extract(entry.value, '$.system') = shown.position
+        )
+        SELECT run, suite, variant, short_name, frameinit, tcond, scond, metric, value, count, scale, direction,
+            is_distribution, metric_weights, generator_weights, carried_from
+        FROM found JOIN shown USING (run, variant, metric);
+        """
+
+    /// Keeps the rows of the variants that have nine tenths of the expected samples, which are those of at least half of the variants.
+    /// Without the others, more samples may be expected, so it is applied twice.
+    private static func withoutShortVariants(_ source: String, as name: String) -> String {
+        """
+        \(name)_sizes AS MATERIALIZED (
+            SELECT run, metric, count(DISTINCT variant) AS variants FROM \(source) GROUP BY run, metric
+        ), \(name)_expected AS MATERIALIZED (
+            SELECT run, metric, sample, count(*) OVER (PARTITION BY run, metric) AS samples
+            FROM \(source) JOIN \(name)_sizes USING (run, metric)
+            GROUP BY run, metric, sample HAVING 2 * count(*) >= max(variants)
+        ), \(name)_complete AS MATERIALIZED (
+            SELECT run, metric, variant FROM \(source) JOIN \(name)_expected USING (run, metric, sample)
+            GROUP BY run, metric, variant HAVING 10 * (max(samples) - count(*)) <= max(samples)
+        ), \(name) AS MATERIALIZED (
+            SELECT run, metric, variant, sample FROM \(source) JOIN \(name)_complete USING (run, metric, variant)
+        )
+        """
+    }
+}
