@@ -258,7 +258,7 @@ let package = Package(
             exclude: [
                 "broken_models.py", "compare_builds.py", "compare_engines.py", "compare_estimates.py",
                 "compare_loop.py", "compare_score.py",
-                "compare_torch.py", "detect_events.py", "host_work", "requirements.txt",
+                "compare_torch.py", "defect_effects.py", "detect_events.py", "host_work", "requirements.txt",
                 "requirements-engines.txt",
                 "requirements-libraries.txt", "sleeping_model.py", "torch_reference",
                 "README.md", "Calibration/README.md",
