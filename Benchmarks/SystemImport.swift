@@ -76,7 +76,7 @@ package struct SystemImport: Sendable {
             videos: results.compactMap { try? $0.get() })
         let failed = Set(unusable.map(\.file))
         let wrongStarts = starts.findings[name, default: []].filter { !failed.contains($0.row.video) }
-        system.warning = starts.warning(about: name)
+        system.warning = starts.wrongStarts(of: name)?.warning
         try system.write(to: file)
         return Outcome(
             system: system, file: file, match: match, unusable: unusable, wrongStarts: wrongStarts,

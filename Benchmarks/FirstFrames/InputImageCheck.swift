@@ -201,8 +201,8 @@ package struct InputImageCheck {
             + "does not resemble the input image; isim_first measures that"
     }
 
-    /// One sentence for the report of every run that uses these videos; nil if none is known to be wrong.
-    package func warning(about model: String) -> String? {
+    /// nil if no video of the model is known to be wrong.
+    package func wrongStarts(of model: String) -> WrongStarts? {
         let videos = check.table.rows.count { $0.model == model && $0.hasSample }
         let wrong = findings[model, default: []].filter {
             switch $0.start {
@@ -211,9 +211,11 @@ package struct InputImageCheck {
             }
         }
         guard let first = wrong.first else { return nil }
-        return "\(wrong.count) of \(CountText.text(videos, "video")) of \(model) "
-            + "\(wrong.count == 1 ? "does not start from its input image" : "do not start from their input images"), "
-            + "so the scores are not comparable (\(first.row.video.fileName): \(first.reason)). Generate from the "
+        let warning =
+            "\(wrong.count) of \(CountText.text(videos, "video")) of \(model) "
+            + "\(wrong.count == 1 ? "does not start from its input image" : "do not start from their input images") "
+            + "(\(first.row.video.fileName): \(first.reason)). Generate from the "
             + "images that `i2vbench suite export` writes, and name each video after its image."
+        return WrongStarts(samples: wrong.map(\.row.sample.id).uniqued(), warning: warning)
     }
 }

@@ -282,16 +282,24 @@ package struct TableCheck {
         return text + parts.joined(separator: "; ") + ". " + use(try correction.writeCorrection(into: folder))
     }
 
-    /// One sentence for the report about the links of a model that its frames contradict; nil if there are none.
+    /// The videos of a model whose links their frames contradict; nil if there are none.
     ///
     /// - Parameter includesGuesses: false if no result depends on the guessed links.
-    package func warning(about model: String, includesGuesses: Bool) -> String? {
+    package func wrongStarts(of model: String, includesGuesses: Bool) -> WrongStarts? {
         let contradicted = faults.filter { $0.expected != nil && (includesGuesses || !$0.isGuess) }
         let own = contradicted.filter { $0.row.model == model }.uniqued(by: \.row.video)
         guard let first = own.first else { return nil }
-        return
+        let warning =
             "\(own.count) of \(CountText.text(table.rows.count { $0.model == model }, "video")) of \(model) "
-            + "\(own.count == 1 ? "shows" : "show") another sample in the first frame, so the scores are not comparable "
+            + "\(own.count == 1 ? "shows" : "show") another sample in the first frame "
             + "(\(first.text)). Correct the names or the manifest."
+        return WrongStarts(samples: own.map(\.row.sample.id).uniqued(), warning: warning)
     }
+}
+
+/// The videos of a model that do not start from the input images of their samples.
+package struct WrongStarts: Sendable {
+    package var samples: [String]
+    /// For the report of every run that uses these videos.
+    package var warning: String
 }

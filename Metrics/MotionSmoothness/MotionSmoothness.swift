@@ -16,7 +16,9 @@ public struct MotionSmoothness: PerVideoMetric {
         direction: .higher,
         features: [.amtMidpoints],
         source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench motion_smoothness"
-    ).withTraits(margin: .points(0.2), shortTitle: "Smooth.", rewards: [.staticVideos]).withCurve(
+    ).withTraits(
+        margin: .points(0.2), shortTitle: "Smooth.", rewards: [.staticVideos], quantity: .pixelChange
+    ).withCurve(
         FrameCurve("pair_mae", isPixelError: true), over: .oddFrames)
 
     public func demands(framesPerSecond: Double) -> MetricDemands {

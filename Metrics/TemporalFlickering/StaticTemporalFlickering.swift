@@ -15,8 +15,11 @@ package struct StaticTemporalFlickering: PerVideoMetric {
         title: "Temporal flickering, static clips",
         range: 0...1, direction: .higher, features: [.pairMAE, .raftStillness],
         source: "VBench temporal_flickering with static_filter"
-    ).withTraits(margin: .points(0.4), shortTitle: "Flicker, static clips", rewards: [.staticVideos])
-        .withCurve(TemporalFlickering.curve, over: .pairs)
+    ).withTraits(
+        margin: .points(0.4), shortTitle: "Flicker, static clips", rewards: [.staticVideos],
+        quantity: .pixelChange
+    )
+    .withCurve(TemporalFlickering.curve, over: .pairs)
 
     /// What a static clip of some size and length may show.
     struct Limits {

@@ -16,7 +16,9 @@ public struct TemporalFlickering: PerVideoMetric {
         id: "temporal_flickering", version: 1, family: .motion, title: "Temporal flickering", range: 0...1,
         direction: .higher,
         features: [.pairMAE], source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench temporal_flickering"
-    ).withTraits(margin: .points(0.4), shortTitle: "Flicker", rewards: [.staticVideos]).withCurve(
+    ).withTraits(
+        margin: .points(0.4), shortTitle: "Flicker", rewards: [.staticVideos], quantity: .pixelChange
+    ).withCurve(
         TemporalFlickering.curve, over: .pairs)
 
     public var extractors: [ExtractorRegistration] { [.pixels] }

@@ -138,7 +138,7 @@ public struct Table: Sendable, Equatable {
 
     let names: Names
     var csvAdditions: CSVAdditions?
-    /// Replace the rows in the CSV file, which has no marks and keeps the verdicts of ``Comparisons``.
+    /// Replace the rows in the CSV file, which has no marks.
     var csvRows: [[Cell]]?
     /// Those of `csvRows`, if they are others.
     var csvColumns: [Column]?
@@ -226,15 +226,6 @@ extension Table {
         csvRows = csvRows ?? rows
         columns.remove(at: column)
         for row in rows.indices { rows[row].remove(at: column) }
-    }
-
-    /// Gives the CSV file the released verdicts, and after them the cells of the page.
-    mutating func setReleasedRows(_ released: [[Cell]], verdictsIn places: [Int]) {
-        csvRows = released
-        var additions = csvAdditions ?? CSVAdditions(titles: [], cells: rows.map { _ in [] })
-        additions.titles += places.map { "\(columns[$0].title) (report)" }
-        for (index, row) in rows.enumerated() { additions.cells[index] += places.map { row[$0].csvText } }
-        csvAdditions = additions
     }
 
     mutating func add(notes sentences: [String]) {

@@ -3,10 +3,15 @@ import Analysis
 /// The words for caveats, in all tables and captions.
 struct CaveatText {
     private let context: ReportContext
+    private let isFinding: Bool
 
-    static let rankingRule = "Only models with the same test set, protocol and kind of weights are ranked."
+    static let rankingRule = "Only models with the same test set and protocol are ranked."
 
-    init(_ context: ReportContext) { self.context = context }
+    /// - Parameter isFinding: true for a finding, which names the options that would give a verdict.
+    init(_ context: ReportContext, isFinding: Bool = false) {
+        self.context = context
+        self.isFinding = isFinding
+    }
 
     func sentences(_ caveats: [Caveat]) -> [String] {
         caveats.grouped(by: Self.topic).map { sentence($0).withSingleFullStops }
@@ -15,8 +20,8 @@ struct CaveatText {
     /// Caveats with the same topic share a sentence.
     private static func topic(of caveat: Caveat) -> [AnyHashable] {
         switch caveat.kind {
-        case .defect(let defect): [defect.subject, defect.disqualifies]
-        case .unlike(let difference): [difference.kind]
+        case .defect(let defect): [defect.subject]
+        case .doubt: ["doubts"]
         case .failed: [caveat.kind, caveat.variants]
         case .unequalSets: ["sets"]
         case .cropped: ["crops"]
@@ -39,20 +44,14 @@ struct CaveatText {
         case .found(let fact):
             let variants = alike.flatMap(\.variants).uniqued()
             let others = context.content.systems.filter { $0.competes && !variants.contains($0.id) }
-            let namesVariants = !variants.isEmpty && (!others.isEmpty || fact == .wrongStart)
+            let namesVariants =
+                !variants.isEmpty && (!others.isEmpty || fact.makesScoresDoubtful)
+                && variants != [System.unnamed]
             let text = fact.text(owners: namesVariants ? " of \(list(variants.map(name)))" : "")
             return alike[0].metric == nil ? "\(text.withCapital)." : "\(metrics.withCapital): \(text)."
-        case .storedDifferently(let own, let theirs):
-            return
-                "The videos are stored differently (\(list(alike[0].variants.map(name))): \(own.rawValue); "
-                + "\(list(alike[0].others.map(name))): \(theirs.rawValue)), which can affect every metric."
-        case .unlike(let first):
-            var differences: [BasisDifference] = []
-            for case .unlike(let difference) in kinds { differences.append(difference) }
-            let values = BasisDifference.values(of: differences).map { " (\($0))" } ?? ""
-            // The readers of a paper have not seen the report, which says what bars are.
-            let title = first.kind == .bars ? "letterbox bars" : first.kind.title
-            return "The \(context.noun)s differ in \(title)\(values), which can affect \(metrics)."
+        case .doubt:
+            return Doubt.entries(of: alike, in: context.content).sentences(withAdvice: isFinding).joined(
+                separator: " ")
         case .unequalSets:
             var sizes: Set<Int> = []
             for case .unequalSets(let pair) in kinds { sizes.formUnion(pair) }
@@ -99,12 +98,7 @@ struct CaveatText {
             let bound = defect.isLowerBound ? "at least " : ""
             owners.append("\(name(defect.variant)) (\(bound)\(defect.affected) of \(defect.inspected))")
         }
-        let fact = "\(first.subject): \(list(owners))."
-        let rewarding = Phrase.names(metrics(of: alike).filter(first.isRewarded))
-        if rewarding.isEmpty { return fact }
-        guard first.disqualifies else { return "\(fact) That can flatter \(rewarding)." }
-        return
-            "\(fact) That can flatter \(rewarding), where \(owners.count == 1 ? "it is" : "they are") not ranked."
+        return "\(first.subject): \(list(owners))."
     }
 
     private func unranked(_ alike: [Caveat]) -> String {

@@ -296,30 +296,6 @@ extension ReportContext {
 // MARK: - Differences
 
 extension ReportContext {
-    /// Chooses the test that a cell shows, given the one of ``Comparisons``.
-    typealias Judge = (Assessment, VariantContrast, MetricInfo) -> Assessment
-
-    /// A table with the verdicts of the first page. Programs read its CSV file, which keeps those of ``Comparisons``.
-    func tested(_ make: (Judge) -> Table?) -> Table? {
-        guard var table = make(withPageVerdict), let released = make({ own, _, _ in own.forCSV }) else {
-            return nil
-        }
-        table.setReleasedRows(
-            released.rows,
-            verdictsIn: table.columns.indices.filter { table.columns[$0].alignment == .trailing })
-        return table
-    }
-
-    private func withPageVerdict(_ own: Assessment, _ contrast: VariantContrast, _ metric: MetricInfo)
-        -> Assessment
-    {
-        report.test(contrast, metric)?.completed(by: own) ?? own
-    }
-
-    func rewardsDefect(_ metric: MetricInfo, of systems: [String]) -> Bool {
-        systems.contains { aggregates.isDisqualified($0, in: metric) }
-    }
-
     /// A difference with its interval, in bold if its verdict is a difference. Untested differences have no interval.
     func differenceCell(
         _ assessment: Assessment, of metric: MetricInfo, between systems: [String], remark: String
@@ -328,10 +304,7 @@ extension ReportContext {
     {
         let signed = NumberFormat.signed(assessment.difference, of: metric)
         var cell = Table.Cell(
-            [
-                assessment.verdict.isDifference && !rewardsDefect(metric, of: systems)
-                    ? .strong(signed) : .text(signed)
-            ], suffix: remark,
+            [assessment.verdict.isDifference ? .strong(signed) : .text(signed)], suffix: remark,
             weights: content.systems.filter { systems.contains($0.id) }.map(\.weights) + [metric.weights])
         if report.style.hasIntervals, assessment.isTested, let interval = assessment.interval {
             cell.remarks.margin = Table.Margin(interval, around: assessment.difference, of: metric)

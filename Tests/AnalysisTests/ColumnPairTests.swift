@@ -40,11 +40,13 @@ struct ColumnPairTests {
         -> RegressionGate
     {
         RegressionGate(
-            try RunComparison(Report(new), with: Report(old), allowed: #require(Allowances(allowed))))
+            try RunComparison(Report(new), with: Report(old), allowed: Allowances(allowed)))
     }
 
-    @Test(arguments: BasisDifference.Kind.allCases)
-    func everyDifferenceIsNamedAndKeepsTheGateUndecided(_ kind: BasisDifference.Kind) throws {
+    @Test(arguments: [
+        BasisDifference.Kind.version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut,
+    ])
+    func everyDifferenceInScoringIsNamedAndKeepsTheGateUndecided(_ kind: BasisDifference.Kind) throws {
         let new = changed(run("new"), in: kind, to: 2)
         let old = changed(run("old"), in: kind, to: 3)
         let found = try gate(new, old)
@@ -64,54 +66,27 @@ struct ColumnPairTests {
         #expect(try gate(new, run("old")).outcome == .passed)
         let joined = try Report(#require(try ReportContent.joined([new, old])))
         let differences = joined.grid.caveats().compactMap { caveat -> BasisDifference.Kind? in
-            if case .unlike(let difference) = caveat.kind { difference.kind } else { nil }
+            if case .doubt(let doubt) = caveat.kind { doubt.difference.kind } else { nil }
         }
         #expect(differences == [kind])
     }
 
-    @Test func barsDifferFromFivePercentOfTheFrame() throws {
-        func outcome(_ percent: Int) throws -> RegressionGate.Outcome {
-            var new = run("new")
-            for index in new.scores.indices { new.scores[index].basis = ScoreBasis([.bars: "\(percent)"]) }
-            return try gate(new, changed(run("old"), in: .bars, to: 4)).outcome
-        }
-        #expect(try outcome(44) == .passed)
-        #expect(try outcome(45) == .undecided)
-    }
-
-    @Test func aDetectedSizeMayBeOffByAFewPixels() {
-        func differ(_ size: String, isDetected: Bool) -> Bool {
-            var basis = ScoreBasis([.size: size])
-            basis.isSizeDetected = isDetected
-            return ColumnPair.differInFormat([basis, ScoreBasis([.size: "96×56"])])
-        }
-        #expect(!differ("96×58", isDetected: true))
-        #expect(differ("96×58", isDetected: false))
-        #expect(differ("96×56, 96×96", isDetected: true))
-    }
-
     @Test func videosAreComparedOnTheSamplesThatBothHave() throws {
-        func content(_ name: String, _ files: [String], size: String = "64×64", rate: String = "30")
-            -> ReportContent
-        {
+        func content(_ name: String, _ files: [String]) -> ReportContent {
             var content = run(name)
             content.storedVideos[name] = files.enumerated().map {
-                .init(sample: "s\($0)", contents: $1, format: ScoreBasis([.size: size, .rate: rate]))
+                .init(sample: "s\($0)", contents: $1)
             }
             return content
         }
         let runs = [
             content("base", ["a", "b", "c"]), content("copy", ["a", "b"]), content("empty", []),
-            content("ntsc", ["a", "x"], rate: "29.97"), content("small", ["y"], size: "16×16", rate: "8"),
+            content("other", ["a", "x"]),
         ]
         let joined = try #require(try ReportContent.joined(runs))
         #expect(joined.haveIdenticalVideos("copy", "base"))
-        #expect(!joined.haveIdenticalVideos("ntsc", "base"))
+        #expect(!joined.haveIdenticalVideos("other", "base"))
         #expect(!joined.haveIdenticalVideos("empty", "base"))
-        #expect(ColumnPair.formatText("ntsc", "base", in: joined) == nil)
-        #expect(
-            ColumnPair.formatText("small", "base", in: joined)
-                == "frame size 16×16 against 64×64 and frame rate 8 against 30 fps")
     }
 
     /// Without a correction, an equally good model fails in about 18 % of the runs with eight metrics.
@@ -131,12 +106,10 @@ struct ColumnPairTests {
 
     @Test func failingIsCorrectedOverSuites() throws {
         // Seven samples of one sign have p = 1/64.
-        let worse = try gate(run("new", samples: 7) { 0.4 + 0.011 * Double($1) }, run("old", samples: 7))
-        #expect(worse.outcome == .failed)
-        let parts = (0..<4).map {
-            SuiteComparisons.Part(suite: "\($0)", comparison: worse.comparison, gate: worse)
-        }
-        #expect(SuiteComparisons(parts, gaps: []).outcome == .undecided)
+        var worse = run("new", samples: 7) { 0.4 + 0.011 * Double($1) }
+        #expect(try gate(worse, run("old", samples: 7)).outcome == .failed)
+        worse.provenance.suiteCount = 4
+        #expect(try gate(worse, run("old", samples: 7)).outcome == .undecided)
     }
 
     @Test func everyBuiltInMarginIsInTheUnitsOfTheTables() throws {
@@ -148,10 +121,7 @@ struct ColumnPairTests {
         }
         content.metrics = [VerdictContent.metric("temporal_flickering")]
         old.metrics = content.metrics
-        let standard = try RunComparison(Report(content), with: Report(old))
-        #expect(standard.findings[0].verdict == .equivalent)
-        #expect(standard.pageTest(of: standard.findings[0]).verdict == .worse)
-        let automatic = try RunComparison(Report(content), with: Report(old), margins: Margins("auto"))
+        let automatic = try RunComparison(Report(content), with: Report(old))
         #expect(automatic.findings[0].margin == 0.004)
         #expect(automatic.findings[0].verdict == .worse)
     }

@@ -106,10 +106,15 @@ struct ClipCaveatTests {
             "suites: [real]\nsystems: [consisti2v, perfect/]\noptions: {steps: 1, frames: 4}", to: "plan.yaml"
         )
         let sweep = "sweep plan.yaml --metrics flicker --weights demo --limit 1"
-        let caveat = Caveat.Kind.storedDifferently(.compressed, .lossless)
-        #expect(try caveats(after: sweep).contains(caveat))
-        #expect(try model.results("\(sweep) --out runs/out").hasNote("--lossless"))
-        #expect(try !caveats(after: "\(sweep) --lossless").contains(caveat))
+        func isWithheld(after command: String) throws -> Bool {
+            try caveats(after: command).contains { caveat in
+                if case .doubt(let doubt) = caveat { doubt.difference.kind == .compression } else { false }
+            }
+        }
+        let preview = try model.project.run("\(sweep) --dry-run".components(separatedBy: " "))
+        #expect(preview.output.contains("--lossless"))
+        #expect(try isWithheld(after: sweep))
+        #expect(try !isWithheld(after: "\(sweep) --lossless"))
     }
 
     @Test func faultsOfTheFramesAndTheirClips() throws {
@@ -118,7 +123,8 @@ struct ClipCaveatTests {
         }
         let found = try caveats(
             after: "run real --generator model.py --reference-stride 1 --metrics flicker,psnr")
-        #expect(found.contains(.found(.repeatedFrames)))
+        #expect(
+            found.contains { if case .defect(let defect) = $0 { defect.kind == .repeats } else { false } })
         #expect(found.contains(.found(.otherStride(3))))
         #expect(found.contains(.found(.otherWindow(videos: 3, checked: 3))))
     }

@@ -24,9 +24,35 @@ struct FairComparisonTests {
 
         try project.write(
             rows.map { $0.hasSuffix(",") ? $0 + "7" : $0 }.joined(separator: "\n"), to: "set.csv")
-        let output = try project.run(score).output
-        #expect(output.contains("by manifest group, the 12 samples form only 1 group"))
-        #expect(try project.run(["show", "out"]).output.contains("12 samples form 10 independent groups"))
+        try project.run(score)
+        #expect(try project.run(["show", "out"]).output.contains("12 samples form 1 independent group"))
+    }
+
+    /// Eight prompts for each image. “A” is better for every one of them.
+    @Test(.withReports, arguments: [(5, false, "not_enough_data"), (6, false, "worse"), (5, true, "worse")])
+    func aVerdictNeedsSixImagesOrDeclaredGroups(images: Int, areDeclared: Bool, verdict: String) throws {
+        let project = try Project()
+        var rows = ["model,id,video,image,group"]
+        for sample in 0..<8 * images {
+            try project.put("\(sample / 8).png", sample / 8)
+            for (model, step) in [("A", 1), ("B", 9)] {
+                let pixels = [sample, sample + step].flatMap {
+                    [UInt8](repeating: UInt8(50 + $0), count: 16 * 16 * 3)
+                }
+                try project.write(
+                    Project.arrayHeader(shape: "2, 16, 16, 3") + pixels, to: "\(model)/\(sample).npy")
+                rows.append(
+                    "\(model),s\(sample),\(model)/\(sample).npy,\(sample / 8).png,\(areDeclared ? "g\(sample)" : "")"
+                )
+            }
+        }
+        try project.write(rows.joined(separator: "\n"), to: "set.csv")
+        try project.run(words("score set.csv --metrics flicker --out out"))
+        let report =
+            try JSONSerialization.jsonObject(with: Data(project.text("out/report.json").utf8))
+            as? [String: Any]
+        let comparison = (report?["comparisons"] as? [[String: Any]])?.first
+        #expect(comparison?["verdict"] as? String == verdict)
     }
 
     @Test func aSmallerCopyPassesOnlyIfThatIsAllowed() throws {
@@ -34,7 +60,10 @@ struct FairComparisonTests {
         for (model, side) in [("large", 32), ("small", 16)] {
             for sample in 0..<8 {
                 let pixels = (0..<4).flatMap { frame in
-                    (0..<side * side * 3).map { UInt8(40 + $0 / 3 % side * 128 / side + 4 * frame + sample) }
+                    (0..<side * side * 3).map { index in
+                        // Each sample has its own number of stripes.
+                        UInt8(40 + index / 3 % side * 128 / side * (sample + 1) % 128 + 4 * frame)
+                    }
                 }
                 try project.write(
                     Project.arrayHeader(shape: "4, \(side), \(side), 3") + pixels,
@@ -42,10 +71,21 @@ struct FairComparisonTests {
             }
         }
         let scored = try project.run(words("score large small --metrics flicker --out out"))
-        #expect(scored.output.contains("frame size (16×16 against 32×32"))
+        #expect(scored.output.contains("--allow"))
         let gate = words("compare out --system small --baseline large --fail-if-worse")
         #expect(try project.run(gate, status: 4).output.contains("--allow size"))
         try project.run(gate + ["--allow", "size"])
+
+        func verdict(_ options: String) throws -> String? {
+            try project.run(words("report out --out page.json" + options))
+            let report =
+                try JSONSerialization.jsonObject(with: Data(project.text("page.json").utf8)) as? [String: Any]
+            return (report?["comparisons"] as? [[String: Any]])?.first?["verdict"] as? String
+        }
+        #expect(try verdict("") == "not_enough_data")
+        #expect(try verdict(" --allow size") == "equivalent")
+        try project.run(words("score large small --metrics flicker --out out --allow size"))
+        try project.run(gate)
     }
 
     @Test func skipSelectsWhatLimitLeftOut() throws {

@@ -1,4 +1,5 @@
 import Foundation
+import GRDB
 import TestSupport
 import Testing
 
@@ -19,6 +20,40 @@ import Testing
         return try #require((report as? [String: Any])?["comparisons"] as? [[String: Any]])
     }
 
+    private func expectReportedMeansInSQL() throws {
+        let report = try JSONSerialization.jsonObject(with: Data(project.text("out/report.json").utf8))
+        let aggregates = try #require((report as? [String: Any])?["aggregates"] as? [[String: Any]])
+        let rows = try DatabaseQueue(path: project.path("out/store.sqlite")).read {
+            try Row.fetchAll($0, sql: "SELECT variant, value, count FROM current_summary")
+        }
+        let means = aggregates.filter { $0["category"] == nil }
+        #expect(rows.count == means.count)
+        for row in rows {
+            let mean = means.first { $0["variant"] as? String == row["variant"] }
+            let summary = try #require(mean?["summary"] as? [String: Double])
+            #expect(abs(row["value"] - summary["mean", default: .nan]) < 1e-12)
+            #expect(row["count"] == summary["count"])
+        }
+    }
+
+    /// - Parameter failures: for each model, the samples whose videos are damaged. One of twelve leaves a model ranked.
+    @Test(
+        .withReports,
+        arguments: [
+            [[], [3]], [[0], [1], [2, 3, 4]], [[0, 1], [0, 1], [5]], [[7], [], [0, 1, 2, 3], [2, 3, 4, 5]],
+        ])
+    func sqlHasTheMeansOfTheReport(failures: [[Int]]) throws {
+        let models = failures.indices.map { "model-\(["a", "b", "c", "d"][$0])" }
+        for (index, model) in models.enumerated() {
+            for sample in 0..<12 {
+                try put("\(model)/v\(sample).npy", grey: 50 + sample, step: 1 + index + sample)
+            }
+            for sample in failures[index] { try project.write("broken", to: "\(model)/v\(sample).npy") }
+        }
+        try project.run(["score"] + models + ["--metrics", "flicker", "--out", "out"], status: 2)
+        try expectReportedMeansInSQL()
+    }
+
     @Test(.withReports) func aFailedVideoLeavesTheVerdictOfADistributionMetric() throws {
         for sample in 0..<52 {
             try project.put("real/v\(sample).npy", sample, frames: 2)
@@ -32,6 +67,7 @@ import Testing
         let comparison = try #require(comparisons(in: "out").first)
         #expect(comparison["page_verdict"] as? String == "worse")
         #expect((comparison["kernel"] as? [String: Any])?["samples"] as? Int == 51)
+        try expectReportedMeansInSQL()
     }
 
     @Test(.withReports) func modelsWithMoreSeedsAreComparedAtEqualN() throws {
@@ -49,6 +85,7 @@ import Testing
         try #require(values.count == 2)
         #expect(values[0] == values[1])
         #expect(try comparisons(in: "out").count == 1)
+        try expectReportedMeansInSQL()
     }
 
     /// Each backbone has its own prompts, so no model lacks those of the other.

@@ -49,6 +49,6 @@ struct CarriedMetricTests {
         }
         let page = try PlantedScores.page(content(requested, carrying: earlier))
         #expect(page.marks() == [nil, .better])
-        #expect(page.marks(inRow: 1) == [nil, nil])
+        #expect(page.marks(inRow: 1) == [nil, .untested])
     }
 }

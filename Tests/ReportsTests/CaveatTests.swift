@@ -14,13 +14,14 @@ struct CaveatTests {
         case copy = "copies of the reference"
         case failed = "failed for all videos"
         case wrongStart = "do not start from their input images"
-        case size = "frame size (64×64 and 32×32)"
-        case length = "video length (16 and 8 frames)"
+        case size = "frame size, with 32×32 against 64×64"
+        case length = "video length, with 8 against 16 frames"
+        case prompts = "in prompts"
         case unequalSets = "unequal n"
         case partialSet = "n = 7 videos"
         case cropped = "bars were cropped"
         case assumption = "stride 1 is assumed"
-        case storedDifferently = "stored differently"
+        case panels = "several panels"
         case subset = "12 of 80 samples"
         case notRanked = "6 of 12 samples"
         case separateSamples = "only models that share samples"
@@ -50,6 +51,7 @@ struct CaveatTests {
                     case .blank: .blank
                     case .frozen: .frozen
                     case .copy: .copy
+                    case .bars, .panels, .repeats: .panels
                     }
                 case .failed: .failed
                 case .found(.wrongStart): .wrongStart
@@ -62,8 +64,7 @@ struct CaveatTests {
                 case .found(.standIn(.demo)): .demoModel
                 case .found(.standIn(.random)): .randomModel
                 case .found(.emptyAblation): .emptyAblation
-                case .storedDifferently: .storedDifferently
-                case .unlike(let difference): difference.kind == .size ? .size : .length
+                case .doubt(let doubt): [.size: .size, .length: .length][doubt.difference.kind] ?? .prompts
                 case .unequalSets: .unequalSets
                 case .partialSet: .partialSet
                 case .cropped: .cropped
@@ -101,6 +102,8 @@ struct CaveatTests {
             if fault == .notRanked, row == 1, sample >= 6 { return nil }
             if fault == .sharedSamples, row == 1, sample == 0 { return nil }
             if fault == .separateSamples, (row < 2) != (sample < 6) { return nil }
+            // The length explains only a small difference in flickering.
+            if fault == .length, row == 1 { return 5.8 }
             return [5, 15, 0, -5][min(row, 3)]
         }
         VerdictContent.addDistance(to: &content) { fault == .copy && $0.id == faulty ? 0 : 10 }
@@ -138,9 +141,11 @@ struct CaveatTests {
             for index in content.systems.indices {
                 content.systems[index].weights = fault == .demoModel ? .demo : .synthetic
             }
-        case .storedDifferently:
-            for system in systems {
-                content.pixelStorage[system.id] = system.id == faulty ? .lossless : .compressed
+        case .panels:
+            content.storedVideos[faulty] = (0..<samples).map { sample in
+                var video = ReportContent.StoredVideo(sample: "s\(sample)", contents: "")
+                video.flaws = [.panels]
+                return video
             }
         case .size, .length:
             let values = fault == .size ? ["64×64", "32×32"] : ["16", "8"]
@@ -148,6 +153,10 @@ struct CaveatTests {
                 content.scores[index].basis = ScoreBasis([
                     fault == .size ? .size : .length: values[own.contains(index) ? 1 : 0]
                 ])
+            }
+        case .prompts:
+            for index in content.scores.indices {
+                content.scores[index].basis = ScoreBasis([.prompts: own.contains(index) ? "a dog" : "a cat"])
             }
         case .unequalSets: content.setValues[1].videos = 36
         case .partialSet: for index in content.setValues.indices { content.setValues[index].videos = 7 }
@@ -186,8 +195,12 @@ struct CaveatTests {
             guard !caveats.contains(where: { $0.metric == nil }), fault != .stoppedEarly,
                 fault != .toyNetworks
             else { return true }
-            if table == "distribution-metrics" { return fault.isOfSets || [.blank, .frozen].contains(fault) }
-            if table == "categories-isim-first" { return [.blank, .size, .sharedSamples].contains(fault) }
+            if table == "distribution-metrics" {
+                return fault.isOfSets || [.blank, .frozen, .panels].contains(fault)
+            }
+            if table == "categories-isim-first" {
+                return [.blank, .panels, .prompts, .sharedSamples].contains(fault)
+            }
             return !fault.isOfSets
                 || !table.hasPrefix("categories") && !ExcerptRegistry.showsOnlyVideoScores(table)
         }
@@ -273,7 +286,7 @@ struct CaveatTests {
     }
 
     /// One fault for each way in which a caveat reaches a table: by test set, variant, metric, both, and pair of variants.
-    @Test(arguments: [Fault.outdated, .wrongStart, .assumption, .blank, .size])
+    @Test(arguments: [Fault.outdated, .wrongStart, .assumption, .blank, .prompts])
     func theTablesOfOtherExperimentsStateItToo(fault: Fault) throws {
         let registry = ExcerptRegistry(ResultOutline(systems: [], metrics: [], categories: nil))
         var untried = Set(registry.tables.flatMap(\.names).filter(ExcerptRegistry.showsScores))
@@ -316,7 +329,8 @@ struct CaveatTests {
         #expect(table.column(4).map(\.emphasis) == ["underlined", "bold", nil, nil])
 
         let contrasts = try #require(report.table(titled: "Effect of removing"))
-        #expect(contrasts.rows[0][2...3].map(\.spans.last) == [.text("better"), .strong("better")])
+        #expect(contrasts.rows[0][2].spans.last?.plain.hasPrefix("not tested") == true)
+        #expect(contrasts.rows[0][3].spans.last == .strong("better"))
 
         let ids = report.content.systems.map(\.id)
         let wins = FirstPage(report).claims.filter {
@@ -383,9 +397,9 @@ struct CaveatTests {
 
     @Test func aDefectInOneMetricIsNotWhyNothingWasTested() throws {
         var content = Self.content(with: .frozen, systems: PlantedScores.pair)
-        content.systems[0].weights = .demo
+        content.scores.removeAll { Int($0.video.sample.dropFirst()) ?? 0 >= 4 }
         let finding = try PlantedScores.report(content).allFindings.first { $0.contains("was tested") }
-        #expect(finding?.contains("defect") == false)
+        #expect(finding?.contains("frozen") == false)
     }
 
     @Test func theSamplesNeededAreThoseOfTheEasiestTest() throws {

@@ -74,15 +74,12 @@ import Testing
             return try PlantedScores.report(content)
         }
         let both = try report(["temporal_flickering", "isim_first"])
-        #expect(
-            FirstPage(both).findings[0].plain
-                == "Not scored alike. The models differ in frame rate (8 and 6 fps), which can affect TEMPORAL_FLICKERING."
-        )
+        #expect(FirstPage(both).findings[0].kind == .unlike)
         #expect(both.comparisons.all.map { $0.differences?.count } == [1, nil])
         #expect(FirstPage(both).tableText.contains("fps"))
 
         let unaffected = try report(["isim_first", "clipsim"])
-        #expect(unaffected.unlikeScores == [])
+        #expect(unaffected.doubts == [])
         #expect(!FirstPage(unaffected).tableText.contains("fps"))
         #expect(!FirstPage(unaffected).findings.contains { $0.kind == .unlike })
     }

@@ -153,9 +153,6 @@ import Testing
             ["old": 0, "new": sample == 3 ? 18 : 1, "still": 19][system.id]
         }
         content.metrics[0].weights = .custom
-        for (id, size) in ["old": "64×64", "new": "16×16"] {
-            content.storedVideos[id] = [.init(sample: "s0", contents: id, format: ScoreBasis([.size: size]))]
-        }
         content.timelines = content.scores.map { score in
             let motion = FrameSeries(
                 part: FrameSeries.motionPart, frames: [1], values: [score.video.system == "new" ? 3.6 : 5])
@@ -165,8 +162,8 @@ import Testing
         }
         let finding = try page(content).findings[0]
         #expect(
-            finding.claims.map(\.kind) == [.better, .format, .lessChange, .control, .oneSample, .weights])
-        for fact in ["16×16 against 64×64", "change less between frames", "(s3)", "custom weights"] {
+            finding.claims.map(\.kind) == [.better, .lessChange, .control, .oneSample, .weights])
+        for fact in ["change less between frames", "(s3)", "custom weights"] {
             #expect(finding.plain.contains(fact))
         }
     }

@@ -47,7 +47,10 @@ import Testing
         let all = try #require(found.findings.first)
         #expect(abs(all.difference - 0.1875) <= 1e-12 && all.pairs == 8 && all.samples == 8)
         #expect(abs(all.mean - all.baselineMean - all.difference) <= 1e-12)
-        #expect(all.pValue == 1.0 / 128 && all.adjustedPValue == all.pValue && all.isSignificant)
+        #expect(all.pValue == 1.0 / 128)
+        // A report gives the scores nine tenths of its error rate, and the categories the rest.
+        #expect(abs(try #require(all.adjustedPValue) - 1.0 / 128 / 0.9) < 1e-12)
+        #expect(all.isSignificant)
         let interval = try #require(all.interval)
         #expect(interval.lower > 0.06 && interval.lower < 0.1875 && interval.upper < 0.5)
         #expect(all.effect?.superiority == 1)

@@ -32,10 +32,8 @@ import Testing
         return content
     }
 
-    @Test func programsChooseTheTestAndTheIntervals() throws {
+    @Test func programsChooseTheIntervals() throws {
         let content = content([0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125].map { [$0] })
-        let drawn = Comparisons(content, test: PairedPermutationTest(exactLimit: 1, draws: 3)).all
-        #expect(try #require(drawn.first).method == .drawnPermutation)
         let intervals = try [0.5, 0.95].map { level in
             let report = try Report(content, bootstrap: ClusterBootstrap(level: level))
             #expect(MarkdownRenderer().render(report.document).contains("95 % confidence") == (level == 0.95))
@@ -54,11 +52,11 @@ import Testing
     @Test func pairedScoresAreComparedWhateverTheirOrder() throws {
         let differences = [0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125]
         var shuffled = content(differences.map { [$0] })
-        let found = Comparisons(shuffled).all
+        let found = try Report(shuffled).comparisons.all
         shuffled.scores.reverse()
-        #expect(Comparisons(shuffled).all == found)
+        #expect(try Report(shuffled).comparisons.all == found)
         let only = try #require(found.first)
-        #expect(found.count == 1 && only.method == .permutation && only.count == 8)
+        #expect(found.count == 1 && only.method == .maxT && only.count == 8)
         #expect(only.system == "no-frameinit" && only.baseline == "full")
         #expect(abs(only.difference - 0.1875) <= 1e-12)
         // All eight differences have one sign: two of 256 patterns reach the sum.
@@ -66,31 +64,29 @@ import Testing
     }
 
     @Test func seedsOfASampleAreOneUnit() throws {
-        let found = try #require(Comparisons(content([[0.1, 0.2], [0.3, 0.1]])).all.first)
+        let found = try #require(Report(content([[0.1, 0.2], [0.3, 0.1]])).comparisons.all.first)
         #expect(found.count == 4 && found.pValue == 0.5 && !found.isSignificant && !found.isDecidable)
     }
 
     @Test func onlyPairsCount() throws {
         var content = content([[0.1], [0.2], [0.3]])
         content.scores.removeAll { $0.video.system == "full" && $0.video.sample == "s1" }
-        #expect(try #require(Comparisons(content).all.first).count == 2)
+        #expect(try #require(Report(content).comparisons.all.first).count == 2)
     }
 
     @Test func everyPairOfSystemsIsCompared() throws {
-        let pairs = Comparisons(SampleContent.demo).all.filter { $0.metric == "clipsim" }
+        let pairs = try Report(SampleContent.demo).comparisons.all.filter { $0.metric == "clipsim" }
             .map { "\($0.system) - \($0.baseline)" }
         #expect(
             pairs == [
                 "no-frameinit - full", "no-temporal - full", "no-temporal - no-frameinit",
                 "no-spatial - full", "no-spatial - no-frameinit", "no-spatial - no-temporal",
             ])
-        let all = Comparisons(SampleContent.demo).all
+        let all = try Report(SampleContent.demo).comparisons.all
         #expect(all.count == 6 * SampleContent.metrics.count)
-        // The three contrasts are one family, and the other three pairs another.
-        let tests = all.filter { $0.metric == "clipsim" }
-        for family in [[0, 2, 5], [1, 3, 4]] {
-            #expect(family.map { tests[$0].adjustedPValue } == Holm.adjusted(family.map { tests[$0].pValue }))
-        }
+        // All pairs in all metrics are one family.
+        #expect(Set(all.map(\.tests)).count == 1)
+        #expect(try #require(all[0].tests) >= all.count)
     }
 
     @Test func setsAreComparedBlockByBlock() throws {
@@ -106,12 +102,12 @@ import Testing
                 blocks: [BlockValues(value: value, without: own, sizes: [2, 2, 2, 2, 2])], pairing: pairing)
         }
         content.setValues = [value("full", 10, pairing: "a"), value("no-frameinit", 14, pairing: "a")]
-        let found = try #require(Comparisons(content).all.first { $0.metric == "fvd@i3d-tats" })
+        let found = try #require(Report(content).comparisons.all.first { $0.metric == "fvd@i3d-tats" })
         #expect(found.method == .jackknife && found.difference == 4 && found.count == 5)
         #expect(found.isSignificant && found.pValue < 1e-4)
         for other in ["b", nil] {
             content.setValues[1].pairing = other
-            #expect(!Comparisons(content).all.contains { $0.metric == "fvd@i3d-tats" })
+            #expect(try !Report(content).comparisons.all.contains { $0.metric == "fvd@i3d-tats" })
         }
     }
 

@@ -29,8 +29,7 @@ import Testing
         let contrasts = report.comparisons.contrasts
         #expect(contrasts.map(\.step.factor) == ["FrameInit", "T.Cond", "S.Cond", "S.Cond"])
         #expect(contrasts.map(\.assessment.verdict) == [.notEnoughData, .equivalent, .worse, .worse])
-        #expect(contrasts.map(\.assessment.tests) == [4, 4, 4, 4])
-        #expect(contrasts[2].assessment.adjustedPValue == 4.0 / 128)
+        #expect(contrasts[2].assessment.adjustedPValue == 1.0 / 128)
         let paragraphs = report.allFindings.map { $0.replacing(#/\.0+\b/#, with: "") }
         #expect(paragraphs.count == 3)
         #expect(paragraphs[0].hasPrefix("FrameInit: undecided."))
@@ -134,7 +133,6 @@ import Testing
         let pair = RunComparison.Pair(system: "Model", baseline: "Model w/o S.Cond.")
         let comparison = try RunComparison(report, with: report, pairs: [pair])
         #expect(comparison.findings.first?.verdict == .better)
-        #expect(comparison.findings.first.map(comparison.pageTest)?.verdict == .better)
         #expect(comparison.legend.contains { $0.contains("correct") })
         let record =
             try JSONSerialization.jsonObject(with: Data(try comparison.json.utf8)) as? [String: Any]
@@ -175,7 +173,6 @@ import Testing
         for metric in ["quality", "fid"] {
             let effects = report.comparisons.effects.filter { $0.metric == metric }
             #expect(effects.map(\.components.count) == [1, 1, 1, 2, 2, 2, 3])
-            #expect(effects.map(\.assessment.tests) == [3, 3, 3, 4, 4, 4, 4])
             for (effect, value) in zip(effects, expected) {
                 let interval = try #require(effect.assessment.interval)
                 #expect(abs(effect.assessment.difference - value) < 1e-9)
@@ -191,10 +188,10 @@ import Testing
     @Test func effectsAndContrastsAreInTheJSONFile() throws {
         let report = try Report(content)
         let record = try JSONRenderer().read(try JSONRenderer().render(report))
-        #expect(record.effects?.map(\.value) == report.comparisons.effects)
-        #expect(record.contrasts?.map(\.value) == report.comparisons.contrasts)
+        #expect(record.effects == report.comparisons.effects)
+        #expect(record.contrasts == report.comparisons.contrasts)
         #expect(record.contrasts?.count == 12)
-        #expect(record.effects?.prefix(4).map(\.pageVerdict) == [.better, .worse, .better, .higher])
+        #expect(record.effects?.prefix(4).map(\.assessment.verdict) == [.better, .worse, .better, .higher])
     }
 
     @Test func anIncompleteDesignHasNoEffects() throws {

@@ -26,7 +26,7 @@ struct FindingWordsTests {
     }
 
     /// - Parameter change: of the pixels from frame to frame.
-    @Test(arguments: [(0.0, "freeze", "zoom"), (2.5, "zoom", "freeze")])
+    @Test(arguments: [(0.0, "Frozen", "zoom"), (2.5, "zoom", "Frozen")])
     func aSteadyZoomIsNoFreeze(change: Double, said: String, unsaid: String) throws {
         var content = PlantedScores.content([System(id: "model")], samples: 8)
         let motion = FrameSeries(
@@ -44,7 +44,6 @@ struct FindingWordsTests {
         #expect(page.text.contains(said))
         #expect(!page.text.contains(unsaid))
         #expect(page.text.lowercased().contains("at least 3 of 4") == (said == "zoom"))
-        #expect(page.text.contains("Frozen") == (said == "freeze"))
         #expect(report.events?.found.map(\.kind) == [.freeze, .freeze, .freeze])
     }
 

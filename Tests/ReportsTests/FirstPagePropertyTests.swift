@@ -122,7 +122,8 @@ import Testing
         var content = report.content
         content.systems.removeAll { ![variant, baseline].contains($0.id) }
         content.scores.removeAll { ![variant, baseline].contains($0.video.system) }
-        return try #require(Comparisons(content).assessment(of: variant, against: baseline, in: metric))
+        return try #require(
+            Report(content).comparisons.assessment(of: variant, against: baseline, in: metric))
     }
 
     /// Some category always has the largest loss, here often because of one outlier.

@@ -223,7 +223,7 @@ import Testing
                 + "\"Peak memory, GiB ↓\",U-Net TFLOP ↓,\"U-Net TFLOP, paper's count ↓\"")
         #expect(ablation.count { $0.contains("(published)") } == 4)
         let pairs = ["B − A", "C − B", "D − C", "C − A", "D − A", "D − B"]
-        let titles = ["Metric"] + pairs + pairs.prefix(3).map { $0 + " (report)" }
+        let titles = ["Metric"] + pairs
         #expect(try lines("paired-differences.csv")[0] == titles.joined(separator: ","))
     }
 

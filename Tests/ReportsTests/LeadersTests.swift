@@ -180,11 +180,11 @@ import Testing
             content(["A": values, "B": better]),
             content(["A": values, "B": better, "C": values.map { $0 - 0.001 }]),
         ] {
-            let expected = Comparisons(content).comparison("B", with: "A", in: "clipsim")?.pValue
+            let expected = try Report(content).comparisons.comparison("B", with: "A", in: "clipsim")?.pValue
             let found = try pValue(content, content)
             #expect(expected != nil && found == expected)
         }
-        let both = Comparisons(content(["A": values, "B": better])).all[0].adjustedPValue
+        let both = try Report(content(["A": values, "B": better])).comparisons.all[0].pValue
         #expect(try pValue(content(["B": better]), content(["A": values])) == both)
     }
 

@@ -20,10 +20,8 @@ import Testing
         #expect(page.table.cell(page.table.measures[0], systems[1]).emphasis == .none)
         #expect(page.tableText.contains("DYNAMIC_DEGREE ↑"))
 
-        // Files and the gate keep VBench's direction.
-        let comparison = JSONRenderer().summary(of: report).comparisons[0]
-        #expect(comparison.value.verdict == .better)
-        #expect(comparison.pageVerdict == .higher)
+        #expect(JSONRenderer().summary(of: report).comparisons[0].verdict == .higher)
+        // The gate keeps VBench's direction.
         let pair = RunComparison.Pair(system: "old", baseline: "new")
         #expect(RegressionGate(try RunComparison(report, with: report, pairs: [pair])).outcome == .failed)
     }

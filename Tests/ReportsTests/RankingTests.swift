@@ -78,17 +78,14 @@ import Testing
         #expect(content([ours, one, two, native]).rankedSystems.ranked == ["ours", "One", "Two"])
     }
 
-    @Test func kindsOfWeightsAreNotMixed() throws {
+    @Test func modelsAreRankedWhateverTheirWeights() throws {
         func made(_ title: String, _ weights: Provenance) -> System {
             .init(id: title, title: title, seeds: [0], weights: weights)
         }
-        #expect(try bold(content([made("A", .demo), made("B", .demo), imported("C")])) == ["B"])
-        #expect(try bold(content([made("A", .demo), made("B", .synthetic)])).isEmpty)
-        #expect(try bold(content([made("A", .official), made("B", .custom)])) == ["B"])
-        let mixed = content([made("A", .demo), made("B", .demo), made("C", .official), made("D", .official)])
-        #expect(mixed.rankedSystems.ranked.isEmpty)
-        let pairs = Comparisons(mixed).all.map { "\($0.system) \($0.baseline)" }
-        #expect(pairs == ["B A", "D C"])
+        #expect(try bold(content([made("A", .demo), made("B", .demo), imported("C")])) == ["C"])
+        let mixed = content([made("A", .demo), made("B", .synthetic), made("C", .official)])
+        #expect(mixed.rankedSystems.ranked == ["A", "B", "C"])
+        #expect(try Report(mixed).comparisons.all.count == 3)
     }
 
     @Test func realVideosAreNoSystem() throws {
@@ -100,8 +97,8 @@ import Testing
 
     @Test func everyOutputSaysWhy() throws {
         let report = try Report(content([ours, imported("One", rule), imported("Native")], metrics: 2))
-        let note = "“Native” (finished videos, original size and length)"
-        let sentence = "Only models with the same test set, protocol and kind of weights are ranked."
+        let note = "“Native” (original size and length)"
+        let sentence = "Only models with the same test set and protocol are ranked."
         let (markdown, latex) = (
             MarkdownRenderer().render(report.document), LaTeXRenderer().render(report.document)
         )
@@ -145,20 +142,11 @@ import Testing
         #expect(error?.description.contains("converted to the protocol consisti2v-256 here") == true)
         var demo = ours
         demo.weights = .demo
-        let some = try RunComparison(try run([ours, one]), with: try run([demo, one]))
-        #expect(some.pairs == [.init(system: "SEINE", baseline: "SEINE")])
-        #expect(some.apart.map(\.reason) == ["made with official weights here, made with demo weights there"])
+        let some = try RunComparison(try run([ours, one]), with: try run([demo, native]))
+        #expect(some.pairs == [.init(system: "Ours", baseline: "Ours")])
+        #expect(some.apart.map(\.system) == ["SEINE"])
         #expect(try some.json.contains("\"apart\""))
-        #expect(MarkdownRenderer().render(some.document).contains("“Ours”: made with official weights here"))
-        var bare = ours
-        bare.protocols = nil
-        func sized(_ size: String) throws -> Report {
-            try run([bare]) { $0.suite.protocolSettings = [.init("size", size)] }
-        }
-        #expect(throws: ReportError.self) {
-            try RunComparison(try sized("64×64"), with: try sized("256×256"))
-        }
-        #expect(try RunComparison(try sized("64×64"), with: try sized("64×64")).apart.isEmpty)
+        #expect(MarkdownRenderer().render(some.document).contains("“SEINE”: converted to the protocol"))
         #expect(throws: ReportError.self) {
             try RunComparison(try run([ours]), with: try run([ours]) { $0.suite.version = "2" })
         }
@@ -170,11 +158,11 @@ import Testing
             try PaperTableTests.run(
                 "i2v-bench", number: number, metric: "subject_consistency", values: values, change: change)
         }
-        let demo = try run("1") { $0.systems[0].weights = .demo }
-        let table = try #require(PaperDocument([demo]).tables.first)
+        let converted = try run("1") { $0.systems[0].protocols = [rule] }
+        let table = try #require(PaperDocument([converted]).tables.first)
         #expect(table.rows.allSatisfy { row in row.allSatisfy { $0.emphasis == .none } })
         let text = MarkdownRenderer().render(Document([.table(table)])).withoutPadding
-        #expect(text.contains("Not ranked: “Ours” (made with demo weights"))
+        #expect(text.contains("Not ranked: “Ours” (converted to the protocol"))
         // Another metric's weights are another metric.
         let other = try run("2") { $0.metrics[0].identity = "bb" }
         let both = try #require(

@@ -25,7 +25,7 @@ struct SchemaTests {
                 ].contains($0)
             }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }
-            .filter { !["referenceCuts", "hasOtherReferences", "pixelStorage", "omissions"].contains($0) }
+            .filter { !["referenceCuts", "hasOtherReferences", "omissions"].contains($0) }
             .map { $0 == "systems" ? "variants" : $0.lowercased() }
         #expect(listed.sorted() == fields.sorted())
     }

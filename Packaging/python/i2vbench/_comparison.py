@@ -22,7 +22,7 @@ class Finding:
     mean: float
     baseline_mean: float
     difference: float
-    #: After Holm's correction.
+    #: After the correction for multiple tests; 1 if the difference was not tested.
     p_value: float
     pairs: int
     #: The 95 % confidence interval of the difference.
@@ -38,9 +38,9 @@ class Finding:
     suite: str | None = None
     #: The p value before any correction. It is the same in reports and in the gate.
     uncorrected_p_value: float | None = field(default=None, compare=False)
-    #: How the scores were not computed alike, such as ``"crop"`` or ``"length"``.
+    #: The differences between the two sides that can change the metric, such as ``"crop"`` or ``"length"``.
     differences: tuple[str, ...] = ()
-    #: The verdict of a report, which has a margin for each metric and one error rate for all of them.
+    #: The same as ``verdict``.
     page_verdict: str | None = field(default=None, compare=False)
 
     @property
@@ -93,7 +93,7 @@ class Comparison:
                     f"{first:.{decimals}f}",
                     f"{second:.{decimals}f}",
                     f"{finding.difference * finding.scale:+.{decimals}f}",
-                    (finding.page_verdict or finding.verdict or "").replace("not_enough_data", "undecided"),
+                    (finding.verdict or "").replace("not_enough_data", "undecided"),
                 ]
             )
         outcome = [f"outcome: {self.outcome}"] if self.outcome else []
@@ -117,7 +117,7 @@ def _finding(record: Mapping[str, Any]) -> Finding:
         mean=record["mean"],
         baseline_mean=record["baseline_mean"],
         difference=record["difference"],
-        p_value=record["adjusted_p_value"],
+        p_value=record.get("adjusted_p_value", 1.0),
         pairs=record["pairs"],
         interval=(interval["lower"], interval["upper"]) if interval else None,
         direction=record.get("direction"),

@@ -222,7 +222,7 @@ class Result:
         """A ``pandas.DataFrame`` with a row for each metric and each pair of variants that differ in one factor.
 
         ``difference`` is the variant's mean minus the baseline's, and ``lower`` and ``upper`` are its 95 % confidence
-        interval. Numbers are unscaled. ``page_verdict`` is the verdict that the report shows.
+        interval. Numbers are unscaled. ``page_verdict`` is the same as ``verdict``.
         """
         keys = ["metric", "factor", "from", "to", "variant", "baseline", "difference", "p_value", "adjusted_p_value", "verdict"]
         rows = [

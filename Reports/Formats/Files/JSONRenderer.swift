@@ -18,7 +18,7 @@ package struct JSONRenderer: Sendable {
         /// Omitted unless the run has a stopping rule.
         package var earlyStopping: EarlyStopping?
         package var aggregates: [Aggregate]
-        package var comparisons: [WithPageVerdict<Comparison>]
+        package var comparisons: [Comparison]
         package var meanCurves: [MeanCurve]
         package var correlations: [MetricCorrelation]
         package var seedScatter: [SeedScatter]
@@ -36,10 +36,10 @@ package struct JSONRenderer: Sendable {
         package var vbenchScores: [VBenchScores]?
         /// What the variants differ in, and the comparisons that follow from it; omitted if there are none.
         package var factors: [FactorRecord]?
-        package var plannedComparisons: [WithPageVerdict<Contrast>]?
+        package var plannedComparisons: [Contrast]?
         /// Those of them that remove a component, and the effects of a factorial ablation; omitted if there are none.
-        package var contrasts: [WithPageVerdict<Contrast>]?
-        package var effects: [WithPageVerdict<FactorialEffect>]?
+        package var contrasts: [Contrast]?
+        package var effects: [FactorialEffect]?
         /// What the first page asserts; nil in files of earlier versions.
         package var claims: [Claim]?
     }
@@ -56,15 +56,15 @@ package struct JSONRenderer: Sendable {
     /// - Parameter page: that of the report, if it is built already.
     package func summary(of report: Report, page: FirstPage? = nil) -> Record {
         let ranking = report.ranking?.systems
-        let planned = report.comparisons.contrasts.map { report.withPageVerdict($0) }
-        let removals = planned.filter { $0.value.step.component != nil }
-        let effects = report.comparisons.effects.map { report.withPageVerdict($0) }
+        let planned = report.comparisons.contrasts
+        let removals = planned.filter { $0.step.component != nil }
+        let effects = report.comparisons.effects
         var short = report.content
         (short.scores, short.curves) = ([], [])
         short.timelines = []
         return Record(
             content: short, earlyStopping: EarlyStopping(report), aggregates: report.aggregates.all,
-            comparisons: report.comparisons.all.map { report.withPageVerdict($0) },
+            comparisons: report.comparisons.all,
             meanCurves: report.curves, correlations: report.correlations, seedScatter: report.seedScatter,
             events: report.events, worstCases: report.worstVideos.isEmpty ? nil : report.worstVideos,
             drift: report.drifts.isEmpty ? nil : report.drifts,

@@ -84,12 +84,12 @@ struct CostTradeOff {
     /// The regression gate also knows that a black or frozen model is no replacement, whatever it scores.
     private func canReplaceBaseline(_ system: System, _ parts: ContentBySystem) -> Bool {
         guard claims(about: system).count == metrics.count else { return false }
-        let report = report.narrowed(to: parts.content(of: [baseline.system, system]))
+        let part = report.narrowed(to: parts.content(of: [baseline.system, system]))
         let pair = RunComparison.Pair(system: system.title, baseline: baseline.system.title)
-        // Models with another protocol or kind of weights cannot be compared, and so are not shown to be as good.
+        // Models with another protocol cannot be compared, and so are not shown to be as good.
         guard
             let comparison = try? RunComparison(
-                report, with: report, pairs: [pair], margins: report.content.pageMargins)
+                part, with: part, pairs: [pair], shared: report)
         else { return false }
         return RegressionGate(comparison, metrics: metrics.map(\.id)).outcome == .passed
     }

@@ -13,7 +13,7 @@ extension RegressionGate {
 
     private func table(of checks: [Check]) -> Table {
         let pair = comparison.shown(checks[0].pair)
-        func row(_ check: Check, verdict: Assessment?) -> [Table.Cell] {
+        func row(_ check: Check) -> [Table.Cell] {
             let metric = check.metric
             let found = check.assessment
             return [
@@ -26,7 +26,7 @@ extension RegressionGate {
                 Table.Cell(NumberFormat.signed(found?.difference, of: metric)),
                 Table.Cell(NumberFormat.interval(found?.interval, of: metric)),
                 Table.Cell(check.samples.map(String.init) ?? NumberFormat.missing),
-                Table.Cell(verdict?.words ?? "not compared"),
+                Table.Cell(found?.words ?? "not compared"),
                 Table.Cell(check.outcome.rawValue, emphasis: check.outcome == .passed ? .none : .best),
             ]
         }
@@ -34,14 +34,12 @@ extension RegressionGate {
             pair.system == pair.baseline
             ? [comparison.run.name, comparison.baselineRun.name].map { "\(pair.system) of \($0)" }
             : [pair.system, pair.baseline]
-        var table = Table(
+        let table = Table(
             Table.Names("gate"), "\(names[0]) against \(names[1]).",
             "Difference: new minus baseline, with its \(comparison.run.confidence) confidence interval. N: samples.",
             Table.texts("Metric") + Table.numbers("New", "Baseline", "Difference", "Interval", "N")
                 + Table.texts("Verdict", "Gate"),
-            checks.map { row($0, verdict: pageTest(of: $0)) })
-        table.setReleasedRows(
-            checks.map { row($0, verdict: $0.assessment?.forCSV) }, verdictsIn: [table.columns.count - 2])
+            checks.map(row))
         return table.explained(nil)
     }
 }

@@ -9,7 +9,7 @@ extension RunComparison {
         var blocks: [Block] = [
             .heading(1, "Comparison of \(name(run)) with \(name(baselineRun))"), .paragraph([explanation]),
         ]
-        let notices = (unlikeScores + notices).joined(separator: " ")
+        let notices = (doubts + notices).joined(separator: " ")
         if !notices.isEmpty { blocks.append(.notice([.strong("The experiments differ. "), .text(notices)])) }
         let caveats = caveats.joined(separator: " ")
         if !caveats.isEmpty { blocks.append(.paragraph([.text(caveats)])) }
@@ -44,7 +44,7 @@ extension RunComparison {
         let overall = findings.filter { $0.category == nil }
         guard !overall.isEmpty else { return [] }
         let metrics = run.content.metrics.filter { metric in overall.contains { $0.metric == metric.id } }
-        let legend = VerdictLegend(joint: overall.map(pageTest), margins: margins.forPages, metrics: metrics)
+        let legend = VerdictLegend(overall.map(\.assessment), margins: margins, metrics: metrics)
         return ["The verdict is about the first model, compared with the second."] + legend.sentences
             + groupingNotes
     }
@@ -61,15 +61,12 @@ extension RunComparison {
         func table(
             csv: String, _ title: String, _ first: String, _ rows: [(String, PairedFinding, MetricInfo)]
         ) -> Block {
-            var table = Table(
+            let table = Table(
                 pair.names(csv: csv), title, "",
                 Table.texts(first) + means
                     + Table.numbers("Difference", "Interval", "d", "Higher in, %", "p", "Pairs")
                     + Table.texts("Verdict"),
-                rows.map { [Table.Cell($0)] + cells($1, pageTest(of: $1), $2) })
-            table.setReleasedRows(
-                rows.map { [Table.Cell($0)] + cells($1, $1.assessment.forCSV, $2) },
-                verdictsIn: [table.columns.count - 1])
+                rows.map { [Table.Cell($0)] + cells($1, $2) })
             return .table(table.explained(nil))
         }
         let byCategory = metrics.compactMap { metric -> Block? in
@@ -119,7 +116,8 @@ extension RunComparison {
         ]
     }
 
-    private func cells(_ finding: PairedFinding, _ test: Assessment, _ metric: MetricInfo) -> [Table.Cell] {
+    private func cells(_ finding: PairedFinding, _ metric: MetricInfo) -> [Table.Cell] {
+        let test = finding.assessment
         func mean(_ value: Double) -> Table.Cell {
             Table.Cell(NumberFormat.cell(value, of: metric), weights: [metric.weights])
         }

@@ -102,12 +102,6 @@ extension ReportContext {
         if !motion.isEmpty {
             sentences.append("Not ranked: \(Phrase.names(motion)) (more motion need not be better).")
         }
-        let differentlyCut = metrics.filter(aggregates.hasSeveralCuts)
-        if !differentlyCut.isEmpty {
-            sentences.append(
-                "Not ranked: \(Phrase.names(differentlyCut)) (the experiment has several kinds of reference clips)."
-            )
-        }
         let untested = metrics.filter { !rankMarks($0, category: nil).untested.isEmpty }
         if !untested.isEmpty {
             sentences.append("Not every value was tested against the best in \(Phrase.names(untested)).")

@@ -74,7 +74,7 @@ struct CategoryResults {
 
     private func column(_ metric: MetricInfo, _ change: PageSuite.Change) -> Column? {
         let aggregates = suite.context.aggregates
-        guard suite.test(change, metric) != nil else { return nil }
+        guard suite.test(change, metric)?.isWithheld == false else { return nil }
         let paired = PairedScores(
             aggregates.compared(change.variant, metric.id), aggregates.compared(change.baseline, metric.id))
         let samples = paired.clusters.map {

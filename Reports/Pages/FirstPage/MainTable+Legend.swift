@@ -112,7 +112,7 @@ extension MainTable {
         } else if !untested.isEmpty {
             let reasons =
                 untested
-                .uniqued { [isNoise($0), report(of: $0).aggregates.hasSeveralCuts(in: $0.metric)] }.map {
+                .uniqued { [isNoise($0), !markedSuites[$0.source].confounds(in: $0.metric).isEmpty] }.map {
                     markedSuites[$0.source].reasonForNoTest(in: $0.metric)
                 }.uniqued()
             let isStated = reasons.allSatisfy { statedTexts.contains($0.withCapital + ".") }
@@ -198,35 +198,38 @@ extension PageSuite {
 
     /// `±1 %`; nil if the metrics have different margins.
     fileprivate func sharedMargin(of metrics: [MetricInfo]) -> String? {
-        let margins = content.pageMargins
+        let margins = content.margins ?? Margins()
         return margins.isShared(by: metrics) ? margins.words(for: metrics) : nil
+    }
+
+    /// The kinds of confound that have cost its variants a verdict in a metric.
+    func confounds(in metric: MetricInfo) -> [BasisDifference.Kind] {
+        var kinds: [BasisDifference.Kind] = []
+        for caveat in context.grid.caveats(in: ResultScope(variants: variants, metrics: [metric.id])) {
+            if case .doubt(let doubt) = caveat.kind, doubt.outcome == .withheld {
+                kinds.append(doubt.difference.kind)
+            }
+        }
+        return kinds.uniqued()
     }
 
     func reasonForNoTest(in metric: MetricInfo) -> String {
         guard metric.direction != .neither || reference != .best else {
             return "\(Phrase.name(metric)) has no best value"
         }
-        if context.aggregates.hasSeveralCuts(in: metric) {
-            return "the \(context.noun)s have different reference clips"
+        let confounds = confounds(in: metric)
+        guard confounds.isEmpty else {
+            return "a difference in \(Phrase.list(confounds.map(\.title))) can explain the result"
         }
         let shortfalls = variants.compactMap { change(to: $0, in: metric) }.compactMap {
             test($0, metric)?.notTested
         }
-        if shortfalls.isEmpty, variants.contains(where: { context.aggregates.isDisqualified($0, in: metric) })
-        {
-            if case .baseline(let id) = reference, context.aggregates.isDisqualified(id, in: metric) {
-                return "the metric rewards a defect of the baseline, \(labels[id])"
-            }
-            return "the metric rewards a defect of one \(context.noun)"
-        }
         if let largest = shortfalls.max(by: { $0.needed ?? 0 < $1.needed ?? 0 }) { return largest.text }
 
         let models = content.systems.filter { variants.contains($0.id) }
-        let obstacles = models.flatMap { ColumnPair.obstacles($0, models[0]) }.map(\.kind)
-        if obstacles.contains(.weights) {
-            return "the \(context.noun)s have different kinds of weights; generate with official ones"
+        if models.contains(where: { !$0.sharesProtocol(with: models[0]) }) {
+            return "the \(context.noun)s need the same protocol"
         }
-        if !obstacles.isEmpty { return "the \(context.noun)s need the same protocol" }
         if context.leaders[metric.id]?.undecided == .differentVideos {
             return "the \(context.noun)s have different videos"
         }

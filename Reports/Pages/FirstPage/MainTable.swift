@@ -197,14 +197,12 @@ extension MainTable {
         var suffix: String { self == .untested ? rawValue : "\u{A0}" + rawValue }
     }
 
-    /// nil for the reference, for real videos and controls, where a defect explains the value, and where there is nothing
-    /// to compare with.
+    /// nil for the reference, for real videos and controls, and where there is nothing to compare with.
     package func mark(_ measure: Measure, _ system: System) -> Mark? {
         let suite = markedSuites[measure.source]
         let metric = measure.metric
         guard suite.variants.count > 1, suite.hasVariant(system.id),
-            suite.mean(system.id, metric) != nil,
-            !suite.context.aggregates.isDisqualified(system.id, in: metric)
+            suite.mean(system.id, metric) != nil
         else { return nil }
         guard let change = suite.change(to: system.id, in: metric) else {
             return suite.reference == .best && !suite.hasBest(in: metric) ? .untested : nil

@@ -70,11 +70,15 @@ extension PageSuite {
         }
     }
 
-    /// The line of a factor without a significant effect; nil if its videos are identical, or if nothing was scored.
+    /// The line of a factor without a significant effect; nil if its videos are identical, if nothing was scored, or if every verdict is withheld.
     func absence(of factor: Factor) -> Finding? {
         let distinct = pairs(along: factor).filter { !isIdentical($0) }
         guard !distinct.isEmpty, !metrics.isEmpty else { return nil }
         let isTested = metrics.contains { metric in distinct.contains { test($0, metric)?.isTested == true } }
+
+        // A finding above has said why.
+        let isWithheld = metrics.allSatisfy { !confounds(in: $0).isEmpty }
+        guard isTested || !isWithheld || factor.kind == .component else { return nil }
 
         var finding = isTested ? noEffect(of: factor) : notTested(factor)
         finding.factor = factor
@@ -88,7 +92,7 @@ extension PageSuite {
     private func notTested(_ factor: Factor) -> Finding {
         // A defect explains only the metrics that reward it, and those of single videos need the fewest samples.
         let directed = metrics.filter { $0.direction != .neither }
-        let sound = directed.filter { !context.rewardsDefect($0, of: variants) }
+        let sound = directed.filter { confounds(in: $0).isEmpty }
         let candidates = sound.filter(context.videoMetrics.contains) + sound + directed + metrics
         let reason = reasonForNoTest(in: candidates[0])
         let factors = testedFactors

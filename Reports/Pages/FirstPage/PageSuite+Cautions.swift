@@ -50,10 +50,7 @@ extension PageSuite {
         let metrics = Phrase.list(
             content.metrics.filter { rule.metrics.contains($0.id) }.map(Phrase.name), atMost: 2, of: "metric")
         let state = stopping.undecided > 0 ? "Some comparisons are undecided" : "Every comparison is decided"
-        // Unlike the marks, the rule has the default margin.
-        let margin = content.margins == nil ? " The rule's margin is \(Margins().words(for: []))." : ""
-        let text =
-            "\(state) in \(metrics) after \(stopping.usedVideos) of \(stopping.totalVideos) videos." + margin
+        let text = "\(state) in \(metrics) after \(stopping.usedVideos) of \(stopping.totalVideos) videos."
         guard !content.scores.contains(where: { $0.cause == .plain(.pending) }) else {
             return Finding(kind: .unfinished, title: "Unfinished.", text: text)
         }
@@ -69,7 +66,8 @@ extension PageSuite {
 
     /// The sentences of some of the caveats that invalidate the numbers.
     private func warnings(where isWanted: (Caveat.Kind) -> Bool) -> [String] {
-        context.caveatSentences { !$0.invalidates || !isWanted($0.kind) }
+        CaveatText(context, isFinding: true).sentences(
+            context.grid.caveats().filter { $0.invalidates && isWanted($0.kind) })
     }
 
     private func problem(_ kind: Finding.Kind, _ title: String, _ sentences: [String]) -> Finding? {
@@ -77,18 +75,23 @@ extension PageSuite {
     }
 
     private var defects: Finding? {
-        problem(.defect, "Some scores mislead.", warnings { if case .defect = $0 { true } else { false } })
+        let sentences = warnings { kind in
+            switch kind {
+            case .defect, .found: true
+            default: false
+            }
+        }
+        return problem(.defect, "Some scores mislead.", sentences)
     }
 
     private var unlike: Finding? {
         let sentences = warnings { kind in
             switch kind {
-            // These have findings of their own.
-            case .status, .defect, .failed: false
-            default: true
+            case .doubt, .unequalSets: true
+            default: false
             }
         }
-        return problem(.unlike, "Not scored alike.", sentences)
+        return problem(.unlike, "Not like for like.", sentences)
     }
 
     private var failures: Finding? {
@@ -212,11 +215,6 @@ extension PageSuite {
         let beaten = leads.filter { isBeatenByControl([$0.winner], in: $0.metric) }.map(\.metric).uniqued()
 
         var facts = [
-            fact(.format) { lead in
-                ColumnPair.formatText(lead.winner, lead.loser, in: content, affecting: lead.metric).map {
-                    "The videos differ (\($0)), which may explain this."
-                }
-            },
             fact(.lessMotion) { lessMotion(behind: $0, among: leads) } ?? fact(.lessChange, lessChange),
             fact(.control) {
                 beaten.contains($0.metric) ? "A still image scores even better in \(names(beaten))." : nil
@@ -236,14 +234,9 @@ extension PageSuite {
             },
         ].compactMap(\.self)
 
-        // `report.json` keeps these facts with their finding, although the page says them further up.
-        let formats: [BasisDifference.Kind] = [.size, .bars, .rate]
-        let isFormatSaid = context.grid.caveats().contains { caveat in
-            if case .unlike(let difference) = caveat.kind { formats.contains(difference.kind) } else { false }
-        }
-        for (index, claim) in facts.enumerated() {
-            let isSaid = claim.kind == .weights && named.isEmpty || claim.kind == .format && isFormatSaid
-            if isSaid { facts[index].text = nil }
+        // `report.json` keeps this fact with its finding, although the page says it further up.
+        for (index, claim) in facts.enumerated() where claim.kind == .weights && named.isEmpty {
+            facts[index].text = nil
         }
         return facts
     }

@@ -114,7 +114,7 @@ struct PageSuite {
     /// Ids of the variants that can be ranked, whether or not their order is significant.
     func bestFirst(in metric: MetricInfo) -> [String] {
         guard isBlock, metric.direction != .neither else { return context.bestFirst(in: metric) }
-        let ranked = design.variants.filter { !context.aggregates.isDisqualified($0.id, in: metric) }
+        let ranked = design.variants.filter { !context.aggregates.isUnranked($0.id, in: metric) }
         let groups = ranked.compactMap { context.aggregates.group(system: $0.id, metric: metric.id) }
         return groups.sorted { metric.sign * $0.summary.mean > metric.sign * $1.summary.mean }.map(\.system)
     }
@@ -145,11 +145,7 @@ struct PageSuite {
     func test(_ change: Change, _ metric: MetricInfo) -> Assessment? { test(change.contrast, metric) }
 
     func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
-        // A lead that comes from black, frozen or copied videos is no result.
-        let isFlattered = (contrast.variants + contrast.baselines).contains {
-            context.aggregates.isDisqualified($0, in: metric)
-        }
-        return isFlattered ? nil : context.report.test(contrast, metric)
+        context.report.test(contrast, metric)
     }
 
     /// Whether any comparison of the page could be tested.

@@ -156,7 +156,8 @@ package struct ReproducedTable {
         return Value(
             source: source, system: system, metric: metric, mean: cell.mean * scale,
             difference: comparability.hasStandInWeights ? nil : cell.mean * scale - published,
-            margin: content.pageMargins.margin(of: metric).width(baseline: published / scale) * scale,
+            margin: (content.margins ?? Margins()).margin(of: metric).width(baseline: published / scale)
+                * scale,
             comparability: comparability)
     }
 }

@@ -381,7 +381,8 @@ struct PaperRow {
         /// What another experiment may differ in.
         var conditions: String {
             let settings = run.content.suite.protocolSettings.map { "\($0.name) \($0.value)" }
-            return ([system.weightsText] + settings).joined(separator: ", ")
+            let weights = system.weights.map { "made with \($0.words)" }
+            return ([weights].compactMap(\.self) + settings).joined(separator: ", ")
         }
     }
 

@@ -10,18 +10,14 @@ struct ComparisonSection: ReportSection {
     private static let printedPairs = 10
 
     var blocks: [Block] {
-        context.tested(differenceTable).map { [.heading(2, "Differences between \(noun)s"), .table($0)] }
+        differenceTable.map { [.heading(2, "Differences between \(noun)s"), .table($0)] }
             ?? []
     }
 
-    private func differenceTable(_ judge: ReportContext.Judge) -> Table? {
+    private var differenceTable: Table? {
         let pairs = shownPairs
         func assessments(_ metric: MetricInfo) -> [Assessment?] {
-            pairs.map { pair in
-                comparisons.assessment(of: pair.system, against: pair.baseline, in: metric.id).map {
-                    judge($0, VariantContrast(pair.system, against: pair.baseline), metric)
-                }
-            }
+            pairs.map { comparisons.assessment(of: $0.system, against: $0.baseline, in: metric.id) }
         }
         let metrics = scoredMetrics.filter { assessments($0).contains { $0 != nil } }
         guard !metrics.isEmpty else { return nil }
@@ -39,7 +35,7 @@ struct ComparisonSection: ReportSection {
         let omitted = comparisons.pairs.count - pairs.count
         let sentences =
             ["\(names).", "Tests: \(methods(of: shown))."]
-            + VerdictLegend(shown, of: content, metrics: metrics).sentences
+            + VerdictLegend(shown, margins: content.margins, metrics: metrics).sentences
             + (omitted > 0
                 ? [CountText.text(omitted, "more pair is", "more pairs are") + " in report.json."] : [])
         var table = Table(
@@ -65,7 +61,7 @@ struct ComparisonSection: ReportSection {
             cells: metrics.map { metric in
                 others.map { pair in
                     let test = comparisons.assessment(of: pair.system, against: pair.baseline, in: metric.id)
-                    return cell(test?.forCSV, of: metric, pair).csvText
+                    return cell(test, of: metric, pair).csvText
                 }
             })
         return table

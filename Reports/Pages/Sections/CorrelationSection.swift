@@ -44,7 +44,7 @@ struct CorrelationSection: ReportSection {
                         : [
                             .text(
                                 "Only videos of \(Phrase.quoted(systems.map(\.title))); the others are reference "
-                                    + "videos or have another protocol or kind of weights.")
+                                    + "videos or have another protocol.")
                         ]
                 ).explained(nil)),
         ]

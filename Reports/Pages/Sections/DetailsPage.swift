@@ -86,8 +86,7 @@ struct DetailsPage {
     /// In all metrics and variants.
     private var allFindings: [Block] {
         let findings = PageSuite(whole: context).outline.map(\.spans)
-        let items = findings + context.report.unlikeScores.map { [Span.text($0)] }
-        return items.isEmpty ? [] : [.heading(2, "All findings"), .list(items)]
+        return findings.isEmpty ? [] : [.heading(2, "All findings"), .list(findings)]
     }
 
     private func means(after earlier: [Block]) -> [Block] {

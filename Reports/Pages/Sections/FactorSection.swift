@@ -104,9 +104,8 @@ struct FactorSection: ReportSection {
         let names = FactorNames(whole.content.systems, whole.design)
         let steps = design.steps.filter { comparisons.hasTested($0.variant, $0.baseline) }
         let tables = [
-            bestTable(names), context.tested { contrastTable(steps.filter { $0.component == nil }, $0) },
-            context.tested { contrastTable(steps.filter { $0.component != nil }, $0) },
-            context.tested(effectTable),
+            bestTable(names), contrastTable(steps.filter { $0.component == nil }),
+            contrastTable(steps.filter { $0.component != nil }), effectTable,
         ]
         return [.heading(2, names.heading), .table(variantTable(names))]
             + charts.factors.flatMap(figure)
@@ -243,7 +242,7 @@ struct FactorSection: ReportSection {
 
 extension FactorSection {
     /// - Parameter steps: either all remove a component, or none does.
-    private func contrastTable(_ steps: [Design.Step], _ judge: ReportContext.Judge) -> Table? {
+    private func contrastTable(_ steps: [Design.Step]) -> Table? {
         let wanted = Set(steps)
         let shown = comparisons.contrasts.filter { contrast in
             wanted.contains(contrast.step) && scoredMetrics.contains { $0.id == contrast.metric }
@@ -262,20 +261,17 @@ extension FactorSection {
             let change = removesComponents ? factor : "\(factor) \(levels[0]) → \(levels[1])"
             return [Table.Cell(change), Table.Cell(baseline?.title ?? step.baseline)]
                 + metrics.map { metric in
-                    guard let own = byStep[step]?.first(where: { $0.metric == metric.id })?.assessment
+                    guard let found = byStep[step]?.first(where: { $0.metric == metric.id })?.assessment
                     else {
                         return Table.Cell("not tested")
                     }
-                    let found = judge(own, VariantContrast([step]), metric)
                     tests.append(found)
-                    let isFlattered = context.rewardsDefect(metric, of: [step.baseline, step.variant])
-                    let verdict = isFlattered ? Span.text(found.span.plain) : found.span
                     return Table.Cell(
-                        [.text(NumberFormat.signed(found.difference, of: metric) + " "), verdict],
+                        [.text(NumberFormat.signed(found.difference, of: metric) + " "), found.span],
                         weights: [metric.weights])
                 }
         }
-        let legend = VerdictLegend(tests, of: content, metrics: metrics)
+        let legend = VerdictLegend(tests, margins: content.margins, metrics: metrics)
         let isComplete = shown.count == rows.count * metrics.count
         let gaps =
             isComplete ? [] : ["Not tested, without a number: the two variants do not have the same videos."]
@@ -292,7 +288,7 @@ extension FactorSection {
         ).explained(nil)
     }
 
-    private func effectTable(_ judge: ReportContext.Judge) -> Table? {
+    private var effectTable: Table? {
         let metrics = scoredMetrics.filter { metric in comparisons.effects.contains { $0.metric == metric.id }
         }
         guard !metrics.isEmpty else { return nil }
@@ -303,16 +299,15 @@ extension FactorSection {
                 let name = components.map { self.design.titles[$0] ?? $0 }.joined(separator: " × ")
                 return [Table.Cell(name + (designs.count > 1 ? " (\(design.title))" : ""))]
                     + metrics.map { metric in
-                        guard let own = comparisons.effect(components, of: design, in: metric.id) else {
+                        guard let effect = comparisons.effect(components, of: design, in: metric.id) else {
                             return Table.Cell(NumberFormat.missing)
                         }
-                        let effect = judge(own, design.contrast(of: components), metric)
                         tests.append(effect)
                         return effectCell(effect, isInteraction: components.count > 1, design, metric)
                     }
             }
         }
-        let legend = VerdictLegend(tests, of: content, metrics: metrics)
+        let legend = VerdictLegend(tests, margins: content.margins, metrics: metrics)
         let sizes = designs.map { $0.components.map { _ in "2" }.joined(separator: "×") }.uniqued()
         let size = sizes.count == 1 ? sizes[0] : "factorial"
         return Table(

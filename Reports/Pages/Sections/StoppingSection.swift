@@ -14,14 +14,13 @@ struct StoppingSection: ReportSection {
         let legend = VerdictLegend(
             shown.map(\.assessment), margins: content.margins,
             metrics: content.metrics.filter { rule.metrics.contains($0.id) })
-        var table = Table(
+        let table = Table(
             Table.Names("stopping"), "Verdicts that the experiment waited for.",
             "Each comparison ends at the first test that decides it; N is the number of samples at that test.",
             Table.texts(noun.withCapital, "Baseline", "Metric") + Table.numbers("Difference")
                 + Table.texts("Verdict") + Table.numbers("N"),
-            stopping.decisions.compactMap { row($0, $0.assessment) },
+            stopping.decisions.compactMap(row),
             note: [.text(legend.sentences.joined(separator: " "))])
-        table.csvRows = stopping.decisions.compactMap { row($0, $0.assessment.forCSV) }
         let samples = stopping.variants.map { "“\(content.title(of: $0.variant))” \($0.samples)" }
         let kernels = content.metrics.filter { rule.metrics.contains($0.id) && $0.standsFor != nil }
         let counts = kernels.count == rule.metrics.count ? rule.kernelSampleCounts : rule.sampleCounts
@@ -40,7 +39,8 @@ struct StoppingSection: ReportSection {
             + [.paragraph([.text(explanation + statistic)])]
     }
 
-    private func row(_ decision: EarlyStopping.Decision, _ assessment: Assessment) -> [Table.Cell]? {
+    private func row(_ decision: EarlyStopping.Decision) -> [Table.Cell]? {
+        let assessment = decision.assessment
         guard let metric = content.metrics.first(where: { $0.id == decision.metric }) else { return nil }
         let systems = [decision.pair.variant, decision.pair.baseline]
         guard systems.allSatisfy(report.selection.shows) else { return nil }

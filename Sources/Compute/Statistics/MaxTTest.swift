@@ -182,13 +182,17 @@ package struct MaxTTest: Sendable {
 }
 
 extension MaxTTest {
-    /// - Parameter contrast: one of the family, in either direction.
+    /// - Parameters:
+    ///   - contrast: one of the family, in either direction.
+    ///   - omitted: rows that count as missing.
     /// - Returns: nil if its columns share no row.
-    package func outcome(of contrast: Contrast, inTable index: Int) -> Outcome? {
+    package func outcome(of contrast: Contrast, inTable index: Int, without omitted: Set<Int> = [])
+        -> Outcome?
+    {
         let one = average(contrast.columns, of: tables[index])
         let other = average(contrast.baselines, of: tables[index])
         var outcome = Outcome()
-        outcome.rows = one.indices.filter { !one[$0].isNaN && !other[$0].isNaN }
+        outcome.rows = one.indices.filter { !one[$0].isNaN && !other[$0].isNaN && !omitted.contains($0) }
         guard !outcome.rows.isEmpty else { return nil }
         outcome.mean = outcome.rows.reduce(0) { $0 + one[$1] } / Double(outcome.rows.count)
         outcome.baselineMean = outcome.rows.reduce(0) { $0 + other[$1] } / Double(outcome.rows.count)

@@ -122,7 +122,7 @@ public struct Report: Sendable {
 
     /// The test that sentences and marks rest on; nil if the variants cannot be compared.
     package func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
-        ranking?.evidence(for: metric).test(contrast, in: metric.withNeutralMotion)
+        ranking?.evidence(for: metric).test(contrast, in: metric)
     }
 
     /// Whether a metric's values are mostly noise. They are then neither quoted nor charted.
@@ -134,24 +134,6 @@ public struct Report: Sendable {
         var grid = analysis.grid.value
         grid.selected = ResultScope(variants: selection.variants, metrics: selection.metrics)
         return grid
-    }
-
-    /// The pairs that were not scored alike.
-    var unlike: [UnlikeScores] {
-        let content = shown
-        var pairs: [UnlikeScores] = []
-        for caveat in grid.caveats() {
-            guard case .unlike(let difference) = caveat.kind,
-                let metric = content.metrics.first(where: { $0.id == caveat.metric })
-            else { continue }
-            let baselines = caveat.others.map(content.title(of:))
-            for system in caveat.variants.map(content.title(of:)) {
-                pairs += baselines.map {
-                    UnlikeScores(metric: metric, system: system, baseline: $0, differences: [difference])
-                }
-            }
-        }
-        return pairs
     }
 
     /// Ids of the ranked systems.
@@ -198,8 +180,10 @@ public struct Report: Sendable {
         return names
     }
 
-    /// Says which models were not scored alike.
-    package var unlikeScores: [String] { UnlikeScores.sentences(unlike, among: content.metrics) }
+    /// Says which verdicts are withheld, why, and what would give them.
+    package var doubts: [String] {
+        Doubt.entries(of: grid.caveats(), in: shown).sentences(withAdvice: true)
+    }
 }
 
 /// Why a report cannot be made.

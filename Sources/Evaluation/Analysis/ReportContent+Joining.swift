@@ -150,7 +150,7 @@ extension ReportContent {
         referenceHash = contents.lazy.compactMap(\.referenceHash).first
         referenceCuts = contents.flatMap(\.referenceCuts).uniqued()
         hasOtherReferences = contents.contains(where: \.hasOtherReferences)
-        for content in contents { pixelStorage.merge(content.pixelStorage) { first, _ in first } }
+        allowed = contents.allSatisfy { $0.allowed == allowed } ? allowed : nil
         takeNotes(of: contents)
         omissions = contents.flatMap(\.omissions).uniqued()
         if Set(contents.map { ($0.margins ?? Margins()).text }).count > 1 {
@@ -236,7 +236,9 @@ extension ReportContent {
         }
         var found: [String: BasisDifference] = [:]
         for alike in columns.grouped(by: \.metric.id) {
-            let differences = alike.dropFirst().flatMap { ColumnPair(alike[0], $0).differences }
+            let differences = alike.dropFirst().flatMap {
+                ColumnPair(alike[0], $0).confounds.map(\.difference)
+            }
             found[alike[0].metric.id] = differences.first(where: \.changesQuantity)
         }
         return found

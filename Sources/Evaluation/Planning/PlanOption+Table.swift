@@ -230,12 +230,26 @@ extension PlanOption {
             help:
                 "Largest difference that counts as equivalent: a percentage of the baseline (2%), a number in the "
                 + "units of the tables (0.5), auto for one that fits each metric, or any of these for one metric "
-                + "(psnr=0.5); can be repeated (default: auto in reports, otherwise 1%)."
+                + "(psnr=0.5); can be repeated (default: auto)."
         ) { value, run in
             if let invalid = value.texts.first(where: { Margins($0) == nil }) {
                 throw InvalidValue(problem: "expected \(Margins.expected), found “\(invalid)”")
             }
             run.reportSettings.margins = Margins.reading(value.text)
+        },
+        PlanOption(
+            "allow", .list(.repeated), .margin, value: "a,b",
+            help:
+                "Give verdicts in spite of these differences between the models: "
+                + "\(Allowances.known.joined(separator: ", ")), or all."
+        ) { value, run in
+            let names = value.text.split(separator: ",").map { $0.filter { !$0.isWhitespace }.lowercased() }
+            guard let allowed = Allowances(names) else {
+                throw InvalidValue(
+                    problem:
+                        "expected \(Allowances.known.joined(separator: ", ")) or all, found “\(value.text)”")
+            }
+            run.reportSettings.allowed = allowed
         },
         PlanOption(
             "baseline", .text, .baseline, value: "variant",

@@ -12,9 +12,12 @@ extension PlanResolver {
         let altered = try alterations(of: sources.suite, about: sources.samples)
         let caution = (sources.suite as? DatasetSuite)?.caution
         plan.findings.datasetWarnings =
-            (altered + ([caution] + systems.map(\.importWarning)).compactMap(\.self)).unlessEmpty
-        plan.findings.wrongStarts = systems.indices.filter { systems[$0].importWarning != nil }.unlessEmpty
-        plan.findings.pixelStorage = try storage(of: clips.frames).unlessEmpty
+            (altered + ([caution] + systems.map(\.wrongStarts?.warning)).compactMap(\.self)).unlessEmpty
+        var misnamed: [Int: [String]] = [:]
+        for (position, system) in systems.enumerated() { misnamed[position] = system.wrongStarts?.samples }
+        plan.findings.wrongStarts = misnamed.keys.sorted().unlessEmpty
+        plan.findings.misnamedSamples = misnamed.unlessEmpty
+        try addStorage(to: &plan, clips.frames)
 
         var facts = altered.map { ScoreFact(.alteredDataset, note: $0.withoutFullStop) }
         if let subset = sources.selection.subset { facts.append(ScoreFact(subset, note: subset.text())) }
@@ -51,21 +54,6 @@ extension PlanResolver {
         return facts
     }
 
-    /// By the position of the system. A model writes all its videos alike, so the first readable one tells.
-    private func storage(of planner: FramePlanner) throws -> [Int: PixelStorage] {
-        var reader = VideoHeader.Reader(planner.makeDecoder)
-        var storage: [Int: PixelStorage] = [:]
-        for video in planner.videos where storage[video.address.system] == nil {
-            guard let path = video.path else { continue }
-            storage[video.address.system] =
-                try PixelStorage(nameOf: path)
-                ?? reader.fact("storage", of: path) {
-                    PixelStorage(try MediaDecoder().head(of: path).properties)
-                }
-        }
-        return storage
-    }
-
     /// How the copy of a dataset differs from its release; empty for other suites.
     private func alterations(of suite: any Suite, about samples: [Sample]) throws -> [String] {
         guard let dataset = suite as? DatasetSuite else { return [] }
@@ -78,41 +66,9 @@ extension PlanResolver {
 
 }
 
-extension PixelStorage {
-    /// nil for a kind of file that can hold several.
-    package init?(nameOf path: String) {
-        switch path.split(separator: ".").last?.lowercased() {
-        case "mp4", "m4v", "webm", "webp": self = .compressed
-        case "npy", "npz", "png", "apng": self = .lossless
-        case "gif": self = .palette
-        default: return nil
-        }
-    }
-
-    init(_ properties: MediaProperties) {
-        let isYUV = properties.pixelFormat.hasPrefix("yuv") || ["mjpeg", "webp"].contains(properties.codec)
-        self = isYUV ? .compressed : .lossless
-    }
-}
-
 extension RunPlan {
     package func metricIDs(reading input: MetricInput) -> [String] {
         metrics.filter { $0.neededInputs.contains(input) }.map(\.id)
-    }
-
-    package var encodesLosslessly: Bool { [VideoEncoding.ffv1, .pngFolder].map(\.label).contains(encoding) }
-
-    /// nil unless generated videos are compressed, and compared with finished ones that are not.
-    package var storageAdvice: String? {
-        let lossless = systems.indices.filter { findings.pixelStorage?[$0] == .lossless }.map {
-            systems[$0].title
-        }
-        guard !lossless.isEmpty, !encodesLosslessly,
-            systems.contains(where: { $0.kind == .generated && $0.competes })
-        else { return nil }
-        return
-            "generated frames are compressed before they are scored, unlike the videos of \(PlanWarnings.listed(lossless)); "
-            + "--lossless stores them alike"
     }
 
     /// The facts that the user can still avoid before days of generating.
@@ -123,7 +79,7 @@ extension RunPlan {
             default: false
             }
         }
-        return (ofClips.map(\.note) + [storageAdvice]).compactMap(\.self)
+        return ofClips.compactMap(\.note)
     }
 }
 

@@ -145,7 +145,7 @@ public struct PlanResolver: Sendable {
         resolved.settingWarnings =
             (sources.generators?.warnings ?? []) + resolved.programWarnings + clips.frames.unusedOptions
             + FrameOptionEffects(plan).unused
-        resolved.clipWarnings = sources.warnings + plan.avoidableFacts
+        resolved.clipWarnings = try sources.warnings + plan.avoidableFacts + foreseenDoubts(in: plan, clips)
         resolved.cutWarnings = referenceClips?.warnings ?? []
         resolved.hasShortReferences = referenceClips?.hasShortVideos ?? false
         if let referenceClips, referenceClips.hasOnlyShortVideos {

@@ -3,8 +3,10 @@ import Metrics
 
 /// The options of a run that change its report, but none of its videos or scores.
 package struct ReportSettings: Sendable, Hashable, Codable {
-    /// nil for the standard margin.
+    /// nil for the automatic ones.
     package var margins: Margins?
+    /// nil for none.
+    package var allowed: Allowances?
     /// Whether published results are left out even on the paper's own suites.
     package var omitsPublished = false
 

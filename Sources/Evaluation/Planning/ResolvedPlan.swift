@@ -35,7 +35,7 @@ public struct PlannedSystem: Sendable {
     private var format: VideoFormat?
     private var firstFrameCheck: FirstFrameCheck?
     /// What the first frames of its finished videos have shown to be wrong.
-    var importWarning: String?
+    var wrongStarts: WrongStarts?
 
     package init(_ system: System, _ producer: Producer, cost: GenerationCost? = nil) {
         (self.system, self.producer, self.cost) = (system, producer, cost)
@@ -59,7 +59,6 @@ public struct PlannedSystem: Sendable {
         self.init(
             isPlain ? .imported(found.name) : .imported(found), .files(SystemVideos(found.name, found.videos))
         )
-        importWarning = found.warning
         system.model = label?.model
         system.settings = label?.settings.isEmpty == false ? label?.settings : nil
     }

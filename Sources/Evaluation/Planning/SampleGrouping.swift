@@ -8,12 +8,13 @@ package struct SampleGrouping {
         var name: String
         /// By sample.
         var groups: [String: String]
-        /// Seeds are never independent, however few groups they leave.
-        var areSeeds: Bool
+        /// Whether only names suggest the groups, and they are so large that they may be classes of clips instead of seeds.
+        var mayBeClasses: Bool
 
         init(_ name: String, _ samples: [SampleRecord], label: (SampleRecord) -> String?) {
             self.name = name
-            areSeeds = PresumedGroup.areLikelySeeds(samples.compactMap(label))
+            mayBeClasses =
+                name == SampleGrouping.nameSource && !PresumedGroup.areLikelySeeds(samples.compactMap(label))
             groups = RelatedSamples.groups([samples.reduce(into: [:]) { $0[$1.id] = label($1) }])
         }
     }
@@ -34,26 +35,30 @@ package struct SampleGrouping {
             samples.count - groups.count + Set(groups.values).count
         }
 
+        let areDeclared = samples.allSatisfy { Self.manifestGroup(declared($0.id)) != nil }
         var used: [String] = []
         for source in Self.sources(of: samples, declared) where !source.groups.isEmpty {
             let joined = RelatedSamples.groups([groups, source.groups])
-            if count(joined) >= needed || source.areSeeds {
-                groups = joined
-                used.append(source.name)
-            } else {
-                notes.append(
-                    .changingAll(
-                        "by \(source.name), the \(samples.count) samples form only \(CountText.text(count(joined), "group")), "
-                            + "and a test needs \(needed); intervals and tests ignore this grouping, so they say nothing about other \(source.name)s",
-                        brief: "intervals and tests ignore that samples share their \(source.name)"))
-            }
+            // A manifest that puts every sample in a group has said which samples are independent.
+            let isOverruled = areDeclared && source.name != Self.manifestSource
+            if count(joined) < needed, isOverruled || source.mayBeClasses { continue }
+            groups = joined
+            used.append(source.name)
         }
         guard !used.isEmpty else { return }
 
         notes.append(
             .routine(
                 "samples with the same \(used.joined(separator: " or ")) are resampled together: "
-                    + "\(samples.count) samples form \(count(groups)) independent groups"))
+                    + "\(samples.count) samples form \(CountText.text(count(groups), "independent group"))"))
+    }
+
+    private static let manifestSource = "manifest group"
+    private static let nameSource = "presumed prompt"
+
+    /// nil for a group that was guessed or derived.
+    private static func manifestGroup(_ group: String?) -> String? {
+        PresumedGroup.isLabel(group) || SourceVideoGroup.isLabel(group) ? nil : group
     }
 
     private static func sources(of samples: [SampleRecord], _ declared: (String) -> String?) -> [Source] {
@@ -61,14 +66,11 @@ package struct SampleGrouping {
         return [
             Source("input image", samples, label: \.imageHash),
             Source("UCF-101 group", samples) { $0.id.firstMatch(of: clipName).map { String($0.1) } },
-            Source("manifest group", samples) {
-                let group = declared($0.id)
-                return PresumedGroup.isLabel(group) || SourceVideoGroup.isLabel(group) ? nil : group
-            },
+            Source(manifestSource, samples) { manifestGroup(declared($0.id)) },
             Source("source video", samples) {
                 SourceVideoGroup.isLabel(declared($0.id)) ? declared($0.id) : nil
             },
-            Source("presumed prompt", samples) {
+            Source(nameSource, samples) {
                 let group = declared($0.id)
                 return PresumedGroup.isLabel(group) && !PresumedGroup.isOfFirstFrame(group) ? group : nil
             },

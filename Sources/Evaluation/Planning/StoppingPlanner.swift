@@ -78,7 +78,7 @@ struct StoppingPlanner {
         guard !rule.pairs.isEmpty else {
             let models = systems.filter(\.competes).map(\.title)
             throw Self.rejection(
-                "at least two models or variants with the same protocol and kind of weights",
+                "at least two models or variants with the same protocol",
                 found: models.joined(separator: ", "),
                 "Add a model to compare with, or run “\(plan.invocation.reportFolder ?? plan.suite.id)” without this option."
             )

@@ -13,6 +13,8 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
     package private(set) var baseline: String?
     /// As `--margin` takes them; nil for the defaults.
     package private(set) var margins: String?
+    /// As `--allow` takes them; nil for none.
+    package private(set) var allowed: String?
     /// The manifest's column `group`, by sample.
     private var sampleGroups: [String: String]?
     /// nil if an earlier version has not recorded the factors of all variants.
@@ -28,7 +30,10 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
             var isBaseline: Bool?
         }
 
-        struct ReportSettings: Decodable { var margins: String? }
+        struct ReportSettings: Decodable {
+            var margins: String?
+            var allowed: String?
+        }
 
         var variants: [Variant]?
         var reportSettings: ReportSettings?
@@ -41,6 +46,7 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
         let plan = try CanonicalJSON.value(Plan.self, text)
         baseline = plan.variants?.first { $0.isBaseline == true }?.id
         margins = plan.reportSettings?.margins
+        allowed = plan.reportSettings?.allowed
         sampleGroups = plan.declaredGroups
 
         let hasRecordedFactors = plan.designNotes != nil
@@ -56,7 +62,7 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
     func agrees(with other: AnalysisSettings) -> Bool {
         let haveSameFactors = variants == nil || other.variants == nil || variants == other.variants
         return haveSameFactors && baseline == other.baseline && margins == other.margins
-            && sampleGroups == other.sampleGroups
+            && allowed == other.allowed && sampleGroups == other.sampleGroups
     }
 
     package func hasOtherGroups(than other: AnalysisSettings) -> Bool {

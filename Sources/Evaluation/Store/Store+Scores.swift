@@ -267,6 +267,32 @@ extension Store {
         }
     }
 
+    /// The value that reports show in place of a stored one, because they compare equally many videos of each variant.
+    package struct ComparedSet: Sendable, Encodable {
+        var count: Int
+        var value: Double
+
+        package init(count: Int, value: Double) {
+            self.count = count
+            self.value = value
+        }
+    }
+
+    /// Records that value for the SQL views, which cannot compute it.
+    ///
+    /// - Parameter compared: nil if reports show the stored value.
+    package func keep(_ compared: ComparedSet?, for score: SetScore, run: Int64) throws {
+        let text = try compared.map { try CanonicalJSON.text($0) }
+        guard text != nil || score.details.contains("\"compared\":") else { return }
+        try write { database in
+            try database.execute(
+                sql: """
+                    UPDATE set_score SET details = json_patch(details, json_object('compared', json(?1)))
+                    WHERE (run, variant, metric) = (?2, ?3, ?4) AND json_extract(details, '$.compared') IS NOT json(?1)
+                    """, arguments: [text, run, score.system, score.metric])
+        }
+    }
+
     /// Stores one set value in place of an earlier value or failure.
     package func add(_ score: SetScore, run: Int64) throws {
         try write { database in

@@ -12,7 +12,7 @@ package struct MetricTraits: Sendable, Hashable {
         case percent(Double)
     }
 
-    /// A fault of a model that improves the score. A model with it gets no rank in the metric.
+    /// A fault of a model that improves the score. A lead that it can explain is no verdict.
     package enum Defect: Sendable, Hashable {
         /// Frozen or blank videos.
         case staticVideos
@@ -27,6 +27,8 @@ package struct MetricTraits: Sendable, Hashable {
     package enum Quantity: Sendable, Hashable {
         /// More of it is neither better nor worse.
         case motion
+        /// Differences between the pixels of neighbouring frames, which the frame size, bars and compression change too.
+        case pixelChange
         case frechetDistance
         /// It cannot exceed the size of a split.
         case inceptionScore

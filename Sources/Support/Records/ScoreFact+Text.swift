@@ -29,7 +29,7 @@ extension ScoreFact.Kind {
         case .shortReferences(let videos, let total):
             return
                 "\(videos) of \(CountText.text(total, "real video")) \(videos == 1 ? "is" : "are") too short for the reference clips\(owners)"
-        case .wrongStart: return "not comparable: videos\(owners) do not start from their input images"
+        case .wrongStart: return "some videos\(owners) do not start from their input images"
         case .assumedRate(let rate): return "\(number(rate)) fps is assumed for videos\(owners)"
         case .repeatedFrames:
             return "frames are repeated in videos\(owners), which raises flickering and consistency scores"

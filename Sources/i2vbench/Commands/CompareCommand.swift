@@ -21,7 +21,7 @@ struct CompareCommand: ExampleCommand {
             Exit codes with --fail-if-worse: 0 no worse than the margin in every metric, 3 significantly worse \
             in some metric and not shown to be within the margin, 4 undecided. Without it, the outcome does not \
             affect the exit code. A model does not pass with new blank or frozen videos or much less change between frames, or \
-            if its scores were computed from other frames, frame sizes, bars, frame rates or inputs; see --allow.
+            if a difference such as bars or the frame size can explain a result; see --allow.
             """)
 
     static let examples = """
@@ -58,15 +58,6 @@ struct CompareCommand: ExampleCommand {
 
     @Option(
         help: .value(
-            "a,b",
-            "Differences and defects that need not keep the model from passing: \(Allowances.known.joined(separator: ", ")), or all."
-        ))
-    var allow: [String] = []
-
-    private var allowances: Allowances? { Allowances(allow.flatMap(HarnessOptions.list)) }
-
-    @Option(
-        help: .value(
             "path",
             "Also write the comparison to a .md, .tex, .csv, .json or .html file, or in all formats to a folder."
         ))
@@ -80,7 +71,6 @@ struct CompareCommand: ExampleCommand {
 
     func validate() throws {
         try require(!(json && markdown), "--json and --markdown cannot be combined.")
-        try require(allowances != nil, "--allow takes \(Allowances.known.joined(separator: ", ")), or all.")
         try require(metrics == nil || failIfWorse, "--metrics needs --fail-if-worse.")
         if first == second ?? first, system == nil || system == baseline {
             throw ValidationError(
@@ -171,7 +161,8 @@ struct CompareCommand: ExampleCommand {
         let pair = system.flatMap { system in
             baseline.map { RunComparison.Pair(system: system, baseline: $0) }
         }
-        try margin.margins?.check(against: reports.flatMap { $0[0].content.metrics }.uniqued(by: \.id))
+        try margin.settings.margins?.check(
+            against: reports.flatMap { $0[0].content.metrics }.uniqued(by: \.id))
         let checked = try checkedMetrics(in: reports.flatMap(\.self))
         var parts: [SuiteComparisons.Part] = []
         var gaps = pairing.gaps
@@ -183,8 +174,9 @@ struct CompareCommand: ExampleCommand {
             let isChecked = hasMetric != false || runs.caution != nil
             do {
                 let comparison = try RunComparison(
-                    reports[0], with: reports[1], pairs: [pair].compactMap(\.self), margins: margin.margins,
-                    allowed: allowances ?? Allowances(),
+                    reports[0], with: reports[1], pairs: [pair].compactMap(\.self),
+                    margins: margin.settings.margins,
+                    allowed: margin.settings.allowed,
                     shared: try runs.isOneRun ? rankedReport(of: runs.run) : nil)
                 let gate =
                     failIfWorse && isChecked
@@ -205,9 +197,9 @@ struct CompareCommand: ExampleCommand {
     }
 
     private func rankedReport(of run: ExperimentResults.Run) throws -> Report {
-        var content = try run.report().content(withPeople: false)
-        content.margins = margin.margins ?? content.margins
-        return try Report(content)
+        var results = try run.report()
+        try results.judge(with: margin.settings)
+        return try Report(results.content())
     }
 
     /// The baseline's files may be replaced: a new model often writes its videos to the same folder.
@@ -252,7 +244,7 @@ struct CompareCommand: ExampleCommand {
                     + [
                         NumberFormat.interval(found?.interval, of: metric),
                         check.samples.map(String.init) ?? NumberFormat.missing,
-                        gate.pageTest(of: check)?.words ?? "not compared",
+                        found?.words ?? "not compared",
                         check.outcome.rawValue,
                     ]
             }
@@ -288,7 +280,7 @@ struct CompareCommand: ExampleCommand {
             guard finding.system == pair.system, finding.baseline == pair.baseline,
                 let metric = comparison.run.content.metrics.first(where: { $0.id == finding.metric })
             else { continue }
-            let test = comparison.pageTest(of: finding)
+            let test = finding.assessment
             table.rows.append([
                 metric.id + metric.direction.arrow, NumberFormat.cell(finding.mean, of: metric),
                 NumberFormat.cell(finding.baselineMean, of: metric),
@@ -312,7 +304,7 @@ struct CompareCommand: ExampleCommand {
             ? [comparison.reasonForNoFindings] : []
         return
             (tables + comparison.legend + nothing
-            + (comparison.caveats + comparison.unlikeScores + comparison.unpairedModels).map(
+            + (comparison.caveats + comparison.doubts + comparison.unpairedModels).map(
                 \.withoutControlCharacters)
             + comparison.notices
             + comparison.apart.map { "not compared: \($0.system) and \($0.baseline): \($0.reason)" }

@@ -22,7 +22,7 @@ struct SweepCommand: ShortHelpCommand {
                 steps: 25
                 text-guidance: [1, 4]   # a list gives a variant for each value
 
-            Further keys: name, paper (tables and figures that each finished sweep refreshes), weights, with_published, margin, until_decided, generator_weights, protocol, negative_prompt, crf, \
+            Further keys: name, paper (tables and figures that each finished sweep refreshes), weights, with_published, margin, allow, until_decided, generator_weights, protocol, negative_prompt, crf, \
             lossless, real_clips, device, precision, exact, match, match_size, match_length, workers, free_gpu, time_limit. A test set can have its own name, \
             categories, prompts, reference, annotations, metrics, ablations and options. A model is a bundled one, a script, a control \
             such as still, a folder of videos, or imported videos such as systems/SEINE.json. It can override options, \

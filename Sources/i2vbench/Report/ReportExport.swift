@@ -41,7 +41,7 @@ struct ReportExport {
 
     func read(_ run: ExperimentResults.Run) throws -> (report: StoredRun, home: URL) {
         var report = try run.report()
-        if let margins = options.margin.margins { try report.judge(with: margins) }
+        try report.judge(with: options.margin.settings)
         return (report, run.home)
     }
 

@@ -41,8 +41,8 @@ enum Groups {
 }
 
 extension DeclaredOptions<Groups.Margin> {
-    /// nil if the option was not given.
-    var margins: Margins? { given.configuration.reportSettings.margins }
+    /// Only the options that were given have values.
+    var settings: ReportSettings { given.configuration.reportSettings }
 }
 
 /// The options of `run` that decide the samples of the user's own test set, for commands that need the same samples.

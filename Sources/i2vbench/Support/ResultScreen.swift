@@ -18,7 +18,7 @@ struct ResultScreen {
     var perVideo = false
 
     /// The remarks and the legend say these in full.
-    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .unlike, .defect]
+    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .defect]
 
     var text: String {
         let tables = runs.map { RunTables(report: $0.report, listsFailures: listsFailures) }

@@ -22,7 +22,7 @@ struct RunTables {
         let files = (content.files ?? []).flatMap { files in
             (isDetailed || !files.leftOut.isEmpty ? ["\(files.subject): \(files.summary)"] : []) + files.notes
         }
-        let others = (isDetailed ? events : []) + report.unlikeScores
+        let others = isDetailed ? events : []
         return files.map(Notice.init(note:)) + notes(isDetailed: isDetailed) + others.map { Notice($0) }
     }
 

@@ -75,9 +75,12 @@ struct SummaryTable {
         main.caveats { caveat in
             switch caveat.kind {
             // Commands print these above the table.
-            case .status, .unlike, .failed: true
+            case .status, .failed: true
+            // A finding below the table has these, with their remedies.
+            case .doubt, .unequalSets: true
             case .found(.assumedStride), .found(.assumedCut): false
             case .found(let kind): isPrintedAsNote(kind)
+            case .defect(let defect) where defect.kind != .blank: defect.fact.map(isPrintedAsNote) ?? false
             // These are left to the report.
             case .ceiling, .smallSet, .inferenceOnly: !isDetailed
             case .noise:

@@ -13,7 +13,8 @@ struct PlanOptionTests {
         "reference": ["/m"], "prompts": ["/m/{category}.txt"], "images": ["/m"], "seeds": ["1..2"],
         "weights": ["demo"], "generator-weights": ["demo"], "fps": ["16", "m=24"], "crop": ["left"],
         "align": ["index"], "reference-fit": ["crop"], "reference-crop": ["top"], "reference-offset": ["-1"],
-        "margin": ["2%", "psnr=0.5"], "categories": ["a", "b"], "device": ["cuda:1"],
+        "margin": ["2%", "psnr=0.5"], "allow": ["bars", "size"], "categories": ["a", "b"],
+        "device": ["cuda:1"],
         "column": ["category=topic"],
     ]
 

@@ -23,7 +23,10 @@ public struct Aggregates: Sendable {
     private let bootstrap: ClusterBootstrap
     /// As in ``ReportContent/sampleGroups``.
     let sampleGroups: [String: String]
+    let flaws: VideoFlaws
     let defects: [ModelDefect]
+    /// The values that a confound keeps out of the ranking. They follow from the tests, which need the other fields.
+    private var unranked: Set<Place> = []
 
     private struct Place: Hashable {
         var system: String
@@ -39,7 +42,8 @@ public struct Aggregates: Sendable {
     init(_ content: ReportContent, _ common: [String: CommonSamples], _ bootstrap: ClusterBootstrap) {
         (self.common, self.bootstrap) = (common, bootstrap)
         sampleGroups = content.sampleGroups
-        defects = ModelDefect.all(in: content)
+        flaws = VideoFlaws(content)
+        defects = ModelDefect.all(in: content, flaws)
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
             Place(system: $0.video.system, metric: $0.metric)
         }.mapValues { $0.sorted { $0.video < $1.video } }
@@ -119,14 +123,34 @@ public struct Aggregates: Sendable {
         return ClusteredMean(clusters.map { $0.compactMap(\.value) })?.standardError
     }
 
-    /// Whether a metric rewards a defect of a system, which then has no rank and no verdict in it.
-    package func isDisqualified(_ system: String, in metric: MetricInfo) -> Bool {
-        defects.contains { $0.disqualifies && $0.variant == system && $0.isRewarded(by: metric) }
+    /// Whether a confound may explain the value of a system, which then cannot be the best.
+    ///
+    /// - Parameter category: nil for the value over all videos.
+    package func isUnranked(_ system: String, in metric: MetricInfo, category: String? = nil) -> Bool {
+        unranked.contains(Place(system: system, metric: metric.id, category: category))
+    }
+
+    /// Takes the suspects of some confounds out of the ranking.
+    mutating func unrank(_ pairs: [ConfoundedPair], in metric: MetricInfo, allowed: Allowances) {
+        for pair in pairs {
+            for confound in pair.confounds where !allowed.contains(confound.kind) {
+                for system in pair.suspects(of: confound) {
+                    if pair.withholding.contains(confound.kind) {
+                        unranked.insert(Place(system: system, metric: metric.id))
+                    }
+                    // A result that holds for all videos can still be explained within a category.
+                    guard confound.difference.effect(on: metric) != .slight else { continue }
+                    let touched = all(system, metric.id).filter { confound.touches($0.video.sample) }
+                    unranked.formUnion(
+                        touched.map { Place(system: system, metric: metric.id, category: $0.video.category) })
+                }
+            }
+        }
     }
 
     /// Whether most videos of a system are blank, frozen or copied. Beating it is no news.
     package func isDefective(_ system: String) -> Bool {
-        defects.contains { $0.disqualifies && $0.variant == system }
+        defects.contains { $0.isSevere && $0.variant == system }
     }
 
     /// Whether a mean is that of a trial: it comes from a run over half of the videos or fewer.

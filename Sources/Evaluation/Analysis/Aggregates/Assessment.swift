@@ -1,7 +1,6 @@
 import Statistics
 
-/// A paired difference with its interval, test and verdict. ``Comparisons`` corrects it within its metric, and
-/// ``Evidence`` over the whole report.
+/// A paired difference with its interval, test and verdict. ``Evidence`` corrects it over the whole report.
 package struct Assessment: Sendable, Codable, Equatable {
     /// Where the interval and the p value come from.
     package enum Test: String, Sendable, Codable {
@@ -27,7 +26,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     package private(set) var method = Test.permutation
     /// Two-sided; nil if no test holds for these data.
     package private(set) var pValue: Double?
-    /// After Holm's correction; for a confidence sequence, Bonferroni's.
+    /// After the correction for multiple tests.
     package private(set) var adjustedPValue: Double?
     /// Number of tests that the correction is over.
     package private(set) var tests = 1
@@ -41,7 +40,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     package private(set) var isDecided: Bool?
     /// For IS, and for a distance to paired reference videos. The p value is then that of this test.
     package private(set) var kernel: KernelTest?
-    /// How the scores were not computed alike; nil if they were.
+    /// The confounds that could change the metric, also if they cost no verdict; nil for none.
     package internal(set) var differences: [BasisDifference]?
 
     /// Corrected over the whole report. Where there is one, it decides about equivalence.
@@ -50,8 +49,9 @@ package struct Assessment: Sendable, Codable, Equatable {
     package var dominantSample: String?
     /// True if both sides have the same videos, so that nothing was measured.
     package var isIdentical: Bool?
-    /// See `forCSV`.
-    private var hasReleasedWords: Bool?
+    /// Result files repeat the verdict and the margin under these names, which the manual teaches.
+    private var pageVerdict: Verdict?
+    private var pageMargin: Double?
 
     package var isTested: Bool { notTested == nil && adjustedPValue != nil }
 
@@ -73,30 +73,43 @@ package struct Assessment: Sendable, Codable, Equatable {
         guard isIdentical != true else { return "identical videos" }
         let unlike = differences.map { " (differs in \(Phrase.list($0.map(\.kind.rawValue))))" } ?? ""
         guard notTested == nil else { return "not tested" + unlike }
-        let isUndecided = verdict == .notEnoughData && hasReleasedWords != true
-        return (isUndecided ? "undecided" : verdict.words) + unlike
+        return (verdict == .notEnoughData ? "undecided" : verdict.words) + unlike
     }
 
-    /// Programs read “not enough data” in CSV files, where pages say “undecided”.
-    package var forCSV: Assessment {
+    /// Whether a confound has cost it its verdict.
+    package var isWithheld: Bool { notTested?.reason == .confounded }
+
+    /// The test of a report, with the interval and the p value that the same difference has before any correction.
+    func completed(by uncorrected: Assessment?) -> Assessment {
+        var test = self
+        test.interval = interval ?? uncorrected?.interval
+        if !isWithheld { test.pValue = pValue ?? uncorrected?.pValue }
+        test.pageVerdict = verdict
+        test.pageMargin = margin
+        return test
+    }
+
+    /// For an interaction, which is neither good nor bad.
+    var withoutDirection: Assessment {
         var other = self
-        other.hasReleasedWords = true
+        other.direction = .neither
+        other.decide()
         return other
     }
 
-    /// As a page judges a test that is not among those of `Evidence`.
-    func judgedLikePage(in metric: MetricInfo, _ margins: Margins) -> Assessment {
-        var other = self
-        other.direction = metric.withNeutralMotion.direction
-        return other.judged(with: margins.margin(of: metric))
+    mutating func withhold(because causes: [BasisDifference.Kind]) {
+        // The values of so small a set are not ranked anyway.
+        guard notTested?.reason != .smallSet else { return }
+        dropTest(Shortfall(reason: .confounded, samples: samples ?? 0, causes: causes))
     }
 
-    /// The test of a page, with what only the released test of the same difference has.
-    package func completed(by released: Assessment) -> Assessment {
-        var test = self
-        test.interval = interval ?? released.interval
-        test.differences = released.differences
-        return test
+    mutating func dropTest(_ reason: Shortfall) {
+        notTested = reason
+        pValue = nil
+        adjustedPValue = nil
+        kernel = nil
+        if isDecided != nil { isDecided = false }
+        decide()
     }
 
     /// Whether its interval, which is not corrected, suggests a difference that the verdict does not confirm.
@@ -142,6 +155,7 @@ package struct Assessment: Sendable, Codable, Equatable {
             notTested = isContradicted ? Shortfall(reason: .disagreement, samples: kernel.samples) : nil
         }
         verdict = verdict(margin: margin)
+        if pageVerdict != nil { pageVerdict = verdict }
     }
 
     private func verdict(margin: Double) -> Verdict {
@@ -165,7 +179,7 @@ package struct Assessment: Sendable, Codable, Equatable {
             baseline: baselineMean)
     }
 
-    /// Corrects the tests of one question as a family, and gives each its verdict.
+    /// Holm's correction, for the tests of single categories. They are not among those of `Evidence`.
     static func corrected(_ family: [Assessment]) -> [Assessment] {
         var adjusted = Holm.adjusted(family.filter { $0.method != .confidenceSequence }.compactMap(\.pValue))[
             ...]
@@ -194,7 +208,6 @@ extension Assessment {
         var direction: Direction
         var isRate: Bool
         var margin: EquivalenceMargin
-        var test = PairedPermutationTest()
         var bootstrap: ClusterBootstrap
         /// The part of the significance level that the test may use.
         var share = 1.0
@@ -264,7 +277,7 @@ extension Assessment {
         let pairs = clusters.flatMap(\.pairs)
         guard !pairs.isEmpty else { return nil }
         let differences = clusters.differencesByGroup
-        let outcome = method.test.outcome(ofDifferences: differences)
+        let outcome = PairedPermutationTest().outcome(ofDifferences: differences)
         mean = pairs.reduce(0) { $0 + $1.value } / Double(pairs.count)
         baselineMean = pairs.reduce(0) { $0 + $1.baseline } / Double(pairs.count)
         difference = outcome?.difference ?? mean - baselineMean
@@ -322,7 +335,8 @@ extension Assessment {
 // Tests that share the error rate of a whole report.
 extension Assessment {
     /// - Parameter needed: the fewest independent samples for a verdict.
-    init(_ outcome: MaxTTest.Outcome, samples: Int, needed: Int, _ method: Method) {
+    init(_ outcome: MaxTTest.Outcome, samples: Int, needed: Int, tests: Int, _ method: Method) {
+        self.tests = tests
         mean = outcome.mean
         baselineMean = outcome.baselineMean
         difference = mean - baselineMean
@@ -350,6 +364,7 @@ extension Assessment {
         var result = self
         result.kernel = kernel
         result.method = .maxT
+        result.tests = scored.tests
         result.samples = scored.samples
         result.pValue = nil
         result.adjustedPValue = kernel?.pValue
@@ -404,6 +419,8 @@ package struct Shortfall: Sendable, Codable, Hashable {
         case disagreement = "kernel_distance_disagrees"
         /// A distribution metric without `SampleScores` has no test that knows of groups.
         case relatedSamples = "related_samples"
+        /// A `Confound` can explain the result.
+        case confounded
     }
 
     package var reason: Reason
@@ -412,6 +429,8 @@ package struct Shortfall: Sendable, Codable, Hashable {
     package var needed: Int?
     /// True if the numbers count groups of related samples.
     var countsGroups: Bool?
+    /// The kinds of the confounds.
+    var causes: [BasisDifference.Kind]?
 
     /// Distribution metrics count samples, not frames or seeds: the frames and seeds of a sample share its first frame.
     package static let fewestSamplesOfSets: Int = StatisticsWarning.fewVectors
@@ -424,7 +443,10 @@ package struct Shortfall: Sendable, Codable, Hashable {
     /// A clause such as `4 samples cannot show a significant difference; at least 8 are needed`.
     package var text: String {
         let count = CountText.text(samples, countsGroups == true ? "independent group" : "sample")
-        let advice = needed.map { "; at least \($0) are needed" } ?? ""
+        var advice = needed.map { "; at least \($0) are needed" } ?? ""
+        if countsGroups == true {
+            advice += " (a manifest's column “group” says which samples are independent)"
+        }
         return switch reason {
         case .fewSamples: "\(count) cannot show a significant difference\(advice)"
         case .smallSet: "\(count) \(samples == 1 ? "is" : "are") too few for a distribution metric\(advice)"
@@ -432,6 +454,7 @@ package struct Shortfall: Sendable, Codable, Hashable {
         case .disagreement:
             "\(Self.disagreementText); with \(count), the value rewards copying the input image, or less diversity"
         case .relatedSamples: "some samples are related, and this metric's test needs independent ones"
+        case .confounded: "a difference in \(Phrase.list((causes ?? []).map(\.title))) can explain the result"
         }
     }
 

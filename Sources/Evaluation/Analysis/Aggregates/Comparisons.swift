@@ -1,12 +1,9 @@
 import Statistics
 
-/// The pairwise comparisons of a report. Only systems with the same protocol and kind of weights are compared.
+/// The differences that a report lists: between pairs of variants, and the effects of a factorial ablation.
 ///
-/// Scores of single videos are compared by permutation, distribution metrics by a jackknife of the difference. Ranked
-/// systems are compared on the samples that their means are about, others on those that both have. Every metric is a
-/// question of its own: p values are corrected over the pairs of systems in one metric. The comparisons that the factors
-/// plan are corrected separately from the others, which are all remaining pairs or, among many variants, the best against
-/// the rest. A run with a stopping rule has sequential tests instead.
+/// Their verdicts are those of `Evidence`, to which this adds the interval and the p value before any correction. It has all pairs
+/// or, among many variants, the planned ones and the best against the rest.
 public struct Comparisons: Sendable {
     /// Sorted by pair of systems, then by metric. Empty for a run with a stopping rule.
     public private(set) var all: [Comparison] = []
@@ -33,63 +30,48 @@ public struct Comparisons: Sendable {
     /// None, for a system that is alone.
     init() {}
 
-    public init(_ content: ReportContent, test: PairedPermutationTest = PairedPermutationTest()) {
-        let content = content.withFactors
-        self.init(
-            content.metrics, in: nil, content, Design(content.systems), Aggregates(content),
-            ClusterBootstrap(), test)
-    }
-
-    /// - Parameter category: nil for all videos. Within a category, only ranked systems are compared.
+    /// - Parameter evidence: returns the tests of a metric.
     init(
-        _ metrics: [MetricInfo], in category: String?, _ content: ReportContent, _ design: Design,
-        _ aggregates: Aggregates,
-        _ bootstrap: ClusterBootstrap, _ test: PairedPermutationTest = PairedPermutationTest()
+        _ content: ReportContent, _ design: Design, _ aggregates: Aggregates, _ bootstrap: ClusterBootstrap,
+        evidence: (MetricInfo) -> Evidence
     ) {
         let rows = RowPairs(content.systems)
         let awaited = content.stopping?.pairs.map(Pair.init) ?? []
         let asked = design.steps.map(Pair.init) + awaited + rows.againstStatedBaseline
         let common = design.testsAllPairs ? rows.all : rows.ordered(asked)
         alwaysTested = Set(common)
-        // A model with another kind of weights than the ranked ones still has its own planned comparisons.
-        let apart = Set(
-            category == nil ? RankedSystems(content).apart.filter { !$0.isShort }.map(\.system) : [])
-        for metric in metrics {
-            var method = Assessment.Method(metric, content.margins, bootstrap)
-            method.test = test
-            let ranked = Set(aggregates.common[metric.id]?.systems ?? [])
-            let pairs =
-                design.testsAllPairs
-                ? common : rows.ordered(common + Self.againstBest(in: metric, category, aggregates))
+        // A model with another protocol than the ranked ones still has its own planned comparisons.
+        let apart = Set(RankedSystems(content).apart.filter { !$0.isShort }.map(\.system))
+
+        for metric in content.metrics {
+            let evidence = evidence(metric)
+            func assessment(_ contrast: VariantContrast) -> Assessment? {
+                evidence.testWithInterval(contrast, in: metric, bootstrap)
+            }
+            let order = aggregates.bestFirst(in: metric).map(\.system)
+            let againstBest = order.map { Pair(system: $0, baseline: order[0]) }
+            let pairs = design.testsAllPairs ? common : rows.ordered(common + againstBest)
             tested.formUnion(pairs)
-            func isRanked(_ pair: Pair) -> Bool {
-                ranked.contains(pair.system) && ranked.contains(pair.baseline)
+            for pair in pairs {
+                assessments[metric.id, default: [:]][pair] = assessment(
+                    VariantContrast(pair.system, against: pair.baseline))
             }
-            var columns: [String: ScoreColumn] = [:]
-            for system in content.systems {
-                let scores = aggregates.all(system.id, metric.id, category: category)
-                columns[system.id] = ScoreColumn(
-                    system.id, metric, in: content, scores: scores, set: aggregates.set(system.id, metric.id))
-            }
-            // Systems that are not ranked make no difference to those that are: their tests are corrected separately.
-            let groups = [pairs.filter(isRanked), category == nil ? pairs.filter { !isRanked($0) } : []]
-            for family in groups.flatMap({ families(of: $0, design) }) {
-                assess(family, among: columns, method)
-            }
-            guard category == nil else { continue }
-            for step in design.steps
-            where isRanked(Pair(step)) || apart.isSuperset(of: [step.baseline, step.variant]) {
-                guard let found = assessments[metric.id]?[Pair(step)] else { continue }
+
+            let ranked = Set(aggregates.common[metric.id]?.systems ?? [])
+            for step in design.steps {
+                let ends = [step.baseline, step.variant]
+                guard ranked.isSuperset(of: ends) || apart.isSuperset(of: ends),
+                    let found = self.assessment(of: step.variant, against: step.baseline, in: metric.id)
+                else { continue }
                 contrasts.append(Contrast(metric: metric.id, step: step, assessment: found))
             }
-            guard !content.isSequential(metric.id) else { continue }
-            effects += design.factorials.flatMap {
-                FactorialEffect.all(of: $0, in: metric, content, aggregates, bootstrap)
+            for factorial in design.factorials where ranked.isSuperset(of: factorial.variants.values) {
+                effects += FactorialEffect.all(of: factorial, in: metric, test: assessment)
             }
         }
         pairs = rows.ordered(Array(tested))
         all = pairs.flatMap { pair in
-            metrics.compactMap { comparison(pair.system, with: pair.baseline, in: $0.id) }
+            content.metrics.compactMap { comparison(pair.system, with: pair.baseline, in: $0.id) }
         }
     }
 
@@ -98,47 +80,6 @@ public struct Comparisons: Sendable {
         var shown = self
         shown.pairs.removeAll { !selection.shows($0.system) || !selection.shows($0.baseline) }
         return shown
-    }
-
-    /// The system with the best mean against every other ranked one.
-    ///
-    /// A correction over these alone is enough to say who is worse than the best: the truly best system is excluded only if
-    /// one of its own comparisons goes wrong. Source: Hsu (1996), Multiple Comparisons, chapter 4.
-    private static func againstBest(in metric: MetricInfo, _ category: String?, _ aggregates: Aggregates)
-        -> [Pair]
-    {
-        let order = aggregates.bestFirst(in: metric, category: category)
-        return order.map { Pair(system: $0.system, baseline: order[0].system) }
-    }
-
-    /// Divides pairs into the families of the planned comparisons, and the rest. A planned comparison keeps its baseline,
-    /// whatever the order of the rows.
-    private func families(of pairs: [Pair], _ design: Design) -> [[Pair]] {
-        let available = Set(pairs + pairs.map(\.reversed))
-        let planned = design.families.map { $0.map(Pair.init).filter(available.contains) }
-        let taken = Set(planned.joined())
-        return planned + [pairs.filter { !taken.contains($0) && !taken.contains($0.reversed) }]
-    }
-
-    /// - Parameter columns: those of one metric, by system.
-    private mutating func assess(
-        _ family: [Pair], among columns: [String: ScoreColumn], _ method: Assessment.Method
-    ) {
-        var measured: [Assessment] = []
-        var pairs: [Pair] = []
-        for pair in family {
-            guard let model = columns[pair.system], let baseline = columns[pair.baseline] else { continue }
-            let both = ColumnPair(model, baseline)
-            let differences = both.differences.filter { $0.canAffect(model.metric) }
-            guard var assessment = both.assessment(method) else { continue }
-            assessment.differences = differences.isEmpty ? nil : differences
-            measured.append(assessment)
-            pairs.append(pair)
-        }
-        guard let metric = columns.first?.value.metric.id else { return }
-        for (pair, assessment) in zip(pairs, Assessment.corrected(measured)) {
-            assessments[metric, default: [:]][pair] = assessment
-        }
     }
 
     /// The comparison of two systems in one metric, if any.
@@ -206,17 +147,17 @@ struct RowPairs {
     }
 
     private func pair(_ row: Int, above: Int) -> Comparisons.Pair? {
-        guard ColumnPair.canCompare(rows[above], rows[row]) else { return nil }
+        guard rows[above].sharesProtocol(with: rows[row]) else { return nil }
         return Comparisons.Pair(system: rows[row].id, baseline: rows[above].id)
     }
 }
 
 /// The difference between two systems in one metric, on the same samples and seeds.
 public struct Comparison: Sendable, Codable, Equatable {
-    /// The test behind the p-value.
+    /// The test behind the verdict.
     public enum Method: String, Sendable, Codable {
-        /// Sign permutation test of paired scores: exact, or with random permutations.
-        case permutation, drawnPermutation = "drawn_permutation"
+        /// The sign-flip permutation test of all paired scores of a report together.
+        case maxT = "max_t"
         /// Delete-block jackknife of the difference of two set values.
         case jackknife
     }
@@ -232,13 +173,13 @@ public struct Comparison: Sendable, Codable, Equatable {
     /// Number of pairs of videos, or of blocks for set values.
     public var count: Int
     public var method: Method
-    /// Two-sided; 1 if no test holds for these data.
+    /// Two-sided, before any correction; 1 if no test holds for these data.
     public var pValue: Double
-    /// The p-value after Holm's correction in this metric: over the planned contrasts of an ablation, or over the other pairs.
+    /// The p-value after the correction over all tests of the report.
     public var adjustedPValue: Double
-    /// Whether there are enough samples for a significant result.
+    /// False if there are too few samples for a significant result, or if a defect could explain one.
     public var isDecidable: Bool
-    /// As in ``Assessment``. Files of earlier versions have none of these.
+    /// As in ``Assessment``.
     package var verdict: Verdict?
     package var interval: Interval?
     package var margin: Double?
@@ -246,10 +187,13 @@ public struct Comparison: Sendable, Codable, Equatable {
     package var notTested: Shortfall?
     package var differences: [BasisDifference]?
     package var kernel: KernelTest?
+    private var pageVerdict: Verdict?
+    private var pageMargin: Double?
 
     private enum CodingKeys: String, CodingKey {
         case metric, system = "variant", baseline, difference, count, method, pValue, adjustedPValue,
-            isDecidable, verdict, interval, margin, tests, notTested, differences, kernel
+            isDecidable, verdict, interval, margin, tests, notTested, differences, kernel, pageVerdict,
+            pageMargin
     }
 
     /// Significance level.
@@ -276,6 +220,8 @@ public struct Comparison: Sendable, Codable, Equatable {
         notTested = assessment.notTested
         differences = assessment.differences
         kernel = assessment.kernel
+        pageVerdict = verdict
+        pageMargin = margin
     }
 }
 

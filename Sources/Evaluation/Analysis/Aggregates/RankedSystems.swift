@@ -1,6 +1,6 @@
 import Statistics
 
-/// Which systems are ranked with each other. Different protocols, or official and demo weights, are never mixed, and
+/// Which systems are ranked with each other. Different protocols are never mixed, and
 /// a system that lacks more than a tenth of the samples takes none away from the others.
 public struct RankedSystems: Sendable, Codable, Equatable {
     /// A system that is not ranked.
@@ -43,7 +43,6 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         self.blocks = hasBlocks ? blocks : nil
         let short = content.stopping == nil && !hasBlocks ? Shortage.all(samples) : [:]
         let ranked = hasBlocks ? [] : alike.filter { short[$0] == nil }
-        let example = content.systems.first { $0.id == ranked.first }
         self.ranked = ranked
         pooled = Self.largestGroups(content.systems).first ?? []
         let rankedIDs = Set(ranked)
@@ -52,7 +51,7 @@ public struct RankedSystems: Sendable, Codable, Equatable {
             let reason =
                 inBlocks.contains(system.id)
                 ? "other samples than some models"
-                : short[system.id]?.text ?? Self.reason(toExclude: system, from: example)
+                : short[system.id]?.text ?? Self.reason(toExclude: system)
             return Apart(system: system.id, reason: reason, isShort: short[system.id] != nil)
         }
     }
@@ -72,13 +71,11 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         }
     }
 
-    /// Ids of systems that share a protocol and can be compared, real videos and controls apart; in the order of their first rows.
+    /// Ids of systems that share a protocol, real videos and controls apart; in the order of their first rows.
     private static func largestGroups(_ systems: [System]) -> [[String]] {
-        let kinds = systems.uniqued {
-            ["\($0.competes)", Provenance.warning([$0.weights])?.rawValue] + $0.protocolNames
-        }
+        let kinds = systems.uniqued { ["\($0.competes)"] + $0.protocolNames }
         let groups = kinds.flatMap { system in
-            let alike = systems.filter { $0.competes == system.competes && ColumnPair.canCompare($0, system) }
+            let alike = systems.filter { $0.competes == system.competes }
             return system.protocolNames.sorted().map { name in
                 alike.filter { $0.protocolNames.contains(name) }.map(\.id)
             }
@@ -87,17 +84,9 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         return groups.filter { $0.count == size }.uniqued()
     }
 
-    /// The weights and protocol of a system, as far as they differ from those of a ranked one.
-    static func reason(toExclude system: System, from ranked: System?) -> String {
+    private static func reason(toExclude system: System) -> String {
         guard system.isReal != true else { return "real videos" }
-        guard system.isControl != true else { return "repeats the input image" }
-        guard let ranked else { return "\(system.weightsText), \(system.protocolText)" }
-        let obstacles = ColumnPair.obstacles(system, ranked)
-        // Finished videos are no obstacle by themselves.
-        if obstacles.map(\.kind) == [.weights], system.weights == nil {
-            return "\(system.weightsText), while the others were \(ranked.weightsText)"
-        }
-        return obstacles.isEmpty ? system.protocolText : obstacles.map(\.value).joined(separator: ", ")
+        return system.isControl == true ? "repeats the input image" : system.protocolText
     }
 }
 
@@ -105,13 +94,11 @@ extension System {
     /// Names under which the videos may be compared.
     var protocolNames: [String] { protocols ?? [System.nativeProtocol] }
 
-    var protocolText: String {
+    package var protocolText: String {
         protocolNames.contains(System.nativeProtocol)
             ? "original size and length"
             : "converted to the protocol \(protocolNames.joined(separator: ", "))"
     }
-
-    package var weightsText: String { weights.map { "made with \($0.words)" } ?? "finished videos" }
 }
 
 /// How many of the samples a system has that lacks more than a tenth of them.

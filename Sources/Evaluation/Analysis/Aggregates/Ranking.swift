@@ -10,6 +10,8 @@ package struct Ranking: Sendable {
     /// Carried metrics are corrected for the requested ones too, but take nothing from their error rate.
     private let evidenceOfAllMetrics: Evidence
     private let carriedMetrics: Set<String>
+    /// By metric.
+    let confoundedPairs: [String: [ConfoundedPair]]
     /// Only files and the details need these.
     let comparisons: Deferred<Comparisons>
     /// By metric: the best systems, and why there are none.
@@ -19,7 +21,6 @@ package struct Ranking: Sendable {
     /// What to do where samples are too few for a leader in any metric.
     package private(set) var shortage: String?
     @Boxed private var content: ReportContent
-    @Boxed private var design: Design
     private let bootstrap: ClusterBootstrap
     private var selection = Selection()
 
@@ -28,17 +29,30 @@ package struct Ranking: Sendable {
     init?(_ content: ReportContent, _ design: Design, _ bootstrap: ClusterBootstrap, requested: Ranking?) {
         guard content.systems.count > 1 else { return nil }
         self.content = content
-        self.design = design
         self.bootstrap = bootstrap
         systems = requested?.systems ?? RankedSystems(content)
-        let aggregates = Aggregates(
+        var aggregates = Aggregates(
             content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
+        let carried = content.carriedMetrics
+        let ofAllMetrics = Evidence(content, design, aggregates)
+        let ofRequested = requested?.evidence ?? ofAllMetrics
+        @Sendable func tests(of metric: MetricInfo) -> Evidence {
+            carried.contains(metric.id) ? ofAllMetrics : ofRequested
+        }
+
+        var confounded: [String: [ConfoundedPair]] = [:]
+        for metric in content.metrics {
+            let pairs = tests(of: metric).confoundedPairs(in: metric)
+            confounded[metric.id] = pairs
+            aggregates.unrank(pairs, in: metric, allowed: content.allowed ?? Allowances())
+        }
         self.aggregates = aggregates
-        carriedMetrics = content.carriedMetrics
-        evidenceOfAllMetrics = Evidence(content, design, aggregates)
-        evidence = requested?.evidence ?? evidenceOfAllMetrics
-        comparisons = Deferred {
-            Comparisons(content.metrics, in: nil, content, design, aggregates, bootstrap)
+        confoundedPairs = confounded
+        carriedMetrics = carried
+        evidenceOfAllMetrics = ofAllMetrics
+        evidence = ofRequested
+        comparisons = Deferred { [aggregates] in
+            Comparisons(content, design, aggregates, bootstrap, evidence: tests)
         }
         findLeaders()
         var few: [MetricInfo] = []
@@ -70,7 +84,7 @@ package struct Ranking: Sendable {
         for metric in content.metrics {
             let evidence = evidence(for: metric)
             leaders[metric.id] = Leaders(metric, in: nil, among: selection, content, aggregates) {
-                evidence.test(of: $0, against: $1, in: metric.withNeutralMotion)
+                evidence.test(of: $0, against: $1, in: metric)
             }
         }
     }
@@ -84,9 +98,23 @@ package struct Ranking: Sendable {
     /// - Parameter category: nil for all videos. Few tables mark categories, so they are tested on demand.
     package func leaders(of metric: MetricInfo, in category: String?) -> Leaders? {
         guard let category else { return leaders[metric.id] }
-        let comparisons = Comparisons([metric], in: category, content, design, aggregates, bootstrap)
-        return Leaders(metric, in: category, among: selection, content, aggregates) {
-            comparisons.assessment(of: $0, against: $1, in: metric.id)
+
+        // A correction over the best against the rest is enough to say who is worse than the best: the truly best system is excluded
+        // only if one of its own comparisons goes wrong. Source: Hsu (1996), Multiple Comparisons, chapter 4.
+        let order = aggregates.bestFirst(in: metric, category: category).map(\.system)
+        func column(_ id: String) -> ScoreColumn {
+            ScoreColumn(
+                id, metric, in: content, scores: aggregates.all(id, metric.id, category: category), set: nil)
+        }
+        let method = Assessment.Method(metric, content.margins, bootstrap)
+        let best = order.first(where: selection.shows)
+        let measured = order.compactMap { other -> (other: String, test: Assessment)? in
+            guard let best, other != best else { return nil }
+            return ColumnPair(column(best), column(other)).assessment(method).map { (other, $0) }
+        }
+        let tests = Dictionary(
+            uniqueKeysWithValues: zip(measured.map(\.other), Assessment.corrected(measured.map(\.test))))
+        return Leaders(metric, in: category, among: selection, content, aggregates) { _, other in tests[other]
         }
     }
 }

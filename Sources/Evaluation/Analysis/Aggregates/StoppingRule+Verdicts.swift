@@ -19,35 +19,46 @@ extension StoppingRule {
             Pair(variant: $0.system, baseline: $0.baseline)
         }
     }
+}
 
-    /// The verdict of a comparison in a kernel distance at one test; not enough data unless that test decides.
-    package func verdict(
-        _ look: SequentialKernelTest.Look, against baseline: SequentialKernelTest.Look, in metric: MetricInfo,
-        margins: Margins?
-    ) -> Verdict {
-        let sequence = SampleSequence(self, position: 0, among: [""])
-        let method = Assessment.Method(metric, margins, ClusterBootstrap())
-        let found = Assessment([look], against: [baseline], in: sequence, method)
-        guard let found, found.isDecided == true else { return .notEnoughData }
-        return found.verdict
-    }
+/// Tells a run whether it may stop. It asks the tests of the report, so a run never stops on a verdict that its pages lack.
+package struct StoppingTest {
+    private let evidence: Evidence
+    private let metrics: [MetricInfo]
 
-    /// The verdict of a comparison after the first `count` samples; not enough data until it is decided.
-    ///
     /// - Parameters:
-    ///   - scores: the values of one model in the metric.
-    ///   - baseline: those of the other.
-    package func verdict(
-        _ scores: [ReportContent.Score], against baseline: [ReportContent.Score], in metric: MetricInfo,
-        margins: Margins?, after count: Int
-    ) -> Verdict {
-        var sequence = SampleSequence(self, position: 0, among: [""])
-        sequence.order = Array(order.prefix(count))
-        let method = Assessment.Method(metric, margins, ClusterBootstrap())
-        let found = Assessment(PairedScores(scores, baseline).clusters, in: sequence, method)
-        guard let found, found.isDecided == true else { return .notEnoughData }
-        return found.verdict
+    ///   - content: of the run so far.
+    ///   - isTaken: whether a sample of a variant is among those of this test. The database may have later ones too.
+    package init(_ content: ReportContent, isTaken: (_ variant: String, _ sample: String) -> Bool) {
+        var content = content.withFactors
+        content.scores.removeAll { !isTaken($0.video.system, $0.video.sample) }
+        content.timelines.removeAll { !isTaken($0.video.system, $0.video.sample) }
+        for (variant, videos) in content.storedVideos {
+            content.storedVideos[variant] = videos.filter { isTaken(variant, $0.sample) }
+        }
+        metrics = content.metrics
+        evidence = Evidence(content, Design(content.systems), Aggregates(content, [:], .forMeansAlone))
     }
+
+    package func isDecided(_ pair: StoppingRule.Pair, in id: String) -> Bool {
+        guard let metric = metrics.first(where: { $0.id == id }) else { return false }
+        return evidence.test(of: pair.variant, against: pair.baseline, in: metric)?.isDecided == true
+    }
+
+    /// The same for a kernel distance.
+    package func isDecided(
+        _ pair: StoppingRule.Pair, in id: String, by look: SequentialKernelTest.Look,
+        against other: SequentialKernelTest.Look
+    ) -> Bool {
+        guard let metric = metrics.first(where: { $0.id == id }) else { return false }
+        let contrast = VariantContrast(pair.variant, against: pair.baseline)
+        return evidence.test(look, against: other, of: contrast, in: metric)?.isDecided == true
+    }
+}
+
+extension ClusterBootstrap {
+    /// For aggregates whose intervals nobody reads.
+    static var forMeansAlone: ClusterBootstrap { ClusterBootstrap(resamples: 100) }
 }
 
 extension Comparisons.Pair {

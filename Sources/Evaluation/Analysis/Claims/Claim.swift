@@ -18,7 +18,7 @@ package struct Claim: Sendable, Codable, Hashable {
         case undecided
 
         // Facts, which need no test.
-        case identical, control, format, weights
+        case identical, control, weights
         case lessMotion = "less_motion"
         /// The pixels change less from frame to frame, which may be less motion or less noise.
         case lessChange = "less_change"
@@ -141,18 +141,13 @@ package struct Lead {
 extension Aggregates {
     /// The means of the ranked systems, the best first; empty if neither direction is better.
     package func bestFirst(in metric: MetricInfo, category: String? = nil) -> [Aggregate] {
-        guard metric.direction != .neither, !hasSeveralCuts(in: metric) else { return [] }
+        guard metric.direction != .neither else { return [] }
         let sign = metric.sign
-        let groups = (common[metric.id]?.systems ?? []).filter { !isDisqualified($0, in: metric) }.compactMap
-        {
-            group(system: $0, metric: metric.id, category: category)
+        let ranked = (common[metric.id]?.systems ?? []).filter {
+            !isUnranked($0, in: metric, category: category)
         }
+        let groups = ranked.compactMap { group(system: $0, metric: metric.id, category: category) }
         return groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
-    }
-
-    /// Whether the ranked systems were compared with differently cut reference clips. None of them is then the best.
-    package func hasSeveralCuts(in metric: MetricInfo) -> Bool {
-        cuts(of: common[metric.id]?.systems ?? [], in: metric).count > 1
     }
 
     /// The ways in which the reference clips of some systems were cut.

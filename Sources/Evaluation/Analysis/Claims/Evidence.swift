@@ -1,10 +1,8 @@
 import Statistics
 import Synchronization
 
-/// All tests behind the sentences, marks and charts of a report. They share one error rate, over metrics, contrasts and the
+/// All tests behind the sentences, marks, charts and files of a report. They share one error rate, over metrics, contrasts and the
 /// suites of a sweep.
-///
-/// ``Comparisons`` has the tests of the JSON and CSV files, which are corrected within each metric.
 package final class Evidence: Sendable {
     /// The kinds of test. Those that a report has divide its error rate by their weights.
     package enum Part {
@@ -40,6 +38,8 @@ package final class Evidence: Sendable {
     /// Ids of the metrics in that test, in the order of its tables.
     private let tables: [String]
     private let awaited: Set<Question>
+    private let search: ConfoundSearch
+    private let allowed: Allowances
     /// The part of the error rate for one test of each kind. All scores are one test, and so are all categories.
     package let shares: [Part: Double]
     private let samplesNeeded: Int
@@ -78,6 +78,9 @@ package final class Evidence: Sendable {
         let joint = ofVideos + scoredSets
         let awaited = Self.questions(of: content.stopping)
 
+        // A run that stops early needs its share before all metrics have values.
+        let sequential = content.metrics.count { content.isSequential($0.id) && $0.unavailable == nil }
+
         let compound = design.compoundContrasts
         let pairs = systems.count * (systems.count - 1) / 2
         let counts: [Part: Int] = [
@@ -85,7 +88,7 @@ package final class Evidence: Sendable {
             .categories: content.suite.categories.count > 1 ? min(1, ofVideos.count) : 0,
             .distributions: (fixed.count - joint.count) * (pairs + compound.count),
             .awaited: awaited.count,
-            .sequential: (testable.count - fixed.count) * pairs - awaited.count,
+            .sequential: sequential * pairs - awaited.count,
         ].filter { $0.value > 0 }
         let total = counts.keys.map(\.weight).sorted().reduce(0, +) * Double(content.suiteCount)
         shares = Dictionary(uniqueKeysWithValues: counts.map { ($0, $0.weight / total / Double($1)) })
@@ -114,6 +117,8 @@ package final class Evidence: Sendable {
         self.positions = positions
         self.rows = rows
         self.awaited = awaited
+        search = ConfoundSearch(content, design, aggregates)
+        allowed = content.allowed ?? Allowances()
     }
 
     private static func questions(of rule: StoppingRule?) -> Set<Question> {
@@ -137,7 +142,14 @@ package final class Evidence: Sendable {
         let question = Question(contrast: contrast, metric: metric.id)
         if let known = answers.withLock({ $0[question] }) { return known }
 
-        var answer = measure(contrast, in: metric)
+        // Verdicts on motion are “higher” and “lower”.
+        let metric = metric.withNeutralMotion
+        let confounds = confounds(of: contrast, in: metric)
+        // Scores against different cuts of the reference videos are different quantities.
+        var answer = confounds.contains { $0.kind == .cut } ? nil : measure(contrast, in: metric)
+        answer = answer?.screened(by: confounds, in: metric, allowed: allowed) {
+            measure(contrast, in: metric, without: $0)
+        }
         if answer?.difference == 0,
             zip(contrast.variants, contrast.baselines).allSatisfy(content.haveIdenticalVideos)
         {
@@ -147,46 +159,72 @@ package final class Evidence: Sendable {
         return answer
     }
 
-    private func measure(_ contrast: VariantContrast, in metric: MetricInfo) -> Assessment? {
+    /// The same with the interval and the p value before any correction, which take longer than the verdict.
+    func testWithInterval(_ contrast: VariantContrast, in metric: MetricInfo, _ bootstrap: ClusterBootstrap)
+        -> Assessment?
+    {
+        guard let test = test(contrast, in: metric) else { return nil }
+        guard test.method == .maxT else { return test.completed(by: nil) }
+        let method = Assessment.Method(metric, content.margins, bootstrap)
+        return test.completed(by: columns(of: contrast, in: metric).assessment(method))
+    }
+
+    func confounds(of contrast: VariantContrast, in metric: MetricInfo) -> [Confound] {
+        search.confounds(of: contrast, in: metric)
+    }
+
+    /// The pairs of variants that have confounds in a metric.
+    func confoundedPairs(in metric: MetricInfo) -> [ConfoundedPair] {
+        let scored = systems.map(\.id).filter { aggregates.group(system: $0, metric: metric.id) != nil }
+        let best = aggregates.bestFirst(in: metric).first?.system
+        return search.candidates(among: scored, best: best, in: metric).compactMap { pair in
+            let confounds = confounds(of: pair, in: metric)
+            guard !confounds.isEmpty, sharesProtocol(pair) else { return nil }
+            return ConfoundedPair(pair, confounds, test: test(pair, in: metric), allowed: allowed)
+        }
+    }
+
+    private func sharesProtocol(_ contrast: VariantContrast) -> Bool {
         let ids = contrast.variants + contrast.baselines
-        let members = ids.compactMap { positions[$0] }
-        guard members.count == ids.count,
-            members.dropFirst().allSatisfy({ ColumnPair.canCompare(systems[$0], systems[members[0]]) }),
-            ids.allSatisfy({ aggregates.group(system: $0, metric: metric.id) != nil }),
-            sharesCuts(contrast, in: metric)
+        let members = ids.compactMap { positions[$0] }.map { systems[$0] }
+        return members.count == ids.count && members.allSatisfy(members[0].sharesProtocol)
+    }
+
+    private func measure(
+        _ contrast: VariantContrast, in metric: MetricInfo, without omitted: Set<String> = []
+    )
+        -> Assessment?
+    {
+        let ids = contrast.variants + contrast.baselines
+        guard sharesProtocol(contrast),
+            ids.allSatisfy({ aggregates.group(system: $0, metric: metric.id) != nil })
         else { return nil }
 
-        var method = Assessment.Method(metric, content.pageMargins, ClusterBootstrap())
+        var method = Assessment.Method(metric, content.margins, ClusterBootstrap())
         guard let table = tables.firstIndex(of: metric.id) else {
-            return measureAlone(contrast, in: metric, method)
+            return measureAlone(contrast, in: metric, without: omitted)
         }
-        guard let outcome = maxT.outcome(of: MaxTTest.Contrast(contrast, positions), inTable: table) else {
-            return nil
-        }
+        let outcome = maxT.outcome(
+            of: MaxTTest.Contrast(contrast, positions), inTable: table, without: rows.rows(of: omitted))
+        guard let outcome else { return nil }
         method.share = shares[.scores, default: 1]
-        var test = Assessment(outcome, samples: rows.samples(in: outcome.rows), needed: samplesNeeded, method)
+        var test = Assessment(
+            outcome, samples: rows.samples(in: outcome.rows), needed: samplesNeeded, tests: maxT.count, method
+        )
         test.dominantSample = outcome.dominantCluster.map { rows.clusterNames[$0] }
         guard let statistic = aggregates.set(ids[0], metric.id)?.sampleScores?.statistic else { return test }
 
         let kernel = KernelTest(outcome, of: statistic, samples: test.samples ?? 0, share: method.share)
-        var pair = columns(of: contrast, in: metric)
+        let pair = columns(of: contrast, in: metric)
         // The scores have been tested already.
-        pair.model.set?.sampleScores = nil
-        let own = ColumnPair(pair.model, pair.baseline).assessment(method)
+        var values = pair.model
+        values.set?.sampleScores = nil
+        let own = ColumnPair(values, pair.baseline).assessment(method)
         return own?.limited(toShare: equivalenceShare, samples: test.samples ?? 0)
             .tested(by: kernel, test, hasGroups: !content.sampleGroups.isEmpty)
     }
 
-    /// An effect may be averaged over several cuts of the reference clips, but each of its pairs must share one.
-    private func sharesCuts(_ contrast: VariantContrast, in metric: MetricInfo) -> Bool {
-        zip(contrast.variants, contrast.baselines).allSatisfy { variant, baseline in
-            aggregates.cuts(of: [variant, baseline], in: metric).count < 2
-        }
-    }
-
-    private func columns(of contrast: VariantContrast, in metric: MetricInfo) -> (
-        model: ScoreColumn, baseline: ScoreColumn
-    ) {
+    private func columns(of contrast: VariantContrast, in metric: MetricInfo) -> ColumnPair {
         func column(_ ids: [String]) -> ScoreColumn {
             let columns = ids.map {
                 ScoreColumn(
@@ -195,29 +233,63 @@ package final class Evidence: Sendable {
             }
             return contrast.isPair ? columns[0] : ScoreColumn(averaging: columns)
         }
-        return (column(contrast.variants), column(contrast.baselines))
+        return ColumnPair(column(contrast.variants), column(contrast.baselines))
     }
 
     /// Distribution metrics without scores, and runs that stop early, have their own tests, with Bonferroni's correction.
-    private func measureAlone(_ contrast: VariantContrast, in metric: MetricInfo, _ method: Assessment.Method)
+    private func measureAlone(
+        _ contrast: VariantContrast, in metric: MetricInfo, without omitted: Set<String>
+    )
         -> Assessment?
     {
-        var part = Part.distributions
-        if content.isSequential(metric.id) {
-            guard contrast.isPair else { return nil }
-            let questions = [contrast, contrast.reversed].map { Question(contrast: $0, metric: metric.id) }
-            part = awaited.isDisjoint(with: questions) ? .sequential : .awaited
-        }
-        let share = shares[part, default: 1]
-        let both = columns(of: contrast, in: metric)
-        let pair = ColumnPair(both.model, both.baseline)
-        var method = method
-        method.share = share * Double(pair.sequence?.comparisons ?? 1)
+        let whole = columns(of: contrast, in: metric)
+        guard contrast.isPair || !content.isSequential(metric.id),
+            let pair = omitted.isEmpty ? whole : whole.without(omitted)
+        else { return nil }
 
-        guard let test = pair.assessment(method) else { return nil }
-        guard test.method != .confidenceSequence else { return test }
-        return test.limited(
-            toShare: share, samples: test.samples ?? pair.model.set?.samples ?? content.suite.samples)
+        guard var test = pair.assessment(method(of: contrast, in: metric, pair.sequence)) else { return nil }
+        guard test.method == .confidenceSequence else {
+            return test.limited(
+                toShare: share(of: contrast, in: metric),
+                samples: test.samples ?? pair.model.set?.samples ?? content.suite.samples)
+        }
+        if let lack = lackOfGroups(in: pair.sequence) { test.dropTest(lack) }
+        return test
+    }
+
+    private func share(of contrast: VariantContrast, in metric: MetricInfo) -> Double {
+        guard content.isSequential(metric.id) else { return shares[.distributions, default: 1] }
+        let questions = [contrast, contrast.reversed].map { Question(contrast: $0, metric: metric.id) }
+        return shares[awaited.isDisjoint(with: questions) ? .sequential : .awaited, default: 1]
+    }
+
+    private func method(of contrast: VariantContrast, in metric: MetricInfo, _ sequence: SampleSequence?)
+        -> Assessment.Method
+    {
+        var method = Assessment.Method(metric, content.margins, ClusterBootstrap())
+        method.share = share(of: contrast, in: metric) * Double(sequence?.comparisons ?? 1)
+        return method
+    }
+
+    /// A sequential test takes its samples for independent ones, which a few groups of related samples are far from.
+    private func lackOfGroups(in sequence: SampleSequence?) -> Shortfall? {
+        guard !content.sampleGroups.isEmpty, let order = sequence?.order else { return nil }
+        let groups = Set(order.map { content.sampleGroups[$0] ?? $0 }).count
+        let needed = Shortfall.fewestSamples(tests: 1)
+        return groups < needed
+            ? Shortfall(reason: .fewSamples, samples: groups, needed: needed, countsGroups: true) : nil
+    }
+
+    /// The test of a kernel distance at one look of a run that has not stored its values yet.
+    func test(
+        _ look: SequentialKernelTest.Look, against other: SequentialKernelTest.Look, of pair: VariantContrast,
+        in metric: MetricInfo
+    ) -> Assessment? {
+        guard let sequence = content.sequence(of: pair.variants[0], metric.id),
+            lackOfGroups(in: sequence) == nil
+        else { return nil }
+        let test = Assessment([look], against: [other], in: sequence, method(of: pair, in: metric, sequence))
+        return test?.screened(by: confounds(of: pair, in: metric), in: metric, allowed: allowed) { _ in nil }
     }
 }
 
@@ -261,6 +333,8 @@ private struct VideoRows {
         }
         return values
     }
+
+    func rows(of samples: Set<String>) -> Set<Int> { Set(samples.compactMap { rows[$0] }.flatMap(\.values)) }
 
     func samples(in some: [Int]) -> Int {
         some.count == clusters.count ? rows.count : Set(some.map { sampleOfRow[$0] }).count

@@ -12,6 +12,21 @@ struct ScoreColumn {
     var sequence: SampleSequence?
     /// As in ``ReportContent/sampleGroups``.
     var groups: [String: String] = [:]
+    /// The files of the model. They tell the format of the videos if there are no `scores`.
+    var videos: [ReportContent.StoredVideo] = []
+
+    /// Equal for two columns that were scored in the same way.
+    var bases: some Hashable {
+        struct Entry: Hashable {
+            var sample: String?
+            var basis: ScoreBasis
+        }
+        guard scores.isEmpty else {
+            return Set(scores.map { Entry(sample: $0.video.sample, basis: $0.basis) })
+        }
+        let ofSet = set.map { [Entry(basis: $0.basis)] } ?? []
+        return Set(ofSet + videos.map { Entry(sample: $0.sample, basis: $0.format) })
+    }
 }
 
 extension ScoreColumn {
@@ -29,7 +44,7 @@ extension ScoreColumn {
         self.init(
             metric: metric, scores: scores, set: set,
             samples: content.suite.samples, sequence: content.sequence(of: system, metric.id),
-            groups: content.sampleGroups)
+            groups: content.sampleGroups, videos: content.storedVideos[system] ?? [])
     }
 }
 

@@ -12,7 +12,7 @@ struct PageTests: Sendable {
 
     private let ids: VariantContrast
     private let sharedReport: Report?
-    private let ofPair: Deferred<Ranking?>
+    private let ofPair: Deferred<Evidence>
 
     /// The models of two runs often have the same id.
     private static let roles = VariantContrast("model", against: "baseline")
@@ -22,7 +22,7 @@ struct PageTests: Sendable {
     ///   - families: the number of pairs and test sets that share the error rate.
     init(
         _ model: Side, against baseline: Side, in shared: Report?, metrics: [MetricInfo], margins: Margins,
-        families: Int
+        allowed: Allowances, families: Int
     ) {
         ids = VariantContrast(model.system.id, against: baseline.system.id)
         sharedReport = shared
@@ -32,20 +32,34 @@ struct PageTests: Sendable {
                 title: first.title, suite: first.suite, systems: [], metrics: metrics, scores: [],
                 provenance: first.provenance)
             content.margins = margins
+            content.allowed = allowed
             content.provenance.suiteCount = families
             content.sampleGroups = RelatedSamples.groups([
                 first.sampleGroups, baseline.report.content.sampleGroups,
             ])
             content.add(baseline, as: Self.roles.baselines[0])
             content.add(model, as: Self.roles.variants[0])
-            return ReportAnalysis(content, model.report.bootstrap, isRanked: true).ranking
+            return Evidence(content, Design(content.systems), Aggregates(content, [:], .forMeansAlone))
         }
     }
 
-    func test(in metric: MetricInfo) -> Assessment? {
+    /// The tests of a metric, and what they call the two models.
+    private func evidence(for metric: MetricInfo) -> (tests: Evidence, pair: VariantContrast) {
         // A report does not test its controls and real clips.
-        sharedReport?.test(ids, metric)
-            ?? ofPair.value?.evidence(for: metric).test(Self.roles, in: metric.withNeutralMotion)
+        if let shared = sharedReport?.ranking?.evidence(for: metric), shared.test(ids, in: metric) != nil {
+            return (shared, ids)
+        }
+        return (ofPair.value, Self.roles)
+    }
+
+    func test(in metric: MetricInfo) -> Assessment? {
+        let evidence = evidence(for: metric)
+        return evidence.tests.test(evidence.pair, in: metric)
+    }
+
+    func confounds(in metric: MetricInfo) -> [Confound] {
+        let evidence = evidence(for: metric)
+        return evidence.tests.confounds(of: evidence.pair, in: metric)
     }
 }
 
@@ -55,8 +69,13 @@ extension ReportContent {
         let source = side.report.content
         var system = System(id: id, title: id)
         system.seeds = side.system.seeds
+        system.protocols = side.system.protocols
         systems.append(system)
         storedVideos[id] = source.storedVideos[side.system.id]
+        for var timeline in source.timelines where timeline.video.system == side.system.id {
+            timeline.video.system = id
+            timelines.append(timeline)
+        }
 
         for metric in metrics {
             sequences[Column(system: id, metric: metric.id)] = source.sequence(of: side.system.id, metric.id)

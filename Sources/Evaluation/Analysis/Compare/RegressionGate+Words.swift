@@ -36,7 +36,8 @@ extension RegressionGate {
         let flaws = defects.map {
             $0.text + ($0.isAllowed ? " This is allowed." : " --allow \($0.kind.rawValue) accepts that.")
         }
-        let open = checks.filter { $0.reason != obstacle }.grouped {
+        // The doubts say why a verdict is withheld.
+        let open = checks.filter { $0.reason != obstacle && $0.assessment?.isWithheld != true }.grouped {
             [$0.reason, $0.samplesNeeded.map(String.init)]
         }.map { alike in
             let estimate = alike[0].samplesNeeded.map { " (about \($0) samples needed)" } ?? ""
@@ -53,27 +54,9 @@ extension RegressionGate {
             uninspected.isEmpty
                 ? nil
                 : "Not checked for blank or frozen videos, because the experiment has no events: \(Phrase.quoted(uninspected)).",
-            extraSamples, marginConflict, correction,
+            extraSamples, correction,
         ]
-        return flaws + comparison.unlikeScores + open + comparison.groupingNotes + others.compactMap(\.self)
-    }
-
-    /// Says where the gate's default margin gives another answer than the margin of the report.
-    private var marginConflict: String? {
-        let other = outcomeWithPageMargins
-        guard other != outcome else { return nil }
-        let deciding = checks.filter { $0.outcomeWithPageMargin == other && $0.outcome != other }.map(
-            \.metric
-        ).uniqued()
-        let result =
-            switch other {
-            case .passed: "pass"
-            case .undecided: "be undecided"
-            case .failed: "fail"
-            }
-        let place = deciding.isEmpty ? "" : " in \(Phrase.names(deciding))"
-        return
-            "With the report's margins (--margin \(comparison.margins.forPages.text)), the gate would \(result)\(place)."
+        return flaws + comparison.doubts + open + comparison.groupingNotes + others.compactMap(\.self)
     }
 
     private var extraSamples: String? {
@@ -96,7 +79,7 @@ extension RegressionGate {
         if assessments.contains(where: { $0.method == .confidenceSequence }) {
             return "To fail, the whole interval of the confidence sequence has to lie beyond the margin."
         }
-        let correction = tests > 1 ? " after Holm's correction over all \(tests) checks" : ""
+        let correction = tests > 1 ? " after the correction over \(tests) tests" : ""
         return "To fail, a loss needs p < \(NumberFormat.exact(Comparison.level))\(correction)."
     }
 }

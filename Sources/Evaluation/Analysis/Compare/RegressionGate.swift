@@ -3,14 +3,14 @@ import Statistics
 
 /// Decides whether a model may replace its baseline: in every metric, it has to be shown no worse than the margin.
 ///
-/// Passing needs every check, and so no correction. Failing needs only one, and is corrected over all of them.
+/// A check fails if the verdict of a report is “worse”. Passing needs every check, and so no correction.
 package struct RegressionGate: Sendable {
     /// From best to worst.
     package enum Outcome: String, Sendable, Encodable, CaseIterable {
         /// The interval of the difference ends within the margin on its worse side.
         case passed
         case undecided
-        /// Significantly worse after the correction over all checks, and not shown to be within the margin.
+        /// Significantly worse, and not shown to be within the margin.
         case failed
     }
 
@@ -21,8 +21,8 @@ package struct RegressionGate: Sendable {
         /// nil if the metric could not be compared.
         package fileprivate(set) var assessment: Assessment?
         package fileprivate(set) var outcome = Outcome.undecided
-        /// The outcome that the margins of a report would give.
-        fileprivate(set) var outcomeWithPageMargin = Outcome.undecided
+        /// As in `PairedFinding`.
+        fileprivate var uncorrected: [Assessment] = []
         /// Why it is undecided.
         package fileprivate(set) var reason: String?
         /// About how many samples would decide it, if the difference and its spread stay as they are.
@@ -40,11 +40,6 @@ package struct RegressionGate: Sendable {
         /// The number of samples that were compared.
         package var samples: Int? { assessment.flatMap { $0.samples ?? setSamples } }
         fileprivate var setSamples: Int?
-
-        /// nil for a sequential test, and where no test counts.
-        fileprivate var fixedPValue: Double? {
-            obstacle == nil && assessment?.method != .confidenceSequence ? assessment?.pValue : nil
-        }
     }
 
     package let comparison: RunComparison
@@ -52,8 +47,6 @@ package struct RegressionGate: Sendable {
     package private(set) var defects: [VideoDefect] = []
     /// Titles of the models whose videos could not be checked for defects.
     private(set) var uninspected: [String] = []
-    /// The number of tests that failing is corrected over.
-    package private(set) var tests = 1
     /// Metrics without a better direction, which cannot fail.
     package let unchecked: [MetricInfo]
     /// Default metrics that are checked only if the user names them.
@@ -102,31 +95,11 @@ package struct RegressionGate: Sendable {
             }
             if found == nil { uninspected.append(pair.system) }
         }
-        let decided = Self.corrected([self])[0]
-        checks = decided.checks
-        tests = decided.tests
+        for index in checks.indices { checks[index].decide() }
     }
 
-    /// Decides the checks of several gates as one family, with Holm's correction.
-    static func corrected(_ gates: [RegressionGate]) -> [RegressionGate] {
-        var adjusted = Holm.adjusted(gates.flatMap(\.checks).compactMap(\.fixedPValue))[...]
-        let tests = max(1, adjusted.count)
-        return gates.map { gate in
-            var gate = gate
-            gate.tests = tests
-            for index in gate.checks.indices {
-                let pValue = gate.checks[index].fixedPValue == nil ? nil : adjusted.popFirst()
-                gate.checks[index].decide(adjustedPValue: pValue, tests: tests)
-
-                var other = gate.checks[index]
-                other.assessment = other.assessment?.judged(
-                    with: gate.comparison.margins.forPages.margin(of: other.metric))
-                other.decide(adjustedPValue: pValue, tests: tests)
-                gate.checks[index].outcomeWithPageMargin = other.outcome
-            }
-            return gate
-        }
-    }
+    /// The number of tests that failing is corrected over.
+    package var tests: Int { checks.compactMap(\.assessment?.tests).max() ?? 1 }
 
     /// A metric that every video skips, for example for lack of prompts, was never a requirement.
     private static func isMeasured(in report: Report) -> (MetricInfo) -> Bool {
@@ -141,17 +114,8 @@ package struct RegressionGate: Sendable {
     var blockingDefects: [VideoDefect] { defects.filter { !$0.isAllowed } }
 
     /// The worst outcome of all checks; undecided if there is none, or if the videos have defects.
-    package var outcome: Outcome { worst(of: checks.map(\.outcome)) }
-
-    var outcomeWithPageMargins: Outcome { worst(of: checks.map(\.outcomeWithPageMargin)) }
-
-    /// The report's verdict on the difference that a check is about.
-    package func pageTest(of check: Check) -> Assessment? {
-        comparison.finding(of: check.pair, in: check.metric).map(comparison.pageTest)
-    }
-
-    private func worst(of checked: [Outcome]) -> Outcome {
-        let outcomes = checked + blockingDefects.map { _ in .undecided }
+    package var outcome: Outcome {
+        let outcomes = checks.map(\.outcome) + blockingDefects.map { _ in .undecided }
         return Outcome.allCases.last(where: outcomes.contains) ?? .undecided
     }
 
@@ -175,7 +139,7 @@ extension RegressionGate.Check {
         let columns = comparison.columns.first { $0.metric.id == metric.id && $0.pair == pair }
         self.init(
             metric: metric, pair: pair, assessment: finding?.assessment,
-            differences: columns?.differences ?? [])
+            uncorrected: finding?.uncorrected ?? [], differences: columns?.differences ?? [])
         let open = differences.filter { !comparison.allowed.contains($0.kind) }.map(\.kind)
         let advice = "--allow \(open.map(\.rawValue).joined(separator: ",")) accepts that"
         guard let assessment else {
@@ -188,7 +152,6 @@ extension RegressionGate.Check {
             obstacle = (gap ?? unpaired) + (canBeAllowed ? "; \(advice)" : "")
             return
         }
-        if !open.isEmpty { obstacle = "the scores differ in \(Phrase.list(open.map(\.title))); \(advice)" }
         let model = comparison.run.content.system(called: pair.system)
         setSamples = comparison.run.content.set(model?.id ?? "", metric.id).map { $0.samples ?? $0.videos }
         missingVideos = Self.missingVideos(
@@ -204,37 +167,39 @@ extension RegressionGate.Check {
         return 10 * failed > tried ? "\(failed) of \(tried) videos failed in both models" : nil
     }
 
-    /// - Parameter adjustedPValue: after the correction over all checks; nil for a sequential test.
-    fileprivate mutating func decide(adjustedPValue: Double?, tests: Int) {
-        outcome = .undecided
+    fileprivate mutating func decide() {
         reason = obstacle
-        samplesNeeded = nil
-        guard let assessment, obstacle == nil else { return }
-        let isWorse = assessment.lead < 0 && !assessment.isNoWorseThanMargin
+        guard let assessment, let plain = uncorrected.first, obstacle == nil else { return }
+        // The direction of dynamic degree counts here, although a report only calls it lower.
+        let isWorse = assessment.verdict == .worse || assessment.verdict == .lower
+        let isNoWorse = !isWorse && uncorrected.allSatisfy(\.isNoWorseThanMargin)
         // A sequential interval is wide, and often still reaches into the margin for a model that all samples would pass.
-        let isProven = adjustedPValue.map { $0 < Comparison.level } ?? assessment.isWorseThanMargin
-        if isWorse, isProven {
+        if isWorse, assessment.method != .confidenceSequence || assessment.isWorseThanMargin {
             outcome = .failed
+        } else if assessment.isWithheld {
+            reason = assessment.notTested?.text
         } else if missingVideos > 0 {
             reason = "\(CountText.text(missingVideos, "video")) failed or missing in only one of the models"
         } else if let manyFailures {
             reason = manyFailures
-        } else if assessment.isNoWorseThanMargin, !defects.isEmpty {
+        } else if let shortfall = assessment.notTested {
+            reason = shortfall.text
+            guard shortfall.reason != .disagreement else { return }
+            samplesNeeded = [samples.flatMap(plain.samplesForDecision), shortfall.needed].compactMap(\.self)
+                .max()
+        } else if isNoWorse, !defects.isEmpty {
             reason =
                 "no worse than the margin, but that does not count with \(Phrase.list(defects.map(\.title)))"
-        } else if assessment.isNoWorseThanMargin {
+        } else if isNoWorse {
             outcome = .passed
-        } else if isWorse, adjustedPValue != nil {
-            reason = "worse, but not significantly after the correction over \(tests) checks"
-            samplesNeeded = samples.map { max($0 + $0 / 2, Shortfall.fewestSamples(tests: tests)) }
-        } else if assessment.isTested, assessment.isIntervalNoWorse {
-            reason =
-                "\(assessment.kernel?.name ?? "the test") does not confirm the value, which is biased in small sets"
+        } else if plain.lead < 0, !plain.isNoWorseThanMargin, assessment.method != .confidenceSequence {
+            reason = "worse, but not significantly after the correction for multiple tests"
+            samplesNeeded = samples.map { $0 + $0 / 2 }
+        } else if plain.isIntervalNoWorse, let kernel = plain.kernel {
+            reason = "\(kernel.name) does not confirm the value, which is biased in small sets"
         } else {
-            reason = assessment.notTested?.text ?? "the interval reaches beyond the margin"
-            guard assessment.notTested?.reason != .disagreement else { return }
-            let estimate = samples.flatMap(assessment.samplesForDecision)
-            samplesNeeded = [estimate, assessment.notTested?.needed].compactMap(\.self).max()
+            reason = "the interval reaches beyond the margin"
+            samplesNeeded = samples.flatMap((uncorrected.last ?? plain).samplesForDecision)
         }
     }
 

@@ -11,7 +11,7 @@ package final class RunComparison: Sendable {
         }
     }
 
-    /// Rows that are not compared because they were not taken under one protocol or with one kind of weights.
+    /// Rows that are not compared because they were not taken under one protocol.
     package struct Apart: Sendable, Codable, Equatable {
         package var system: String
         package var baseline: String
@@ -41,8 +41,8 @@ package final class RunComparison: Sendable {
     package let missingModels: [String]
     package let newModels: [String]
     package let allowed: Allowances
-    /// One for each pair.
-    private let pageTests: [PageTests]
+    /// Says which verdicts are withheld, why, and what would give them.
+    package let doubts: [String]
     /// By pair and metric, also where they were not tested.
     package let columns: [PairedColumns]
 
@@ -53,28 +53,17 @@ package final class RunComparison: Sendable {
         package var sequence: SampleSequence?
     }
 
-    /// Says in which ways the scores were not computed alike.
-    package var unlikeScores: [String] {
-        let tested = columns.filter { column in !gaps.contains { $0.metric == column.metric.id } }
-        let unlike = tested.map {
-            UnlikeScores(
-                metric: $0.metric, system: run.shownName($0.pair.system),
-                baseline: baselineRun.shownName($0.pair.baseline), differences: $0.differences)
-        }
-        return UnlikeScores.sentences(unlike, among: run.content.metrics)
-    }
-
     /// - Parameters:
     ///   - named: none for all rows with one title in both runs, or the only row of each.
     ///   - margins: nil for those of the first run.
-    ///   - allowed: the differences in spite of which a metric is tested, and the gate may pass.
+    ///   - allowed: the differences in spite of which a metric is tested, and the gate may pass; nil for those of the first run.
     ///   - shared: the ranked report of both sides, if they are one run.
     ///
     /// Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for runs on different suites or versions of one,
-    /// and without rows that belong together and were taken under one protocol and with one kind of weights, ``ReportError/unknown(kind:id:referredBy:known:)`` for a row that is not there.
+    /// and without rows that belong together and were taken under one protocol, ``ReportError/unknown(kind:id:referredBy:known:)`` for a row that is not there.
     package init(
         _ run: Report, with baseline: Report, pairs named: [Pair] = [], margins: Margins? = nil,
-        allowed: Allowances = Allowances(), shared: Report? = nil
+        allowed: Allowances? = nil, shared: Report? = nil
     )
         throws
     {
@@ -113,13 +102,13 @@ package final class RunComparison: Sendable {
         missingModels = unpaired(other, candidates.map(\.1))
         let margins = margins ?? one.margins ?? Margins()
         self.margins = margins
+        let allowed = allowed ?? one.allowed ?? Allowances()
         self.allowed = allowed
         var (works, apart): ([PairedWork], [Apart]) = ([], [])
         let changes = ProtocolChange.all(one.suite.protocolSettings, other.suite.protocolSettings)
         for (system, partner) in candidates {
-            if let obstacle = ColumnPair.obstacles(system, partner, changes: changes, allowed: allowed).first
-            {
-                let reason = "\(obstacle.value) here, \(obstacle.baselineValue) there"
+            if !system.sharesProtocol(with: partner) {
+                let reason = "\(system.protocolText) here, \(partner.protocolText) there"
                 apart.append(Apart(system: system.title, baseline: partner.title, reason: reason))
             } else {
                 works.append(
@@ -130,7 +119,7 @@ package final class RunComparison: Sendable {
         guard !works.isEmpty else {
             let hasOtherModels = [one, other].contains { $0.systems.count(where: \.competes) > 1 }
             throw ReportError.incomparable(
-                what: "the models of the two experiments", expected: "the same protocol and kind of weights",
+                what: "the models of the two experiments", expected: "the same protocol",
                 found: apart.map {
                     "“\(run.shownName($0.system))” and “\(baseline.shownName($0.baseline))”: \($0.reason)"
                 }
@@ -146,41 +135,42 @@ package final class RunComparison: Sendable {
         }
         columns = paired.map {
             PairedColumns(
-                pair: $0.work.pair, metric: $0.columns.model.metric, differences: $0.columns.differences,
+                pair: $0.work.pair, metric: $0.columns.model.metric,
+                differences: $0.columns.confounds.map(\.difference),
                 sequence: $0.columns.sequence)
         }
         gaps = Self.gaps(one, other, columns, allowed)
         notices = Self.notices(one, other, changes)
         let missing = Set(gaps.map(\.metric))
-        let findings = Self.corrected(
-            paired.filter { !missing.contains($0.columns.model.metric.id) }.flatMap {
-                $0.work.findings($0.columns)
-            })
-        self.findings = findings
-        pageTests = works.map { work in
-            PageTests(
+        let metrics = one.metrics.filter { !missing.contains($0.id) }
+        var findings: [PairedFinding] = []
+        var doubts: [Doubt.Entry] = []
+        for work in works {
+            let tests = PageTests(
                 .init(report: run, system: work.system),
-                against: .init(report: baseline, system: work.baseline), in: shared,
-                metrics: one.metrics.filter { !missing.contains($0.id) }, margins: margins,
+                against: .init(report: baseline, system: work.baseline),
+                in: shared, metrics: metrics, margins: margins, allowed: allowed,
                 families: works.count * one.suiteCount)
+            for entry in paired
+            where entry.work.pair == work.pair && !missing.contains(entry.columns.model.metric.id) {
+                let found = work.findings(entry.columns, tests, allowed: allowed)
+                findings += found
+                doubts +=
+                    found.first.map {
+                        work.doubts(about: $0, in: entry.columns.model.metric, allowed: allowed)
+                    } ?? []
+            }
         }
+        self.findings = findings
+        self.doubts = doubts.sentences(withAdvice: true)
+        let lacking = missing.union(findings.filter { $0.category == nil && $0.isWithheld }.map(\.metric))
         totals =
             columns.contains { $0.sequence != nil }
-                || VBenchTotals.dimensions.contains { missing.contains($0.metric) }
+                || VBenchTotals.dimensions.contains { lacking.contains($0.metric) }
             ? []
             : works.flatMap {
                 VBenchTotals.differences($0.system, run.aggregates, to: $0.baseline, baseline.aggregates)
             }
-    }
-
-    /// The test that readers see. A finding's own has the released margin and correction.
-    package func pageTest(of finding: PairedFinding) -> Assessment {
-        guard let metric = run.content.metrics.first(where: { $0.id == finding.metric }),
-            let place = pairs.firstIndex(of: Pair(system: finding.system, baseline: finding.baseline))
-        else { preconditionFailure("a finding of another comparison") }
-        let joint = finding.category == nil ? pageTests[place].test(in: metric) : nil
-        return joint?.completed(by: finding.assessment)
-            ?? finding.assessment.judgedLikePage(in: metric, margins.forPages)
     }
 
     /// Over all videos.
@@ -189,19 +179,6 @@ package final class RunComparison: Sendable {
             $0.metric == metric.id && $0.category == nil && $0.system == pair.system
                 && $0.baseline == pair.baseline
         }
-    }
-
-    /// Every metric is a question of its own, asked of the compared pairs of systems, and once more of all categories.
-    private static func corrected(_ findings: [PairedFinding]) -> [PairedFinding] {
-        var findings = findings
-        for places in Dictionary(
-            grouping: findings.indices,
-            by: { [findings[$0].metric, findings[$0].category == nil ? "all" : "categories"] }
-        ).values {
-            let corrected = Assessment.corrected(places.map { findings[$0].assessment })
-            for (place, assessment) in zip(places, corrected) { findings[place].assessment = assessment }
-        }
-        return findings
     }
 }
 
@@ -306,8 +283,11 @@ package struct PairedFinding: Sendable, Equatable {
     package var scale: Double
     /// Effect size over single videos; nil for distribution metrics.
     package var effect: EffectSize?
-    /// Findings over all videos are corrected separately from those of categories.
+    /// Over all videos, that of a report. The categories of a metric are corrected among themselves.
     package var assessment: Assessment
+    /// The difference before any correction, which the gate passes on: over all samples, and without those that a confound touches.
+    var uncorrected: [Assessment] = []
+    var confounds: [Confound] = []
 
     /// Number of pairs of videos, or of blocks for distribution metrics.
     package var pairs: Int { assessment.count }
@@ -319,7 +299,7 @@ package struct PairedFinding: Sendable, Equatable {
 
 extension PairedFinding: Encodable {
     private enum CodingKeys: String, CodingKey {
-        case metric, variant, baseline, category, scale, effect, pairs, pValue, adjustedPValue
+        case metric, variant, baseline, category, scale, effect, pairs
     }
 
     package func encode(to encoder: any Encoder) throws {
@@ -332,10 +312,6 @@ extension PairedFinding: Encodable {
         try fields.encodeIfPresent(effect, forKey: .effect)
         try fields.encode(pairs, forKey: .pairs)
         try assessment.encode(to: encoder)
-        // Programs rely on every finding having p values.
-        guard assessment.pValue == nil else { return }
-        try fields.encode(1.0, forKey: .pValue)
-        try fields.encode(1.0, forKey: .adjustedPValue)
     }
 }
 
@@ -360,9 +336,8 @@ private struct PairedWork {
     }
 
     /// Over all videos, then by category; none without a pair. A sequential test has no categories.
-    func findings(_ columns: ColumnPair) -> [PairedFinding] {
+    func findings(_ columns: ColumnPair, _ tests: PageTests, allowed: Allowances) -> [PairedFinding] {
         let metric = columns.model.metric
-        let method = Assessment.Method(metric, margins, run.bootstrap)
         func finding(_ assessment: Assessment, _ category: String?, _ clusters: [PairedScores.Cluster])
             -> PairedFinding
         {
@@ -371,14 +346,54 @@ private struct PairedWork {
                 scale: metric.scale, effect: EffectSize(ofDifferences: clusters.map(\.differences)),
                 assessment: assessment)
         }
-        guard let overall = columns.assessment(method) else { return [] }
-        let clusters = columns.paired.clusters
-        let categories = Dictionary(grouping: columns.sequence == nil ? clusters : [], by: \.category)
-        return [finding(overall, nil, clusters)]
-            + run.content.suite.categories.compactMap { category in
-                let own = categories[category.name] ?? []
-                return Assessment(own, method).map { finding($0, category.name, own) }
+        func alone(_ pair: ColumnPair?) -> Assessment? {
+            pair?.assessment(Assessment.Method(metric, margins, run.bootstrap)).map {
+                Assessment.corrected([$0])[0]
             }
+        }
+        guard let test = tests.test(in: metric), let uncorrected = alone(columns) else { return [] }
+        let clusters = columns.paired.clusters
+        var overall = finding(test.completed(by: uncorrected), nil, clusters)
+        overall.confounds = tests.confounds(in: metric)
+        let touched = overall.confounds.filter { $0.touchesFewSamples && !allowed.contains($0.kind) }.flatMap(
+            \.samples)
+        let rest = touched.isEmpty ? nil : alone(columns.without(Set(touched)))
+        overall.uncorrected = [uncorrected, rest].compactMap(\.self)
+
+        // The tests of a report know one version and one set of weights for each metric.
+        let ofMetric = columns.confounds.filter { $0.kind == .version || $0.kind == .weights }
+        overall.confounds += ofMetric
+        if !ofMetric.isEmpty {
+            overall.assessment.differences = ofMetric.map(\.difference) + (test.differences ?? [])
+        }
+
+        let method = Assessment.Method(metric.withNeutralMotion, margins, run.bootstrap)
+        let byCategory = Dictionary(grouping: columns.sequence == nil ? clusters : [], by: \.category)
+        let categories = run.content.suite.categories.compactMap { byCategory[$0.name] }
+        let corrected = Assessment.corrected(categories.compactMap { Assessment($0, method) })
+        return [overall]
+            + zip(categories, corrected).map { members, test in
+                let confounds = overall.confounds.compactMap { $0.limited(to: Set(members.map(\.sample))) }
+                let screened = test.screened(by: confounds, in: metric, allowed: allowed) { omitted in
+                    Assessment(members.filter { !omitted.contains($0.sample) }, method).map {
+                        Assessment.corrected([$0])[0]
+                    }
+                }
+                return finding(screened.completed(by: nil), members[0].category, members)
+            }
+    }
+
+    func doubts(about finding: PairedFinding, in metric: MetricInfo, allowed: Allowances) -> [Doubt.Entry] {
+        let sides = [Doubt.Side(system, in: run.content), Doubt.Side(baseline, in: baselineRun.content)]
+        let withholding = Set(finding.notTested?.causes ?? [])
+        return finding.confounds.compactMap { confound in
+            guard let doubt = Doubt(confound, between: sides, withholding: withholding, allowed: allowed)
+            else { return nil }
+            var names = [run.shownName(system.title), baselineRun.shownName(baseline.title)]
+            if names[0] == names[1] { names = [names[0] + " (first)", names[1] + " (second)"] }
+            if confound.suspect == .baseline { names.reverse() }
+            return Doubt.Entry(doubt, in: metric, variant: names[0], other: names[1])
+        }
     }
 }
 

@@ -48,12 +48,7 @@ package struct SuiteComparisons: Sendable {
 
     package init(_ parts: [Part], gaps: [Gap]) {
         precondition(!parts.isEmpty)
-        var gates = RegressionGate.corrected(parts.compactMap(\.gate))[...]
-        self.parts = parts.map { part in
-            var part = part
-            if part.gate != nil { part.gate = gates.popFirst() }
-            return part
-        }
+        self.parts = parts
         self.gaps = gaps
     }
 
@@ -126,12 +121,8 @@ extension SuiteComparisons {
                 ]
             }
         }
-        let findings = entries { part in
-            part.comparison.findings.map { WithPageVerdict($0, part.comparison.pageTest(of: $0)) }
-        }
-        let checks = entries { part in
-            (part.gate?.checks ?? []).map { WithPageVerdict($0, part.gate?.pageTest(of: $0)) }
-        }
+        let findings = entries(\.comparison.findings)
+        let checks = entries { $0.gate?.checks ?? [] }
         let samples = gates.compactMap(\.samples).min()
         let gate = outcome.map { outcome -> JSONObject in
             [
@@ -150,7 +141,7 @@ extension SuiteComparisons {
             "totals": totals.isEmpty ? nil : totals, "gaps": entries(\.comparison.gaps),
             "apart": apart.isEmpty ? nil : apart,
             "notices": parts.flatMap {
-                $0.comparison.unlikeScores + $0.comparison.unpairedModels + $0.comparison.notices
+                $0.comparison.doubts + $0.comparison.unpairedModels + $0.comparison.notices
             }.uniqued(),
             "margins": last.margins, "gate": gate, "suites": suites.isEmpty ? nil : suites,
             "uncompared_suites": suites.isEmpty ? nil : gaps, "changes": changes.isEmpty ? nil : changes,

@@ -22,9 +22,7 @@ package struct Margins: Sendable, Hashable {
         var text: String { if case .given(let margin) = self { margin.text } else { "auto" } }
     }
 
-    package var general = Choice.given(.standard)
-    /// False if `general` is only the default.
-    fileprivate var hasGeneral = false
+    package var general = Choice.automatic
     /// By the id of the metric.
     package var byMetric: [String: Choice] = [:]
 
@@ -44,7 +42,6 @@ package struct Margins: Sendable, Hashable {
             }
             if parts.count == 1 {
                 general = margin
-                hasGeneral = true
                 continue
             }
             let name = parts[0].split(whereSeparator: \.isWhitespace).joined(separator: " ")
@@ -57,13 +54,6 @@ package struct Margins: Sendable, Hashable {
     package var text: String {
         let exceptions = byMetric.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value.text)" }
         return ([general.text] + exceptions).joined(separator: ",")
-    }
-
-    /// With the automatic margin in place of the released default.
-    package var forPages: Margins {
-        var chosen = self
-        if !hasGeneral { chosen.general = .automatic }
-        return chosen
     }
 
     private func exception(for metric: MetricInfo) -> Choice? {
@@ -113,13 +103,5 @@ extension Margins: Codable {
         self = margins
     }
 
-    package func encode(to encoder: any Encoder) throws {
-        let entries = text.split(separator: ",").dropFirst(hasGeneral || byMetric.isEmpty ? 0 : 1)
-        try entries.joined(separator: ",").encode(to: encoder)
-    }
-}
-
-extension ReportContent {
-    /// The margins of sentences and marks: each metric's own, unless the user chose one for it or for all.
-    package var pageMargins: Margins { (margins ?? Margins()).forPages }
+    package func encode(to encoder: any Encoder) throws { try text.encode(to: encoder) }
 }

@@ -47,7 +47,7 @@ package enum ReleasedTraits {
     private static let quantities: [String: MetricTraits.Quantity] = [
         "dynamic_degree": .motion, "fvd": .frechetDistance, "fid": .frechetDistance,
         "inception_score": .inceptionScore, "psnr": .peakSignalToNoise, "ssim": .structuralSimilarity,
-        "lpips": .perceptualDistance,
+        "lpips": .perceptualDistance, "temporal_flickering": .pixelChange, "motion_smoothness": .pixelChange,
     ]
 
     private static let shortTitles: KeyValuePairs = [

@@ -5,8 +5,12 @@ extension ReportContent {
         package var seed: UInt64?
         /// The hash of the file, with the options that select a part of it.
         var contents: String
-        /// Its frame size, bars and frame rate, as far as they are known.
+        /// Its length, frame size, frame rate, compression and bars, as far as they are known.
         var format: ScoreBasis
+        /// Those that concern all its frames: panels, repeated frames, or the name of another sample.
+        package var flaws: Set<BasisDifference.Kind> = []
+        /// The area of the video among its panels, as `--crop` takes it.
+        package var panel: String?
         /// From the results folder if the file lies there, and otherwise from where the command was given.
         package var path: String?
         /// The clip or image that it was made from, as seen from where the command was given.
@@ -41,14 +45,14 @@ extension ReportContent {
 
     /// Whether two systems, given by their ids, share samples and have the same video for each of them.
     package func haveIdenticalVideos(_ first: String, _ second: String) -> Bool {
-        let pairs = pairedVideos(first, second)
+        let pairs = storedVideos[first, default: []].paired(with: storedVideos[second] ?? [])
         return !pairs.isEmpty && pairs.allSatisfy { $0.model.contents == $0.baseline.contents }
     }
+}
 
-    func pairedVideos(_ first: String, _ second: String) -> [Match<StoredVideo>] {
-        let others = Dictionary(grouping: storedVideos[second] ?? [], by: \.sample)
-        return (storedVideos[first] ?? []).flatMap { video in
-            Match.all(of: video, among: others[video.sample] ?? [], seed: \.seed)
-        }
+extension [ReportContent.StoredVideo] {
+    func paired(with baseline: [Element]) -> [Match<Element>] {
+        let others = Dictionary(grouping: baseline, by: \.sample)
+        return flatMap { Match.all(of: $0, among: others[$0.sample] ?? [], seed: \.seed) }
     }
 }

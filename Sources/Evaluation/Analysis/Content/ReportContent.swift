@@ -45,8 +45,10 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var sources: [Source]?
     /// A blind study of the videos; nil for none.
     public var people: People?
-    /// The largest differences that count as equivalent; nil for the standard margin.
+    /// The largest differences that count as equivalent; nil for the automatic ones.
     package var margins: Margins?
+    /// The confounds in spite of which the user wants verdicts; nil for none.
+    package var allowed: Allowances?
     /// Ids of the metrics that the first page shows if there are many; empty for the usual ones.
     package var mainMetrics: [String] = []
     /// Ids of the default metrics that scripts for version 0.5.0 do not expect; empty if the metrics were chosen. They neither
@@ -70,8 +72,6 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package internal(set) var facts: [ScoreFact] = []
     /// Whether the references were given apart from the test set.
     package var hasOtherReferences = false
-    /// By the id of the system, as far as it is known.
-    package var pixelStorage: [String: PixelStorage] = [:]
     /// By the id of their system.
     package var storedVideos: [String: [StoredVideo]] = [:]
     /// The videos from which `--crop auto` has removed bars; nil for none.
@@ -95,7 +95,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
         case title, suite, systems = "variants", metrics, scores, setValues, setGaps, files, reference,
             referenceHash,
             curves, costs, scoringStages, published, pictures, failures, notes, provenance,
-            sources, people, margins, crops
+            sources, people, margins, allowed, crops
     }
 
     public init(

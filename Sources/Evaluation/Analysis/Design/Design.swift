@@ -46,7 +46,7 @@ package struct Design: Sendable {
     package private(set) var factors: [Factor]
     /// The planned comparisons, by model and factor.
     package private(set) var steps: [Step] = []
-    /// The same, divided into the groups that are corrected together in each metric.
+    /// The same, divided into groups: those of each factor, and an ablation's components together.
     package private(set) var families: [[Step]] = []
     /// Every set of variants that has all combinations of two to five components.
     package private(set) var factorials: [Factorial] = []

@@ -20,41 +20,17 @@ package struct FactorialEffect: Sendable, Equatable {
     package var components: [String]
     package var assessment: Assessment
 
-    /// The effects of a metric; none unless all variants are ranked in it. The main effects are corrected as one family, and
-    /// the interactions as another.
-    static func all(
-        of design: Factorial, in metric: MetricInfo, _ content: ReportContent, _ aggregates: Aggregates,
-        _ bootstrap: ClusterBootstrap
-    ) -> [FactorialEffect] {
-        let ranked = aggregates.common[metric.id]?.systems ?? []
-        guard design.variants.values.allSatisfy(ranked.contains) else { return [] }
-        func average(_ ids: [String]) -> ScoreColumn {
-            ScoreColumn(
-                averaging: ids.map {
-                    ScoreColumn($0, metric, in: content, scores: aggregates.compared($0, metric.id))
-                })
-        }
-        let measured = design.combinations.compactMap { components -> FactorialEffect? in
-            var method = Assessment.Method(metric, content.margins, bootstrap)
-            // An interaction is neither good nor bad.
-            if components.count > 1 { method.direction = .neither }
-            let contrast = design.contrast(of: components)
-            return ColumnPair(average(contrast.variants), average(contrast.baselines)).assessment(method).map
-            {
-                FactorialEffect(
-                    metric: metric.id, model: design.title, components: components, assessment: $0)
-            }
-        }
-        return measured.grouped(by: \.isInteraction).flatMap { family in
-            zip(family, Assessment.corrected(family.map(\.assessment))).map { effect, corrected in
-                var effect = effect
-                effect.assessment = corrected
-                return effect
-            }
+    /// The main effects, then the interactions.
+    static func all(of design: Factorial, in metric: MetricInfo, test: (VariantContrast) -> Assessment?)
+        -> [FactorialEffect]
+    {
+        design.combinations.compactMap { components in
+            guard let found = test(design.contrast(of: components)) else { return nil }
+            return FactorialEffect(
+                metric: metric.id, model: design.title, components: components,
+                assessment: components.count > 1 ? found.withoutDirection : found)
         }
     }
-
-    var isInteraction: Bool { components.count > 1 }
 }
 
 /// In files, the fields of the assessment are listed beside the others.

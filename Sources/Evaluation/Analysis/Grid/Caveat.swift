@@ -8,9 +8,7 @@ package struct Caveat: Sendable, Hashable {
         /// The metric has failed for all videos of the variants.
         case failed
         case found(ScoreFact.Kind)
-        /// The files of the variants and of the others keep their pixels in these two ways.
-        case storedDifferently(PixelStorage, PixelStorage)
-        case unlike(BasisDifference)
+        case doubt(Doubt)
         /// A distribution metric was computed on sets of these two sizes.
         case unequalSets([Int])
         /// A distribution metric uses only so many of the videos.
@@ -51,10 +49,9 @@ package struct Caveat: Sendable, Hashable {
     /// Whether a reader has to know it before any result.
     package var invalidates: Bool {
         switch kind {
-        case .status, .failed, .found(.wrongStart), .found(.mixedRanges), .storedDifferently, .unlike,
-            .unequalSets:
-            true
-        case .defect(let defect): defect.disqualifies
+        case .status, .failed, .doubt, .unequalSets: true
+        case .found(let fact): fact.makesScoresDoubtful
+        case .defect(let defect): defect.isSevere
         default: false
         }
     }
@@ -76,15 +73,22 @@ package struct Caveat: Sendable, Hashable {
     }
 }
 
+extension ScoreFact.Kind {
+    /// Whether the scores may be of something else than the model's videos beside their own inputs and references.
+    package var makesScoresDoubtful: Bool {
+        switch self {
+        case .wrongStart, .mixedRanges, .otherWindow, .otherStride: true
+        default: false
+        }
+    }
+}
+
 /// Finds all caveats of a report, the most serious first.
 struct CaveatSearch {
     let content: ReportContent
     let aggregates: Aggregates
     let ranking: Ranking?
     let videoCounts: [String: Int]
-
-    /// With more kinds of variants, each is compared with the first only.
-    private static let mostPairedGroups = 45
 
     var all: [Caveat] {
         var found: [Caveat] = []
@@ -93,7 +97,7 @@ struct CaveatSearch {
         }
         let facts = facts
         found += facts.filter(\.invalidates)
-        found += forEachMetric(defects) + failures + forEachMetric(differences) + storage
+        found += forEachMetric(defects) + failures + forEachMetric(doubts) + forEachMetric(unequalSets)
         found += facts.filter { !$0.invalidates }
         found += ofVariants + forEachMetric(ofSamples) + forEachMetric(ofSets)
         found += content.metricsOutsideSubset.map { Caveat(kind: .notInSubset, metric: $0) }
@@ -113,9 +117,9 @@ struct CaveatSearch {
     }
 
     private var facts: [Caveat] {
-        let blank = aggregates.defects.filter { $0.kind == .blank }.map(\.variant)
-        return (content.standInFacts + content.facts).flatMap { fact -> [Caveat] in
-            if fact.kind == .blankFrames, fact.variants.allSatisfy(blank.contains) { return [] }
+        (content.standInFacts + content.facts).flatMap { fact -> [Caveat] in
+            let counted = aggregates.defects.filter { $0.fact == fact.kind }.map(\.variant)
+            if !counted.isEmpty, fact.variants.allSatisfy(counted.contains) { return [] }
             guard let metrics = fact.metrics else {
                 return [Caveat(kind: .found(fact.kind), variants: fact.variants)]
             }
@@ -123,15 +127,6 @@ struct CaveatSearch {
                 content.systems.contains { aggregates.group(system: $0.id, metric: metric) != nil }
             }
             return scored.map { Caveat(kind: .found(fact.kind), variants: fact.variants, metric: $0) }
-        }
-    }
-
-    private var storage: [Caveat] {
-        let groups = content.systems.filter(\.competes).map(\.id).grouped { content.pixelStorage[$0] }
-        return groups.allPairs.compactMap { sides in
-            guard let own = content.pixelStorage[sides[0][0]], let theirs = content.pixelStorage[sides[1][0]]
-            else { return nil }
-            return Caveat(kind: .storedDifferently(own, theirs), variants: sides[0], others: sides[1])
         }
     }
 
@@ -156,35 +151,32 @@ struct CaveatSearch {
         }
     }
 
-    /// Variants that were scored alike form a group. Most reports have one, and then no videos have to be paired.
-    private func differences(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
-        struct Entry: Hashable {
-            var sample: String?
-            var basis: ScoreBasis
-            var setSize: Int?
-        }
-        func column(_ id: String) -> ScoreColumn {
-            ScoreColumn(
-                id, metric, in: content, scores: aggregates.all(id, metric.id),
-                set: aggregates.set(id, metric.id))
-        }
-        guard ranking != nil, variants.count > 1 else { return [] }
-        let groups = variants.grouped { id -> Set<Entry> in
-            if let set = aggregates.set(id, metric.id) {
-                return [Entry(basis: set.basis, setSize: set.videos)]
+    private func doubts(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
+        let pairs = ranking?.confoundedPairs[metric.id] ?? []
+        guard !pairs.isEmpty else { return [] }
+        let sides = Dictionary(
+            uniqueKeysWithValues: content.systems.map { ($0.id, Doubt.Side($0, in: content)) })
+        return pairs.flatMap { pair in
+            let ids = [pair.variant, pair.baseline]
+            return pair.confounds.compactMap { confound -> Caveat? in
+                let doubt = Doubt(
+                    confound, between: ids.compactMap { sides[$0] }, withholding: pair.withholding,
+                    allowed: content.allowed ?? Allowances())
+                let suspect = pair.suspects(of: confound)[0]
+                return doubt.map {
+                    Caveat(kind: .doubt($0), variants: [suspect], others: ids.filter { $0 != suspect })
+                }
             }
-            return Set(aggregates.all(id, metric.id).map { Entry(sample: $0.video.sample, basis: $0.basis) })
         }
-        let pairs =
-            groups.count > Self.mostPairedGroups
-            ? groups.dropFirst().map { [groups[0], $0] } : groups.allPairs
+    }
 
-        return pairs.flatMap { sides -> [Caveat] in
-            let pair = ColumnPair(column(sides[1][0]), column(sides[0][0]))
-            var kinds = pair.differences.filter { $0.canAffect(metric) }.map(Caveat.Kind.unlike)
-            let sizes = [pair.baseline, pair.model].compactMap { $0.set?.result.videos }
-            if Set(sizes).count > 1, !content.isSequential(metric.id) { kinds.append(.unequalSets(sizes)) }
-            return kinds.map { Caveat(kind: $0, variants: sides[1], others: sides[0]) }
+    private func unequalSets(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
+        guard ranking != nil, !content.isSequential(metric.id) else { return [] }
+        let sets = variants.compactMap { aggregates.set($0, metric.id) }
+        return sets.grouped(by: \.result.videos).allPairs.map { sides in
+            Caveat(
+                kind: .unequalSets(sides.map { $0[0].result.videos }), variants: sides[1].map(\.system),
+                others: sides[0].map(\.system))
         }
     }
 

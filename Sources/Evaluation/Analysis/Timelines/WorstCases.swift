@@ -73,7 +73,7 @@ package struct WorstCases: Sendable {
                 isPair ? content.baseline(preferring: systems.first { $0.id != system.id }?.id) : general
             guard let baseline = (full ?? other).flatMap({ byID[$0] }),
                 baseline.id != system.id,
-                ColumnPair.canCompare(system, baseline), baselines[baseline.id] != system.id || isPair
+                system.sharesProtocol(with: baseline), baselines[baseline.id] != system.id || isPair
             else { continue }
             // The full model is no case against its own variants.
             if sequence(first: baseline.id, next: { withComponent[$0] }).contains(system.id) { continue }

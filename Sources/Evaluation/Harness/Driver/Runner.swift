@@ -128,6 +128,12 @@ public final class Runner {
                 relatedStores: recorded.assignment.relatedStores)
         }
         try store.finish(run: recorded.id, state: state(after: outcome))
+        let plan = recorded.resolved.plan
+        if !outcome.isInterrupted, plan.systems.count > 1,
+            plan.metrics.contains(where: { $0.describesSets == true })
+        {
+            try StoredRun(alone: recorded.id, in: store).keepComparedSets()
+        }
         return outcome
     }
 
@@ -243,8 +249,9 @@ public final class Runner {
         while progress.advance() {
             try share.interruption.check()
             if delegate == nil { try work(on: progress.isNew) }
+            let content = try StoredRun(alone: recorded.id, in: recorded.store).ownContent()
             let messages = try progress.test(
-                recorded, share.interruption, references: { try self.references.read() })
+                recorded, content: content, share.interruption, references: { try self.references.read() })
             for message in messages where recordsEnd { share.observer.note(message) }
         }
         guard recordsEnd else { return }

@@ -129,7 +129,7 @@ extension PlanResolver {
 
         let models = zip(found.systems, found.table.models).map { system, rows in
             var model = PlannedSystem(system, isPlain: found.isPlain, label: found.table.rows[rows[0]].label)
-            model.importWarning = check.warning(about: system.name, includesGuesses: doGuessesMatter)
+            model.wrongStarts = check.wrongStarts(of: system.name, includesGuesses: doGuessesMatter)
             return model
         }
         let videos = FinishedVideos(

@@ -147,9 +147,9 @@ extension PlanResolver {
         let rows = starts.check.table.rows
         let table = isByOrder ? starts.check.table : found.table
         let systems = zip(table.systems, table.models).map { system, own in
-            var system = system
-            system.warning = starts.warning(about: system.name)
-            return PlannedSystem(system, label: table.rows[own[0]].label)
+            var model = PlannedSystem(system, label: table.rows[own[0]].label)
+            model.wrongStarts = starts.wrongStarts(of: system.name)
+            return model
         }
         let summary = TableSummary(starts.check, matches: found.files.notes, seedNote: found.seedNote).lines
         return FinishedVideos(
@@ -172,14 +172,15 @@ extension PlanResolver {
             guard !system.videos.isEmpty else { throw patterns.nothingSelected(in: system.name, of: listed) }
 
             let rows = system.rows(of: samples)
+            var model = PlannedSystem(system)
             // The import knew neither this run's samples nor its crop and offset.
             if system.warning != nil {
                 let starts = try InputImageCheck(rows, of: suite, reader: reader(of: rows, configuration))
-                system.warning = starts.warning(about: system.name)
+                model.wrongStarts = starts.wrongStarts(of: system.name)
             }
             finished.append(
                 FinishedVideos(
-                    models: [PlannedSystem(system)], listed: listed, all: system.rows(of: suite.samples),
+                    models: [model], listed: listed, all: system.rows(of: suite.samples),
                     selected: VideoTable(rows)))
         }
         return finished

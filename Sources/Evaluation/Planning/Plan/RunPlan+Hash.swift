@@ -57,6 +57,7 @@ extension RunPlan.Hashed {
         guard let stopping else { return nil }
         let margins = reportSettings?.margins ?? Margins()
         var conditions = stopping.metrics + [margins.text] + factors(awaitedBy: stopping)
+        if let allowed = reportSettings?.allowed { conditions.append("allows \(allowed.text)") }
         if stopping.clearsMargin == true { conditions.append("clears the margin") }
         for system in systems where system.isBaseline == true { conditions.append("baseline \(system.id)") }
         return conditions

@@ -79,8 +79,12 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var datasetWarnings: [String]?
         /// Positions of the systems with videos that do not start from their input images.
         package var wrongStarts: [Int]?
+        /// The samples of those videos, by the same positions.
+        package var misnamedSamples: [Int: [String]]?
         /// How finished videos keep their pixels, by the position of their system.
         package var pixelStorage: [Int: PixelStorage]?
+        /// The constant rate factors of those that x264 has compressed.
+        package var rateFactors: [Int: Double]?
         /// The texts of notes about frame rates and sizes. Those that change numbers are among `facts` too.
         package var frameNotes: [String]?
         /// True if some videos of the reference set state no frame rate.
@@ -97,7 +101,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var notices: [String] = []
 
         private enum CodingKeys: String, CodingKey {
-            case prescribed, facts, datasetWarnings, wrongStarts, pixelStorage, frameNotes,
+            case prescribed, facts, datasetWarnings, wrongStarts, misnamedSamples, pixelStorage, rateFactors,
+                frameNotes,
                 isReferenceRateUnknown, designNotes, defaultMetrics, omittedMetrics, omittedSetMetrics
         }
 

@@ -69,6 +69,7 @@ extension ExperimentResults.Run {
         let after = try AnalysisSettings(plan: record.plan)
         changes += RunInputs.change(.settings, "baseline", before.baseline, after.baseline)
         changes += RunInputs.change(.settings, "margin", before.margins, after.margins)
+        changes += RunInputs.change(.settings, "allow", before.allowed, after.allowed)
         if changes.allSatisfy({ $0.kind != .samples }), after.hasOtherGroups(than: before) {
             changes.append(PlanChange(.settings, "other groups of samples"))
         }

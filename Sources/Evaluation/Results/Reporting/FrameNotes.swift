@@ -50,7 +50,7 @@ struct FrameNotes {
         facts = try assumedRates + rateOfReference + unseenFrames + pairs() + pictures
     }
 
-    var all: [Note] { customMetrics + ratesOfModels + removedBars.map(Note.routine) + facts.map(Note.fact) }
+    var all: [Note] { customMetrics + removedBars.map(Note.routine) + facts.map(Note.fact) }
 
     private var customMetrics: [Note] {
         let custom = plan.metrics.filter { $0.program != nil }.map(\.id)
@@ -107,21 +107,6 @@ extension FrameNotes {
             "arrays and folders of frames state no frame rate, so "
             + "\(FrameNoteText.rates(assumed.map(\.file.framesPerSecond))) was assumed for \(timed.joined(separator: ", "))\(remedy)"
         return [fact(.assumedRate(assumed[0].file.framesPerSecond), of: assumed, in: timed, text)]
-    }
-
-    /// Tables have the same from `ColumnPair`, which knows the pairs of models that differ.
-    private var ratesOfModels: [Note] {
-        guard plan.systems.count > 1,
-            metrics.contains(where: { !$0.takesImages && !$0.inputs.contains(.realClip) })
-        else { return [] }
-        let rates = modelRates
-        guard rates.contains(where: { FrameSelection.areDifferent($0.rate, rates[0].rate) }) else {
-            return []
-        }
-        let text =
-            "the models' frame rates differ (\(rates.map(\.text).joined(separator: ", "))); a higher rate means less "
-            + "change between frames, which favours a model in flickering, smoothness and consistency"
-        return [.routine(text)]
     }
 
     /// Metrics that see motion only in the first frames of a video.

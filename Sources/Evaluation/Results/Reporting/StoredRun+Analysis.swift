@@ -1,13 +1,31 @@
 import Analysis
 import Planning
+import Statistics
+import Store
 
 extension StoredRun {
-    /// Takes other margins than the run's own.
-    package mutating func judge(with margins: Margins) throws {
-        try margins.check(against: plan.metrics)
+    /// Takes the margins and allowances that were given in place of the run's own.
+    package mutating func judge(with given: ReportSettings) throws {
+        guard given != ReportSettings() else { return }
+        try given.margins?.check(against: plan.metrics)
         var settings = plan.hashed.reportSettings ?? ReportSettings()
-        settings.margins = margins
+        settings.margins = given.margins ?? settings.margins
+        settings.allowed = given.allowed ?? settings.allowed
         plan.hashed.reportSettings = settings
+    }
+
+    /// Gives the SQL views the values of distribution metrics that reports show.
+    package func keepComparedSets() throws {
+        // Sets that have all videos of the run's largest variant are compared as they are.
+        let most = units.grouped(by: \.system).map(\.count).max()
+        let shown = try sets.contains { $0.score.count != most } ? content().setValues : []
+        for (score, _) in sets {
+            let value = shown.first {
+                $0.system == plan.systems[score.system].id && $0.metric == score.metric
+            }?.result
+            let compared = value.map { Store.ComparedSet(count: $0.videos, value: $0.value) }
+            try store.keep(value?.videos == score.count ? nil : compared, for: score, run: record.id)
+        }
     }
 }
 

@@ -29,7 +29,12 @@ extension StoredRun {
     func percentOfBars(in unit: RunUnit, amongPixels pixels: Int) -> Int? {
         guard let found = findings(of: unit), found.blank == nil else { return nil }
         // A custom metric reads the whole file, with the bars that were removed for the others.
-        return (found.insideBars ?? found.croppedTo)?.percentOfBars(amongPixels: pixels) ?? 0
+        if let picture = found.insideBars ?? found.croppedTo {
+            return picture.percentOfBars(amongPixels: pixels)
+        }
+        // The bars of an input image are in all its videos, but a model's noise can hide them from the detector.
+        let ofImage = inputs(of: unit).values.image.flatMap { pictureFindings[$0]?.insideBars }
+        return ofImage == nil ? 0 : nil
     }
 
     /// The videos from which `--crop auto` has removed bars; nil for none.

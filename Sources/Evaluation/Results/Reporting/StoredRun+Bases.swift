@@ -1,5 +1,6 @@
 import Analysis
 import Hashing
+import Media
 import Planning
 import Store
 
@@ -21,7 +22,14 @@ extension StoredRun {
         own.sample = ownSample ?? unit.sample
         let selection = plan.frameSelection(of: own, for: metric)
         var basis = format(of: unit, crop: selection.crop)
-        basis.values[.frames] = selection.timeText ?? "the default"
+        basis.cut = cut(of: metric, system: unit.system)
+        // The cut says at which pace the reference was read, whether an option has stated it or not.
+        var timing = selection
+        if basis.cut != nil {
+            timing.referenceStride = nil
+            timing.alignment = nil
+        }
+        basis.values[.frames] = timing.timeText ?? "the default"
         basis.values[.crop] = selection.cropText ?? "the whole frame"
         basis.frameOptions = [selection.timeText, selection.cropText].compactMap(\.self)
         basis.values[.images] = read.image
@@ -29,13 +37,8 @@ extension StoredRun {
         basis.values[.labels] = read.labelText
         // The rest of a clip's id says how it was fitted to the video.
         basis.values[.reference] = read.clip.map { String($0.prefix(16)) }
-        basis.cut = cut(of: metric, system: unit.system)
-        basis.values[.length] = unit.file.map { "\($0.frames)" }
         basis.run = referenceOfScores
         basis.ownSample = ownSample
-        // A custom model may return fewer frames than it was asked for.
-        let isBundled = system.kind == .generated && system.generator?.id != GeneratorIdentity.customID
-        basis.isLengthStated = isBundled || unit.file.map { system.requests(frames: $0.frames) } == true
         return basis
     }
 
@@ -56,19 +59,18 @@ extension StoredRun {
         return cuts.isEmpty ? files : SHA256.hex(of: ([files] + cuts).joined(separator: "\n").utf8)
     }
 
-    /// The size, the bars and the rate of the frames that metrics read.
+    /// The number, size, bars, rate and compression of the frames that metrics read.
     private func format(of unit: RunUnit, crop: FrameCrop?) -> ScoreBasis {
         guard let file = unit.file else { return ScoreBasis() }
         let window = (crop == .auto ? appliedCrop(of: unit) : crop)?.window(
             width: file.width, height: file.height)
         let width = window?.width ?? file.width
         let height = window?.height ?? file.height
-        var basis = ScoreBasis([.size: "\(width)×\(height)"])
-        basis.isSizeDetected = crop == .auto
+        var basis = ScoreBasis([.size: "\(width)×\(height)", .length: "\(file.frames)"])
+        basis.values[.compression] = plan.compression(ofSystem: unit.system, file: file.path)
         basis.values[.bars] = percentOfBars(in: unit, amongPixels: width * height).map(String.init)
         if !videosWithAssumedRate.contains(unit.video) {
-            let rate = (file.framesPerSecond * 100).rounded() / 100
-            basis.values[.rate] = Int(exactly: rate)?.description ?? rate.description
+            basis.values[.rate] = ScoreBasis.text(ofRate: file.framesPerSecond)
         }
         return basis
     }
@@ -91,26 +93,37 @@ extension StoredRun {
             video.path = inProject(file.path)
             video.source = inputs.sourcePath.map(inProject)
             video.prompt = inputs.values.prompt
+            video.flaws = flaws(of: unit)
+            video.panel = findings(of: unit)?.panel?.description
             videos[plan.systems[unit.system].id, default: []].append(video)
         }
     }
 
-    /// For a distribution metric: what any of a system's videos has in the ways that concern whole sets, and their mean bars.
+    /// Those that concern all frames of a video.
+    private func flaws(of unit: RunUnit) -> Set<BasisDifference.Kind> {
+        var flaws: Set<BasisDifference.Kind> = []
+        let found = findings(of: unit)
+        if found?.panel != nil { flaws.insert(.panels) }
+        if found?.repeatsFrames == true { flaws.insert(.repeats) }
+        // Plans of 0.7.0 and before name only the model.
+        let isListed =
+            plan.findings.misnamedSamples?[unit.system]?.contains(ownNames[unit.sample] ?? unit.sample)
+            ?? true
+        if plan.findings.wrongStarts?.contains(unit.system) == true, isListed { flaws.insert(.names) }
+        return flaws
+    }
+
+    /// For a distribution metric: the options and the references of a system's whole set. Its videos have their own formats.
     func basis(ofSet metric: MetricInfo, system: Int) -> ScoreBasis {
         let all = units.filter { $0.system == system && $0.file != nil }.map { self.basis(of: metric, $0) }
         var basis = ScoreBasis()
-        for kind in [BasisDifference.Kind.frames, .crop, .length, .size, .rate]
-        where all.contains(where: { $0.values[kind] != nil }) {
+        for kind in [BasisDifference.Kind.frames, .crop] where !all.isEmpty {
             basis.values[kind] = Set(all.compactMap { $0.values[kind] }).sorted().joined(separator: ", ")
         }
         basis.frameOptions = all.flatMap(\.frameOptions).uniqued()
         basis.cut = all.first?.cut
-        let bars = all.compactMap { $0.values[.bars].flatMap { Int($0) } }
-        if !bars.isEmpty { basis.values[.bars] = "\(bars.reduce(0, +) / bars.count)" }
         if metric.readsReferences { basis.values[.reference] = plan.reference?.hash }
-        basis.isSizeDetected = all.contains(where: \.isSizeDetected)
         basis.run = reference
-        basis.isLengthStated = all.allSatisfy(\.isLengthStated)
         return basis
     }
 
@@ -185,23 +198,5 @@ extension VideoInputs {
     fileprivate var labelText: String? {
         let all = objects + ([scene, movement?.rawValue] + (labels?.fields ?? [])).compactMap(\.self)
         return all.isEmpty ? nil : all.joined(separator: ", ")
-    }
-}
-
-extension System {
-    /// What models call the number of frames. Another setting may have the same value by chance, as `steps: 8` does.
-    private static let frameCountNames = Set(
-        [
-            "frames", "num_frames", "n_frames", "frame_num", "frame_count", "num_video_frames",
-            "video_frames",
-            "length", "video_length",
-        ].map(Spelling.init))
-
-    fileprivate func requests(frames: Int) -> Bool {
-        (settings ?? []).contains { setting in
-            // Hydra's settings are paths, such as `sampler.num_frames`.
-            let name = String(setting.name.split(separator: ".").last ?? "")
-            return Self.frameCountNames.contains(Spelling(name)) && setting.value == "\(frames)"
-        }
     }
 }

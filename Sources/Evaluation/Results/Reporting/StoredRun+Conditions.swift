@@ -100,35 +100,11 @@ extension StoredRun {
                     + "\(plan.suite.settings.text), so their numbers are not comparable with published ones."
             )
         }
-        if let fileFormatsNote { found.append(fileFormatsNote) }
         if let mixture = engines.mixture { found.append(mixture) }
         if let source = plan.promptSource {
             found.append("The manifest has no prompts; its “\(source)” column is used instead.")
         }
         return found
-    }
-
-    /// Lists the size, length and frame rate of each model's files, if `ColumnPair` finds that they differ in those.
-    private var fileFormatsNote: String? {
-        let models = plan.systems.indices.filter { plan.systems[$0].kind != .reference }
-        guard models.count > 1, let metric = plan.metrics.first,
-            ColumnPair.differInFormat(models.map { basis(ofSet: metric, system: $0) })
-        else { return nil }
-        let rows = models.compactMap { row in
-            let forms = Set(
-                units.filter { $0.system == row }.compactMap { $0.file.map { SuiteProtocol($0) } })
-            return forms.isEmpty ? nil : (label: plan.systems[row].id, forms: forms)
-        }
-        // Crops can make equal files differ, which this list would not show.
-        guard rows.contains(where: { $0.forms != rows[0].forms }) else { return nil }
-        let list = rows.map { row in
-            let sole = row.forms.count == 1 ? row.forms.first?.text : nil
-            return "\(row.label) \(sole ?? "\(row.forms.count) sizes and lengths")"
-        }
-        return
-            "The models differ in the size, length or frame rate of their videos, which affects scores: "
-            + "\(list.joined(separator: "; ")). `i2vbench import --protocol` converts imported videos to "
-            + "one protocol."
     }
 }
 

@@ -22,10 +22,6 @@ extension StoredRun {
             FrameOptionEffects(plan).notes + [Note](texts: plan.findings.frameNotes ?? [], facts: planned)
         notes += try FrameNotes(self).all + SampleGrouping(self).notes
         notes += (planned + factsOfSets).map(Note.fact)
-        // The caveat of the different files is in every table already.
-        if Set(pixelStorage.values).count > 1, let advice = plan.storageAdvice {
-            notes.append(.routine(advice))
-        }
         return notes
     }
 

@@ -39,20 +39,6 @@ extension StoredRun {
             return facts
         }
     }
-
-    /// By the id of the system.
-    var pixelStorage: [String: PixelStorage] {
-        var storage: [String: PixelStorage] = [:]
-        for unit in units.filter({ $0.file != nil }).uniqued(by: \.system) {
-            let system = plan.systems[unit.system]
-            // A script may return files of its own, which are kept as they are.
-            let known =
-                plan.findings.pixelStorage?[unit.system] ?? PixelStorage(nameOf: unit.file?.path ?? "")
-            storage[system.id] =
-                known ?? (system.kind == .generated && plan.encodesLosslessly ? .lossless : nil)
-        }
-        return storage
-    }
 }
 
 extension RunPlan {

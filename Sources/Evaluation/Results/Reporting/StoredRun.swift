@@ -227,7 +227,7 @@ package struct StoredRun {
     }
 
     /// The same with each model's distribution metrics over all its own videos, as they are stored.
-    func ownContent(pictures: [ReportContent.Picture] = [], withPublished: Bool = false) throws
+    package func ownContent(pictures: [ReportContent.Picture] = [], withPublished: Bool = false) throws
         -> ReportContent
     {
         let areFinished = plan.systems.allSatisfy { $0.kind == .imported }
@@ -253,7 +253,6 @@ package struct StoredRun {
         try addClipValues(to: &content)
         content.referenceHash = hashOfReferenceClips
         content.referenceCuts = [referenceClips?.summary].compactMap(\.self)
-        content.pixelStorage = pixelStorage
         content.hasOtherReferences = plan.reference?.paths != nil && plan.hashed.cuts == nil
         content.videoForms = videoForms
         content.storedVideos = storedVideos
@@ -265,6 +264,7 @@ package struct StoredRun {
         content.leftOutDefaults = plan.findings.defaultMetrics?.leftOut ?? []
         content.omissions = [plan.findings.omissions, plan.stoppingNote].compactMap(\.self)
         content.margins = plan.hashed.reportSettings?.margins
+        content.allowed = plan.hashed.reportSettings?.allowed
         return content
     }
 }

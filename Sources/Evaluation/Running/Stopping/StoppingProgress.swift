@@ -15,6 +15,7 @@ package struct StoppingProgress {
         /// Positions in the plan.
         var variant: Int
         var baseline: Int
+        var pair: StoppingRule.Pair
     }
 
     private let plan: RunPlan
@@ -39,7 +40,7 @@ package struct StoppingProgress {
                 guard let variant = ids.firstIndex(of: pair.variant),
                     let baseline = ids.firstIndex(of: pair.baseline)
                 else { return nil }
-                return Question(metric: metric, variant: variant, baseline: baseline)
+                return Question(metric: metric, variant: variant, baseline: baseline, pair: pair)
             }
         }
     }
@@ -65,9 +66,12 @@ package struct StoppingProgress {
 
     /// Tests the open comparisons. Returns a message for each system that stops.
     ///
-    /// - Parameter references: is only called if a distribution metric has to be decided.
+    /// - Parameters:
+    ///   - content: what a report of the run would have now.
+    ///   - references: is only called if a distribution metric has to be decided.
     package mutating func test(
-        _ run: RecordedRun, _ interruption: Interruption, references: () throws -> ReferenceFeatures
+        _ run: RecordedRun, content: ReportContent, _ interruption: Interruption,
+        references: () throws -> ReferenceFeatures
     ) throws -> [String] {
         var messages: [String] = []
         var looks: [String: [Int: SequentialKernelTest.Look]] = [:]
@@ -87,33 +91,20 @@ package struct StoppingProgress {
                 }
             }
         }
-        let stored = try run.store.scores(run: run.id)
-        let units = Dictionary(grouping: try run.units().filter(includes), by: \.system)
-        func scores(of system: Int, in metric: MetricInfo) -> [ReportContent.Score] {
-            (units[system] ?? []).compactMap { unit in
-                let score = stored[unit.video]?.first { $0.metric == metric.id && $0.status == .finished }
-                return score?.value.map {
-                    ReportContent.Score(
-                        video: plan.key(of: unit, category: run.member(unit).category), metric: metric.id,
-                        value: $0)
-                }
-            }
+        let counts = Dictionary(
+            uniqueKeysWithValues: plan.systems.indices.map { (plan.systems[$0].id, ends[$0] ?? count) })
+        let test = StoppingTest(content) { [positions] variant, sample in
+            positions[sample] ?? .max < counts[variant] ?? 0
         }
         let before = waiting
-        open = open.filter { question in
-            let metric = question.metric
-            let margins = plan.hashed.reportSettings?.margins
-            guard metric.standsFor == nil else {
-                // Earlier looks have not decided, so this one alone can.
-                guard let look = looks[metric.id]?[question.variant],
-                    let other = looks[metric.id]?[question.baseline]
-                else { return true }
-                return rule.verdict(look, against: other, in: metric, margins: margins) == .notEnoughData
+        open.removeAll { question in
+            let id = question.metric.id
+            guard question.metric.standsFor != nil else { return test.isDecided(question.pair, in: id) }
+            // Earlier looks have not decided, so this one alone can.
+            guard let look = looks[id]?[question.variant], let other = looks[id]?[question.baseline] else {
+                return false
             }
-            return rule.verdict(
-                scores(of: question.variant, in: metric), against: scores(of: question.baseline, in: metric),
-                in: metric,
-                margins: margins, after: count) == .notEnoughData
+            return test.isDecided(question.pair, in: id, by: look, against: other)
         }
         let stopped = before.subtracting(waiting).sorted()
         for system in stopped { ends[system] = count }

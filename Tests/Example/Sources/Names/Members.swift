@@ -26,7 +26,7 @@ func members(_ store: Store, _ content: ReportContent, _ checkpoint: Checkpoint,
     try store.keep([], extractors: [], notes: [file.sha256: try store.notes(content: file.sha256)])
     return [
         reasons, file, Aggregates(content, bootstrap: report.bootstrap),
-        Comparisons(content, test: PairedPermutationTest()), try ReportContent.joined([content]) ?? content,
+        try ReportContent.joined([content]) ?? content,
         ReportContent.Score(video: content.scores[0].video, metric: "m", status: .failed, reason: why),
         ReportContent.SetGap(system: "A", metric: "m", isFailure: true, reason: why),
         ReportContent.SetValue(

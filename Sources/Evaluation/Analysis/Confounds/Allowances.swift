@@ -1,10 +1,10 @@
-/// The differences and defects that the user accepts in a comparison.
-package struct Allowances: Sendable {
+/// The differences and defects in spite of which the user wants verdicts.
+package struct Allowances: Sendable, Hashable {
     private var names: Set<String> = []
 
     package static let known =
-        BasisDifference.Kind.allCases.filter { $0 != .cut }.map(\.rawValue)
-        + VideoDefect.Kind.allCases.map(\.rawValue)
+        (BasisDifference.Kind.allCases.filter { $0 != .cut }.map(\.rawValue)
+        + VideoDefect.Kind.allCases.map(\.rawValue)).uniqued()
 
     package init() {}
 
@@ -14,7 +14,19 @@ package struct Allowances: Sendable {
         self.names = Set(names.contains("all") ? Self.known : names)
     }
 
+    /// As `--allow` takes them.
+    package var text: String { Self.known.filter(names.contains).joined(separator: ",") }
+
     func contains(_ kind: some RawRepresentable<String>) -> Bool { names.contains(kind.rawValue) }
+}
+
+/// Files hold the text, as it is given on the command line.
+extension Allowances: Codable {
+    package init(from decoder: any Decoder) throws {
+        names = Set(try String(from: decoder).split(separator: ",").map(String.init))
+    }
+
+    package func encode(to encoder: any Encoder) throws { try text.encode(to: encoder) }
 }
 
 extension BasisDifference {

@@ -1,0 +1,175 @@
+import Statistics
+
+/// A difference between two variants that may explain their difference in a metric, with the samples that it touches.
+///
+/// `screened(by:allowed:retest:)` is the one rule that withholds verdicts. Pages, tables, bold values, result files, early stopping
+/// and the regression gate all get their verdicts through it.
+package struct Confound: Sendable, Hashable {
+    package enum Side: Sendable { case model, baseline }
+
+    package var difference: BasisDifference
+    /// The variant with the flaw, the smaller frames, the higher rate, the shorter videos or the stronger compression; nil if the
+    /// difference has no such direction.
+    package var suspect: Side?
+    /// Empty if it touches all.
+    var samples: Set<String> = []
+    /// The number of samples that both variants have.
+    var sharedSamples = 0
+
+    package var kind: BasisDifference.Kind { difference.kind }
+
+    /// Whether it touches at most a third of the samples. If it was found in more, it may well have been missed in the others.
+    var touchesFewSamples: Bool { !samples.isEmpty && 3 * samples.count <= sharedSamples }
+
+    func touches(_ sample: String) -> Bool { samples.isEmpty || samples.contains(sample) }
+
+    var reversed: Confound {
+        var other = self
+        other.difference = difference.reversed
+        other.suspect = suspect.map { $0 == .model ? .baseline : .model }
+        return other
+    }
+
+    /// One of the whole columns.
+    init(_ difference: BasisDifference) {
+        self.difference = difference
+        suspect = difference.suspect
+    }
+}
+
+extension Confound {
+    /// A difference between the two videos of a sample and seed.
+    struct Case {
+        var sample: String
+        var difference: BasisDifference
+    }
+
+    /// One for each kind of difference, unless both variants have the flaw about equally often.
+    static func all(in cases: [Case], sharedSamples: Int) -> [Confound] {
+        let byKind = Dictionary(grouping: cases, by: \.difference.kind)
+        return BasisDifference.Kind.allCases.compactMap { kind in
+            byKind[kind].flatMap { Confound($0, sharedSamples: sharedSamples) }
+        }
+    }
+
+    private init?(_ cases: [Case], sharedSamples: Int) {
+        let kind = cases[0].difference.kind
+        let bySuspect = Dictionary(grouping: cases, by: \.difference.suspect)
+        var example = cases[0]
+        if kind.isFlaw {
+            let sides = [bySuspect[.model] ?? [], bySuspect[.baseline] ?? []].sorted { $0.count > $1.count }
+            let excused = Double(sides[1].count)
+            // A scene that comes to rest has a freeze too, so freezes need clearer evidence.
+            let tolerance: Double = kind == .frozen ? 2 : 1
+            guard Double(sides[0].count) > excused + tolerance * excused.squareRoot() else { return nil }
+            example = sides[0][0]
+        }
+        self.init(example.difference)
+        if !kind.isFlaw, bySuspect.count > 1 { suspect = nil }
+        difference.videos = kind.isFlaw ? bySuspect[suspect]?.count : cases.count
+        samples = Set(cases.map(\.sample))
+        self.sharedSamples = sharedSamples
+    }
+
+    /// The part of it within some samples, such as a category; nil if it touches none of them.
+    func limited(to chosen: Set<String>) -> Confound? {
+        guard !samples.isEmpty else { return self }
+        var part = self
+        part.samples.formIntersection(chosen)
+        part.sharedSamples = chosen.count
+        return part.samples.isEmpty ? nil : part
+    }
+}
+
+extension BasisDifference {
+    fileprivate var suspect: Confound.Side? {
+        func side(withMore amount: (BasisDifference) -> Double) -> Confound.Side? {
+            let excess = amount(self) - amount(reversed)
+            guard excess != 0 else { return nil }
+            return excess > 0 ? .model : .baseline
+        }
+        switch kind {
+        case .rate, .bars, .panels, .repeats, .blank, .frozen, .copies, .names:
+            return side { $0.numbers.first ?? 0 }
+        case .length, .size: return side { -$0.numbers.reduce(1, *) }
+        case .compression: return side { PixelEncoding.loss($0.value) }
+        case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut: return nil
+        }
+    }
+}
+
+/// Two variants with their confounds in one metric.
+struct ConfoundedPair: Sendable {
+    var variant: String
+    var baseline: String
+    var confounds: [Confound]
+    /// The kinds of those that have cost the verdict.
+    var withholding: Set<BasisDifference.Kind>
+
+    /// - Parameter test: nil if the two have none, as against different reference clips.
+    init(_ pair: VariantContrast, _ confounds: [Confound], test: Assessment?, allowed: Allowances) {
+        variant = pair.variants[0]
+        baseline = pair.baselines[0]
+        self.confounds = confounds
+        let open = confounds.filter { !$0.touchesFewSamples && !allowed.contains($0.kind) }.map(\.kind)
+        withholding = Set(test == nil ? open : test?.notTested?.causes ?? [])
+    }
+
+    func suspects(of confound: Confound) -> [String] {
+        switch confound.suspect {
+        case .model: [variant]
+        case .baseline: [baseline]
+        case nil: [variant, baseline]
+        }
+    }
+}
+
+// MARK: - The rule
+
+extension Assessment {
+    /// Withholds the verdict if a confound can explain it.
+    ///
+    /// A confound explains nothing if it favours the variant that has lost, if it is too slight for the result, or if it touches few
+    /// samples and the result is the same without them.
+    ///
+    /// - Parameters:
+    ///   - confounds: those that can change the metric.
+    ///   - retest: makes the same test without some samples.
+    func screened(
+        by confounds: [Confound], in metric: MetricInfo, allowed: Allowances,
+        retest: (Set<String>) -> Assessment?
+    ) -> Assessment {
+        guard !confounds.isEmpty else { return self }
+        var open = confounds.filter { !allowed.contains($0.kind) && isExplained(by: $0, in: metric) }
+
+        let few = open.filter(\.touchesFewSamples)
+        if !few.isEmpty, let other = retest(Set(few.flatMap(\.samples))), isConfirmed(by: other) {
+            open.removeAll(where: \.touchesFewSamples)
+        }
+
+        var result = self
+        let listed = confounds.filter { !$0.touchesFewSamples || open.contains($0) }.map(\.difference)
+        result.differences = listed.isEmpty ? nil : listed.uniqued(by: \.kind)
+        if !open.isEmpty { result.withhold(because: open.map(\.kind).uniqued()) }
+        return result
+    }
+
+    private func isExplained(by confound: Confound, in metric: MetricInfo) -> Bool {
+        let winners: [Verdict: Confound.Side] = [.better: .model, .worse: .baseline]
+        let effect = confound.difference.effect(on: metric)
+        switch effect {
+        case .none: return false
+        case .distorts: return true
+        case .slight:
+            return verdict.isDifference && metric.size(of: self) <= BasisDifference.Effect.slightBound
+        case .flatters, .handicaps:
+            guard let winner = winners[verdict], let suspect = confound.suspect else { return true }
+            return (winner == suspect) == (effect == .flatters)
+        }
+    }
+
+    /// Without a verdict, the order of the means has to hold, because tables print the best one in bold.
+    private func isConfirmed(by other: Assessment) -> Bool {
+        verdict == .notEnoughData ? difference * other.difference >= 0 : verdict == other.verdict
+    }
+}

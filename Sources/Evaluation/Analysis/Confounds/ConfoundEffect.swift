@@ -1,0 +1,125 @@
+extension BasisDifference {
+    /// What a difference does to the score of the `Confound.suspect`.
+    enum Effect {
+        case none
+        /// It moves the score by at most `slightBound` of the metric's automatic margins.
+        case slight
+        case flatters
+        case handicaps
+        /// It changes the score in either direction.
+        case distorts
+
+        static let slightBound = 2.5
+    }
+
+    /// The table follows measurements on real clips; see "Defects" in `Benchmarks/Performance/Calibration/README.md`.
+    ///
+    /// A loss of quality is no confound: smaller frames do show less detail, and frozen ones do miss their references.
+    func effect(on metric: MetricInfo) -> Effect {
+        let reading = MetricReading(metric)
+        switch kind {
+        case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut:
+            return .distorts
+        case .names:
+            let readsOwnSample = metric.inputs?.contains { $0 != .referenceSet } == true
+            return readsOwnSample || reading == .unknown ? .handicaps : .none
+        case .copies:
+            return metric.traits.rewards.contains(.copies) ? .flatters : .none
+        case .blank, .frozen, .repeats:
+            return [.pixelChange, .consistency, .inputImage, .unknown].contains(reading) ? .flatters : .none
+        case .panels:
+            return [.pixelChange, .consistency].contains(reading) ? .flatters : .distorts
+        case .bars: return effectOfBars(on: reading)
+        case .rate: return effectOfRate(on: reading)
+        case .size: return effectOfSize(on: reading)
+        case .length: return effectOfLength(on: reading)
+        case .compression: return effectOfCompression(on: reading)
+        }
+    }
+
+    private func effectOfBars(on reading: MetricReading) -> Effect {
+        switch reading {
+        case .pixelChange: .flatters
+        case .consistency: .slight
+        case .motion: .none
+        case .inputImage, .referencePixels: .handicaps
+        case .content, .clipDistribution, .frameDistribution, .unknown: .distorts
+        }
+    }
+
+    private func effectOfRate(on reading: MetricReading) -> Effect {
+        switch reading {
+        case .pixelChange, .consistency, .inputImage: return .flatters
+        case .clipDistribution, .unknown: return .distorts
+        case .referencePixels, .content, .frameDistribution: return .none
+        case .motion:
+            // Optical flow reads every k-th frame, for about 8 a second. Only multiples of that give the same rate.
+            let thinned = (numbers + reversed.numbers).map { $0 / max(1, ($0 / 8).rounded(.toNearestOrEven)) }
+            return thinned.contains { FrameSelection.areDifferent($0, thinned[0]) } ? .distorts : .none
+        }
+    }
+
+    private func effectOfSize(on reading: MetricReading) -> Effect {
+        switch reading {
+        case .pixelChange, .referencePixels: .flatters
+        case .motion, .unknown: .distorts
+        case .consistency, .inputImage, .content, .clipDistribution, .frameDistribution: .none
+        }
+    }
+
+    private func effectOfLength(on reading: MetricReading) -> Effect {
+        switch reading {
+        case .consistency, .inputImage, .referencePixels: .flatters
+        case .pixelChange: .slight
+        // The bias of FID depends on the number of frames, whereas FVD reads a fixed number.
+        case .frameDistribution, .unknown: .distorts
+        case .motion, .content, .clipDistribution: .none
+        }
+    }
+
+    private func effectOfCompression(on reading: MetricReading) -> Effect {
+        switch reading {
+        // A palette may be dithered, which adds flicker.
+        case .pixelChange:
+            [value, baselineValue].contains(PixelStorage.palette.rawValue) ? .distorts : .flatters
+        case .consistency, .inputImage: .slight
+        case .referencePixels, .clipDistribution, .frameDistribution, .unknown: .distorts
+        case .motion, .content: .none
+        }
+    }
+}
+
+/// What a metric reads of a video, as far as that decides which confounds change it.
+private enum MetricReading {
+    /// Differences between the pixels of neighbouring frames, as in flickering and motion smoothness.
+    case pixelChange
+    /// The similarity of a frame's features to those of earlier frames.
+    case consistency
+    /// Their similarity to those of the input image.
+    case inputImage
+    /// Optical flow.
+    case motion
+    /// The pixels beside those of the reference video.
+    case referencePixels
+    /// What the frames show, as in CLIPSIM.
+    case content
+    /// The distribution of features of clips, as in FVD, or of single frames, as in FID.
+    case clipDistribution, frameDistribution
+    /// A custom metric may read anything.
+    case unknown
+
+    init(_ metric: MetricInfo) {
+        let traits = metric.traits
+        let isOfSets = traits.quantity == .inceptionScore || traits.rewards.contains(.copies)
+        switch traits.quantity {
+        case _ where metric.id.hasSuffix("@external"): self = .unknown
+        case .pixelChange: self = .pixelChange
+        case .motion: self = .motion
+        case .peakSignalToNoise, .structuralSimilarity, .perceptualDistance: self = .referencePixels
+        case _ where traits.rewards.contains(.staticVideos):
+            self = metric.inputs?.contains(.firstFrame) == true ? .inputImage : .consistency
+        case _ where isOfSets: self = traits.reads == .video ? .clipDistribution : .frameDistribution
+        default: self = .content
+        }
+    }
+}

@@ -1,0 +1,159 @@
+import Synchronization
+
+/// Finds the confounds between the variants of one report.
+final class ConfoundSearch: Sendable {
+    private let content: ReportContent
+    private let aggregates: Aggregates
+    private let intentions: Intentions
+
+    /// By metric and variant: the first variant that was scored in the same way. Most reports have only one way, and then no videos
+    /// have to be paired.
+    private let representatives = Mutex<[String: [String: String]]>([:])
+    private let ofScoring = Mutex<[[String]: [Confound]]>([:])
+    private let ofFlaws = Mutex<[[String]: [Confound]]>([:])
+
+    /// Among more variants, each is paired only with some.
+    private static let mostPairedVariants = 45
+    private static let partnersAmongMany = 8
+
+    init(_ content: ReportContent, _ design: Design, _ aggregates: Aggregates) {
+        self.content = content
+        self.aggregates = aggregates
+        intentions = Intentions(content.systems, design)
+    }
+
+    /// Those that can change the metric, without the differences that the user has asked for.
+    func confounds(of contrast: VariantContrast, in metric: MetricInfo) -> [Confound] {
+        zip(contrast.variants, contrast.baselines).flatMap { confounds(between: $0, $1, in: metric) }
+    }
+
+    private func confounds(between variant: String, _ baseline: String, in metric: MetricInfo) -> [Confound] {
+        let flaws = ofFlaws.remembered([variant, baseline]) {
+            aggregates.flaws.confounds(between: variant, baseline, of: aggregates.flaws)
+        }
+        let all = scoringConfounds(between: variant, baseline, in: metric) + flaws
+        guard !all.isEmpty, let own = intentions.system(variant), let other = intentions.system(baseline)
+        else { return [] }
+
+        // Bars and panels make a frame larger, but not its picture.
+        let padded = Set(all.filter { $0.kind == .bars || $0.kind == .panels }.flatMap(\.samples))
+        let isOneRun = content.source(of: own, metric)?.run == content.source(of: other, metric)?.run
+        return all.compactMap { confound in
+            let isPadding = confound.kind == .size && !padded.isEmpty && confound.samples.isSubset(of: padded)
+            guard confound.difference.effect(on: metric) != .none, !isPadding,
+                !intentions.intend(confound.difference, between: own, other, inOneRun: isOneRun)
+            else { return nil }
+            return confound
+        }
+    }
+
+    private func scoringConfounds(between variant: String, _ baseline: String, in metric: MetricInfo)
+        -> [Confound]
+    {
+        let alike = representatives(in: metric)
+        guard let own = alike[variant], let other = alike[baseline], own != other else { return [] }
+        return ofScoring.remembered([metric.id, own, other]) {
+            ColumnPair(column(own, metric), column(other, metric)).confounds
+        }
+    }
+
+    private func column(_ id: String, _ metric: MetricInfo) -> ScoreColumn {
+        ScoreColumn(
+            id, metric, in: content, scores: aggregates.all(id, metric.id), set: aggregates.set(id, metric.id)
+        )
+    }
+
+    private func representatives(in metric: MetricInfo) -> [String: String] {
+        representatives.remembered(metric.id) {
+            let groups = content.systems.filter(\.competes).map(\.id).grouped { column($0, metric).bases }
+            return Dictionary(uniqueKeysWithValues: groups.flatMap { group in group.map { ($0, group[0]) } })
+        }
+    }
+
+    /// The pairs that may have a confound, each with the later variant first.
+    ///
+    /// - Parameter best: is paired with all others, because its value may be printed in bold.
+    func candidates(among variants: [String], best: String?, in metric: MetricInfo) -> [VariantContrast] {
+        let alike = representatives(in: metric)
+        let groups = variants.grouped { [alike[$0], aggregates.flaws.signature(of: $0)] as [AnyHashable] }
+        guard groups.count > 1 else { return [] }
+
+        let groupOf = Dictionary(
+            uniqueKeysWithValues: groups.flatMap { group in group.map { ($0, group[0]) } })
+        let largest = groups.sorted { $0.count > $1.count }.prefix(Self.partnersAmongMany).map { $0[0] }
+        let partners = Set(
+            variants.count > Self.mostPairedVariants ? largest + [best].compactMap(\.self) : variants)
+        return variants.allPairs.compactMap { pair in
+            guard groupOf[pair[0]] != groupOf[pair[1]], pair.contains(where: partners.contains) else {
+                return nil
+            }
+            return VariantContrast(pair[1], against: pair[0])
+        }
+    }
+}
+
+extension Mutex {
+    /// The lock is not held while computing, so the computation may ask for other entries.
+    fileprivate func remembered<Key: Hashable & Sendable, Entry: Sendable>(_ key: Key, compute: () -> Entry)
+        -> Entry
+    where Value == [Key: Entry] {
+        if let known = withLock({ $0[key] }) { return known }
+        let entry = compute()
+        withLock { $0[key] = entry }
+        return entry
+    }
+}
+
+/// Tells the differences in format that the user has asked for from those that merely happen.
+struct Intentions: Sendable {
+    private let systems: [String: System]
+    private let design: Design
+
+    init(_ systems: [System], _ design: Design) {
+        self.systems = Dictionary(systems.map { ($0.id, $0) }) { first, _ in first }
+        self.design = design
+    }
+
+    func system(_ id: String) -> System? { systems[id] }
+
+    /// - Parameter inOneRun: whether one command has made both. Only that sweeps a setting.
+    func intend(_ difference: BasisDifference, between variant: System, _ baseline: System, inOneRun: Bool)
+        -> Bool
+    {
+        let swept = inOneRun ? sweptSettings(variant, baseline) : []
+        switch difference.kind {
+        case .bars: return swept.contains { Spelling($0.model.name) == Spelling("image_fit") }
+        case .size, .length, .rate, .compression: break
+        default: return false
+        }
+        let sharedProtocols = Set(variant.protocolNames).intersection(baseline.protocolNames)
+        if sharedProtocols.contains(where: { $0 != System.nativeProtocol }) { return true }
+
+        // Whatever a setting does to the format of one model's videos is its effect. Between two models, and for finished videos,
+        // its values have to be those of the format.
+        let isOneModel = design.variant(variant.id)?.model == design.variant(baseline.id)?.model
+        return swept.contains { setting in
+            let isGiven = setting.model.origin?.isDescriptive != true
+            return isOneModel && isGiven
+                || Self.states(setting.model, difference)
+                    && Self.states(setting.baseline, difference.reversed)
+        }
+    }
+
+    private static func states(_ setting: VariantSetting, _ difference: BasisDifference) -> Bool {
+        BasisDifference.numbers(in: setting.value).contains(where: difference.numbers.contains)
+    }
+
+    /// The factors in which two variants differ. Another checkpoint is another model, and a guess from names is not the user's word.
+    private func sweptSettings(_ variant: System, _ baseline: System) -> [Match<VariantSetting>] {
+        let factors = design.factors.filter { $0.kind == .setting || $0.kind == .component }
+        return factors.compactMap { factor in
+            guard factor.name != VariantSetting.weights,
+                let own = variant.settings?.first(where: { $0.name == factor.name }),
+                let other = baseline.settings?.first(where: { $0.name == factor.name }),
+                own.value != other.value, own.origin != .name
+            else { return nil }
+            return Match(model: own, baseline: other)
+        }
+    }
+}

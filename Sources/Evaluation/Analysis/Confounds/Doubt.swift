@@ -1,0 +1,212 @@
+/// A confound that the readers of a report have to be told of, in one metric and for one pair of variants.
+package struct Doubt: Sendable, Hashable {
+    package enum Outcome: Sendable {
+        case withheld
+        /// The user has asked for the verdict with `--allow`.
+        case allowed
+    }
+
+    /// Seen from the suspect, if there is one.
+    package var difference: BasisDifference
+    package var outcome: Outcome
+    /// What would make the comparison fair; nil if nothing does.
+    var remedy: String?
+
+    /// A doubt with the names that a sentence gives it.
+    package struct Entry: Sendable {
+        var doubt: Doubt
+        var metric: MetricInfo
+        var variant: String
+        var other: String
+
+        init(_ doubt: Doubt, in metric: MetricInfo, variant: String, other: String) {
+            self.doubt = doubt
+            self.metric = metric
+            self.variant = variant
+            self.other = other
+        }
+    }
+
+    /// - Parameters:
+    ///   - suspect: the variant that `difference.value` is of.
+    ///   - panel: the area of the video among its panels, as `--crop` takes it.
+    init(
+        _ difference: BasisDifference, _ outcome: Outcome, of suspect: System, other: System,
+        panel: String? = nil
+    ) {
+        self.difference = difference
+        self.outcome = outcome
+
+        let isGenerated = suspect.isGenerated
+        let canSetFormat = isGenerated && other.isGenerated
+        let conversion = "convert both with `i2vbench import --protocol consisti2v-256`"
+        switch difference.kind {
+        case .bars: remedy = "remove the bars with --crop auto"
+        case .panels:
+            remedy = panel.map {
+                "score only the video's panel with \(ShellWords(["--crop", "\(suspect.id)=\($0)"]).text)"
+            }
+        case .repeats: remedy = "score the files as the model made them"
+        case .blank: remedy = isGenerated ? nil : "skip those samples with --exclude PATTERN"
+        case .names: remedy = "correct the names or the manifest"
+        case .size: remedy = canSetFormat ? "generate at one size with --width and --height" : conversion
+        case .length: remedy = canSetFormat ? "generate equally many frames with --frames" : conversion
+        case .rate:
+            remedy =
+                canSetFormat
+                ? "generate at one rate with --fps"
+                : "state the true rate with --fps if a file's is arbitrary"
+        case .compression:
+            // The generated videos can be stored like the others.
+            let finished = isGenerated ? difference.reversed : difference
+            let option = finished.numbers.first.map { "--crf \(NumberFormat.short($0))" } ?? "--lossless"
+            let canStoreAlike =
+                isGenerated != other.isGenerated
+                && (finished.value == PixelStorage.lossless.rawValue || !finished.numbers.isEmpty)
+            remedy =
+                canStoreAlike
+                ? "store the generated videos alike with \(option)"
+                : "save the videos of both in the same way"
+        case .cut: remedy = "compare videos of one size, length and stride"
+        case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference:
+            remedy = "score both with the same inputs and options"
+        case .frozen, .copies: remedy = nil
+        }
+    }
+}
+
+extension Doubt {
+    /// One of the two variants.
+    struct Side {
+        var system: System
+        var videos: [ReportContent.StoredVideo]
+
+        init(_ system: System, in content: ReportContent) {
+            self.system = system
+            videos = content.storedVideos[system.id] ?? []
+        }
+    }
+
+    /// nil for a confound that explains nothing.
+    ///
+    /// - Parameters:
+    ///   - sides: the model and the baseline.
+    ///   - withholding: the kinds that have cost the verdict.
+    init?(
+        _ confound: Confound, between sides: [Side], withholding: Set<BasisDifference.Kind>,
+        allowed: Allowances
+    ) {
+        let isWithheld = withholding.contains(confound.kind)
+        guard isWithheld || allowed.contains(confound.kind) else { return nil }
+        let isReversed = confound.suspect == .baseline
+        let suspect = sides[isReversed ? 1 : 0]
+        let panels = suspect.videos.compactMap(\.panel).grouped(by: \.self)
+        self.init(
+            isReversed ? confound.difference.reversed : confound.difference,
+            isWithheld ? .withheld : .allowed,
+            of: suspect.system, other: sides[isReversed ? 0 : 1].system,
+            panel: panels.max { $0.count < $1.count }?.first)
+    }
+}
+
+// MARK: - Words
+
+extension Doubt {
+    /// Those among some caveats.
+    package static func entries(of caveats: [Caveat], in content: ReportContent) -> [Entry] {
+        caveats.compactMap { caveat in
+            guard case .doubt(let doubt) = caveat.kind,
+                let metric = content.metrics.first(where: { $0.id == caveat.metric })
+            else { return nil }
+            return Entry(
+                doubt, in: metric, variant: content.title(of: caveat.variants[0]),
+                other: content.title(of: caveat.others[0]))
+        }
+    }
+}
+
+extension [Doubt.Entry] {
+    /// One sentence for each kind of difference, however many metrics and variants have it.
+    ///
+    /// - Parameter withAdvice: false for a table, whose readers have no command to change.
+    package func sentences(withAdvice: Bool) -> [String] {
+        grouped { [$0.doubt.difference.kind, $0.doubt.outcome] as [AnyHashable] }.map { alike in
+            let doubt = alike[0].doubt
+            let metrics = Phrase.names(alike.map(\.metric).uniqued(by: \.id))
+            guard doubt.outcome == .withheld else {
+                return "Tested on request in \(metrics), although \(alike.cause)."
+            }
+            let kind = doubt.difference.kind
+            let options = [
+                doubt.remedy, kind == .cut ? nil : "accept the difference with --allow \(kind.rawValue)",
+            ].compactMap(\.self)
+            let advice = withAdvice ? " To get a verdict: \(options.joined(separator: ", or "))." : ""
+            return "Not tested in \(metrics): \(alike.cause).\(advice)"
+        }
+    }
+
+    /// `“A” has letterbox bars in 12 videos, unlike “B”`, for entries of one kind.
+    private var cause: String {
+        func list(_ names: [String]) -> String {
+            Phrase.list(names.map { "“\($0)”" }, atMost: 4, of: "other")
+        }
+        let difference = self[0].doubt.difference
+        let variants = map(\.variant).uniqued()
+        // Among three sizes, the middle one is on both sides.
+        let others = filter { !variants.contains($0.other) }.map(\.other).uniqued()
+        let rivals = others.isEmpty ? "each other" : list(others)
+        let isSingle = variants.count == 1
+
+        guard difference.kind.isFlaw else {
+            let values = compactMap(\.doubt.difference.valuesText).uniqued()
+            let details = values.first.map { ", with \($0)\(values.count > 1 ? " and others" : "")" } ?? ""
+            return
+                "\(list(variants)) \(isSingle ? "differs" : "differ") from \(rivals) in \(difference.kind.title)\(details)"
+        }
+        let count = isSingle ? compactMap(\.doubt.difference.videos).max() : nil
+        let extent = count.map { " (\(CountText.text($0, "video")))" } ?? ""
+        return
+            "\(list(variants)) \(isSingle ? "has" : "have") \(difference.kind.title)\(extent), unlike \(rivals)"
+    }
+}
+
+// MARK: - Before the first video
+
+extension Doubt {
+    /// What the known formats of the variants' videos will cost, in sentences.
+    ///
+    /// - Parameter formats: by the id of the variant.
+    package static func foreseen(
+        among systems: [System], formats: [String: ScoreBasis], metrics: [MetricInfo], allowed: Allowances
+    ) -> [String] {
+        let intentions = Intentions(systems, Design(systems))
+        let known = systems.filter { $0.competes && formats[$0.id] != nil }
+        var entries: [Entry] = []
+        for groups in known.grouped(by: { formats[$0.id] }).allPairs {
+            let differences = formats[groups[0][0].id, default: ScoreBasis()].notableDifferences(
+                from: formats[groups[1][0].id, default: ScoreBasis()])
+            for confound in differences.filter({ !allowed.contains($0.kind) }).map(Confound.init) {
+                let isReversed = confound.suspect == .baseline
+                let difference = isReversed ? confound.difference.reversed : confound.difference
+                let sides = isReversed ? groups.reversed() : groups
+                let affected = metrics.filter { ![.none, .slight].contains(difference.effect(on: $0)) }
+                for suspect in sides[0] {
+                    let other = sides[1].first {
+                        suspect.sharesProtocol(with: $0)
+                            && !intentions.intend(difference, between: suspect, $0, inOneRun: true)
+                    }
+                    guard let other else { continue }
+                    let doubt = Doubt(difference, .withheld, of: suspect, other: other)
+                    let titles = [suspect, other].map(\.withShownTitle.title)
+                    entries += affected.map { Entry(doubt, in: $0, variant: titles[0], other: titles[1]) }
+                }
+            }
+        }
+        return entries.sentences(withAdvice: true)
+    }
+}
+
+extension System {
+    /// A plan knows the generator of each variant, and a report the folder of finished videos.
+    fileprivate var isGenerated: Bool { generator == nil ? folder == nil : kind == .generated }
+}

@@ -1,0 +1,114 @@
+import Analysis
+import Foundation
+import Generators
+import Media
+
+// The format of each model's videos, as far as it is known before the first one is generated.
+extension PlanResolver {
+    /// Records how finished videos are stored. A model writes all its videos alike, so the first readable one tells.
+    func addStorage(to plan: inout RunPlan, _ planner: FramePlanner) throws {
+        var reader = VideoHeader.Reader(planner.makeDecoder)
+        var storage: [Int: PixelStorage] = [:]
+        var rateFactors: [Int: Double] = [:]
+        for video in planner.videos where storage[video.address.system] == nil {
+            guard let path = video.path else { continue }
+            let system = video.address.system
+            storage[system] =
+                try PixelStorage(nameOf: path)
+                ?? reader.fact("storage", of: path) {
+                    PixelStorage(try MediaDecoder().head(of: path).properties)
+                }
+            if storage[system] == .compressed { rateFactors[system] = Self.rateFactor(of: path) }
+        }
+        plan.findings.pixelStorage = storage.unlessEmpty
+        plan.findings.rateFactors = rateFactors.unlessEmpty
+    }
+
+    /// x264, which nearly all programs use for MP4, writes its settings in front of the first frame. nil for other encoders.
+    private static func rateFactor(of path: String) -> Double? {
+        let headBytes = 1 << 18
+        guard let head = try? FileHandle(forReadingAtPath: path)?.read(upToCount: headBytes),
+            let settings = head.range(of: Data("x264 - core".utf8)),
+            let key = head.range(of: Data(" crf=".utf8), in: settings.upperBound..<head.endIndex)
+        else { return nil }
+        return Double(
+            String(decoding: head[key.upperBound...].prefix { $0 != UInt8(ascii: " ") }, as: UTF8.self))
+    }
+
+    /// Says which verdicts the formats will cost, while other options can still save days of generating.
+    func foreseenDoubts(in plan: RunPlan, _ clips: PlannedClips) throws -> [String] {
+        guard plan.systems.contains(where: { $0.kind == .generated }),
+            plan.systems.count(where: \.competes) > 1
+        else {
+            return []
+        }
+        var reader = VideoHeader.Reader(clips.frames.makeDecoder)
+        var systems: [System] = []
+        var formats: [String: ScoreBasis] = [:]
+        for (position, planned) in clips.variants.systems.enumerated() {
+            var system = planned.system
+            system.protocols = system.comparisonProtocols(planned.videoForm)
+            systems.append(system)
+
+            var header = planned.size.map {
+                VideoHeader(
+                    width: $0.width, height: $0.height, frames: $0.frames,
+                    rate: planned.videoFormat?.framesPerSecond)
+            }
+            let first = clips.frames.videos.first { $0.address.system == position }
+            if let path = first?.path { header = try reader.headerWithLength(of: path) }
+
+            var format = ScoreBasis()
+            if let header {
+                let selection = first.flatMap { plan.hashed.frames?.selection(of: $0.address) }
+                // What a crop keeps is known only from the frames.
+                if selection?.crop == nil { format.values[.size] = "\(header.width)×\(header.height)" }
+                format.values[.length] = header.frames.map(String.init)
+                format.values[.rate] = (selection?.rate ?? header.rate).map(ScoreBasis.text(ofRate:))
+            }
+            format.values[.compression] = plan.compression(ofSystem: position)
+            formats[system.id] = format
+        }
+        return Doubt.foreseen(
+            among: systems, formats: formats, metrics: plan.metrics.filter { $0.unavailable == nil },
+            allowed: plan.hashed.reportSettings?.allowed ?? Allowances()
+        ).map(\.withoutFullStop)
+    }
+}
+
+extension PixelStorage {
+    /// nil for a kind of file that can hold several.
+    package init?(nameOf path: String) {
+        switch path.split(separator: ".").last?.lowercased() {
+        case "mp4", "m4v", "webm", "webp": self = .compressed
+        case "npy", "npz", "png", "apng": self = .lossless
+        case "gif": self = .palette
+        default: return nil
+        }
+    }
+
+    init(_ properties: MediaProperties) {
+        let isYUV = properties.pixelFormat.hasPrefix("yuv") || ["mjpeg", "webp"].contains(properties.codec)
+        self = isYUV ? .compressed : .lossless
+    }
+}
+
+extension RunPlan {
+    package var encodesLosslessly: Bool { [VideoEncoding.ffv1, .pngFolder].map(\.label).contains(encoding) }
+
+    /// How a model's videos keep their pixels, in the words of `PixelEncoding`; nil if that is unknown.
+    ///
+    /// - Parameter file: one of its videos. A script may return files of its own, which are kept as they are.
+    package func compression(ofSystem position: Int, file: String? = nil) -> String? {
+        let named = file.flatMap(PixelStorage.init(nameOf:))
+        let system = systems[position]
+        guard system.kind == .generated else {
+            let storage = named ?? findings.pixelStorage?[position]
+            return storage.map { PixelEncoding.text($0, rateFactor: findings.rateFactors?[position]) }
+        }
+        let isScript = system.generator?.id == GeneratorIdentity.customID
+        let rateFactor = isScript ? nil : Double(encoding.trimmingPrefix("h264-crf"))
+        return PixelEncoding.text(
+            named ?? (encodesLosslessly ? .lossless : .compressed), rateFactor: rateFactor)
+    }
+}

@@ -1,0 +1,240 @@
+import AnalysisTestSupport
+import Reports
+import Statistics
+import Testing
+
+/// “new” gets the defects, and “old” is its baseline.
+@Suite("No verdict that a defect explains")
+struct ConfoundTests {
+    private static let flicker = "temporal_flickering"
+    private static let defects: [BasisDifference.Kind] = [
+        .bars, .panels, .repeats, .blank, .frozen, .rate, .size, .compression,
+    ]
+
+    /// The values of a video without and with each difference in format.
+    private static let formats: [BasisDifference.Kind: [String]] = [
+        .bars: ["0", "30"], .rate: ["8", "24"], .size: ["256×256", "128×128"], .length: ["16", "5"],
+        .compression: ["lossless", "CRF 10"],
+    ]
+
+    /// What all outputs say about “new” in one metric.
+    private struct Outputs {
+        var verdict: Verdict?
+        var isWithheld: Bool
+        var mark: MainTable.Mark?
+        var bold: [String]
+        var gate: RegressionGate.Outcome
+    }
+
+    private func content(
+        _ systems: [System] = PlantedScores.pair, metric: String = flicker, samples: Int = 12,
+        lead: (Int) -> Double
+    ) -> ReportContent {
+        PlantedScores.content(systems, metrics: [metric], samples: samples) { system, _, sample in
+            system.id == "new" ? lead(sample) : 0
+        }
+    }
+
+    private func planting(
+        _ kind: BasisDifference.Kind, in content: ReportContent,
+        where hasDefect: (_ variant: String, _ sample: Int) -> Bool = { variant, _ in variant == "new" }
+    ) -> ReportContent {
+        var content = content
+        for (index, score) in content.scores.enumerated() {
+            let video = score.video
+            let isAffected = hasDefect(video.system, Int(video.sample.dropFirst()) ?? 0)
+            let format = ScoreBasis(Self.formats[kind].map { [kind: $0[isAffected ? 1 : 0]] } ?? [:])
+            content.scores[index].basis = format
+
+            var stored = ReportContent.StoredVideo(
+                sample: video.sample, contents: video.system, format: format)
+            if isAffected, [.panels, .repeats, .names].contains(kind) { stored.flaws = [kind] }
+            content.storedVideos[video.system, default: []].append(stored)
+
+            let event = VideoEvent(kind == .blank ? .blank : .freeze, frames: 10...15, strength: 1)
+            let events = isAffected && [.blank, .frozen].contains(kind) ? [event] : []
+            content.timelines.append(
+                .init(video: video, frames: 16, framesPerSecond: 8, events: events, series: [:]))
+        }
+        return content
+    }
+
+    private func outputs(_ content: ReportContent) throws -> Outputs {
+        let report = try PlantedScores.report(content)
+        let listed = JSONRenderer().summary(of: report).comparisons.first {
+            $0.system == "new" && $0.baseline == "old"
+        }
+        let comparison = try RunComparison(
+            report, with: report, pairs: [.init(system: "new", baseline: "old")], shared: report)
+        #expect(comparison.findings.first?.verdict == listed?.verdict)
+        let row = try #require(content.systems.firstIndex { $0.id == "new" })
+
+        // A plain table prints the best mean in bold, whatever the tests say.
+        var plain = report
+        plain.style = .plain(hasIntervals: false, hasMarks: false)
+        let table = MainTable(whole: plain)
+        return Outputs(
+            verdict: listed?.verdict, isWithheld: listed?.notTested?.reason == .confounded,
+            mark: FirstPage(report).marks()[row],
+            bold: table.systems.filter { table.cell(table.measures[0], $0).emphasis == .best }.map(\.id),
+            gate: RegressionGate(comparison).outcome)
+    }
+
+    @Test(arguments: defects) func aLeadThatADefectExplainsIsNotTestedAnywhere(_ kind: BasisDifference.Kind)
+        throws
+    {
+        let found = try outputs(planting(kind, in: content { _ in 2 }))
+        #expect(found.isWithheld)
+        #expect(found.verdict == .notEnoughData)
+        #expect(found.mark == .untested)
+        #expect(found.bold == [])
+        #expect(found.gate == .undecided)
+    }
+
+    @Test(arguments: defects) func aLossInSpiteOfADefectStands(_ kind: BasisDifference.Kind) throws {
+        let found = try outputs(planting(kind, in: content { _ in -2 }))
+        #expect(found.verdict == .worse)
+        #expect(found.bold == ["old"])
+        #expect(found.gate == .failed)
+    }
+
+    @Test(arguments: defects) func aDefectOfBothCostsNothing(_ kind: BasisDifference.Kind) throws {
+        let found = try outputs(planting(kind, in: content { _ in 2 }) { _, _ in true })
+        #expect(found.verdict == .better)
+        #expect(found.gate == .passed)
+    }
+
+    @Test(arguments: [(0.0, true), (0.3, false)]) func aFewRepeatedFramesAreFoundInTheMotion(
+        pause: Double, isWithheld: Bool
+    ) throws {
+        var content = content { _ in 2 }
+        content.timelines = content.scores.map { score in
+            let changes = (1...15).map { $0 % 5 == 0 && score.video.system == "new" ? pause : 4 }
+            let motion = FrameSeries(part: FrameSeries.motionPart, frames: Array(1...15), values: changes)
+            return .init(
+                video: score.video, frames: 16, framesPerSecond: 8, events: [],
+                series: [FrameSeries.motionMetric: motion])
+        }
+        #expect(try outputs(content).isWithheld == isWithheld)
+    }
+
+    @Test func equallyManyBlankVideosOnOtherSamplesCostNothing() throws {
+        let found = try outputs(planting(.blank, in: content { _ in 2 }) { ($0 == "new") == ($1 < 6) })
+        #expect(found.verdict == .better)
+    }
+
+    @Test(arguments: defects) func allowingADefectGivesTheVerdict(_ kind: BasisDifference.Kind) throws {
+        var content = planting(kind, in: content { _ in 2 })
+        content.allowed = Allowances([kind.rawValue])
+        let found = try outputs(content)
+        #expect(found.mark == .better)
+        #expect(found.bold == ["new"])
+        #expect(found.gate == .passed)
+    }
+
+    @Test(arguments: defects) func aFewAffectedSamplesCountOnlyIfTheyMakeTheLead(_ kind: BasisDifference.Kind)
+        throws
+    {
+        func planted(lead: (Int) -> Double) -> ReportContent {
+            planting(kind, in: content(lead: lead)) { $0 == "new" && $1 < 3 }
+        }
+        #expect(try outputs(planted { $0 < 3 ? 9 : 2 }).verdict == .better)
+
+        let reversed = try outputs(planted { $0 < 3 ? 19 : -1 })
+        #expect(reversed.isWithheld)
+        #expect(reversed.bold == [])
+    }
+
+    @Test(arguments: [
+        (BasisDifference.Kind.size, "subject_consistency", 2.0, false), (.size, "clipsim", 2, false),
+        (.size, "psnr", 2, true), (.rate, "clipsim", 2, false), (.rate, "subject_consistency", 2, true),
+        (.rate, "dynamic_degree", 20, false), (.length, "subject_consistency", 2, true),
+        (.length, flicker, 2, false),
+        (.frozen, "clipsim", 2, false), (.frozen, "dynamic_degree", -20, false), (.names, flicker, -2, false),
+        (.compression, "subject_consistency", 0.7, true), (.compression, "subject_consistency", 2, false),
+        (.size, "judge@external", 2, true),
+    ])
+    func onlyTheAffectedMetricsAreWithheld(
+        kind: BasisDifference.Kind, metric: String, lead: Double, isWithheld: Bool
+    ) throws {
+        #expect(
+            try outputs(planting(kind, in: content(metric: metric) { _ in lead })).isWithheld == isWithheld)
+    }
+
+    @Test func misnamedVideosExplainALossButNoWin() throws {
+        func isWithheld(lead: Double) throws -> Bool {
+            var content = planting(.names, in: content(metric: "clipsim") { _ in lead })
+            content.metrics[0].inputs = [.prompt]
+            return try outputs(content).isWithheld
+        }
+        #expect(try isWithheld(lead: -5))
+        #expect(try !isWithheld(lead: 5))
+    }
+
+    @Test func theOtherVariantsStayRanked() throws {
+        let systems = PlantedScores.pair + [System(id: "third")]
+        let scores = PlantedScores.content(systems, metrics: [Self.flicker], samples: 12) { system, _, _ in
+            ["old": 0, "new": 4, "third": 2][system.id]
+        }
+        let content = planting(.bars, in: scores)
+        #expect(try outputs(content).bold == ["third"])
+        #expect(try PlantedScores.page(content).marks() == [.worse, .untested, nil])
+    }
+
+    @Test(arguments: [
+        (VariantSetting.Origin.commandLine, "scale", false), (.name, "fps", true), (.path, "scale", true),
+        (.commandLine, VariantSetting.weights, true),
+    ])
+    func aSweptSettingIsNoConfound(origin: VariantSetting.Origin, name: String, isWithheld: Bool) throws {
+        var systems = PlantedScores.pair
+        let levels: [String] = name == "fps" ? ["8", "24"] : ["low", "high"]
+        for index in systems.indices {
+            let level = levels[index]
+            systems[index].model = "Model"
+            systems[index].settings = [VariantSetting(name, level, origin: origin, level: level)]
+        }
+        #expect(try outputs(planting(.rate, in: content(systems) { _ in 2 })).isWithheld == isWithheld)
+    }
+
+    @Test func aStatedProtocolIsNoConfound() throws {
+        var systems = PlantedScores.pair
+        systems[0].protocols = ["consisti2v-256"]
+        systems[1].protocols = [System.nativeProtocol, "consisti2v-256"]
+        #expect(try outputs(planting(.compression, in: content(systems) { _ in 2 })).verdict == .better)
+    }
+
+    @Test(arguments: [
+        (BasisDifference.Kind.size, "448×256", "446×250", false), (.size, "256×256", "224×224", true),
+        (.length, "49", "48", false), (.length, "16", "8", true), (.rate, "29.97", "30", false),
+        (.bars, "40", "44", false), (.bars, "40", "45", true), (.compression, "CRF 18", "CRF 23", false),
+        (.compression, "CRF 18", "CRF 35", true), (.compression, "compressed", "CRF 35", false),
+    ])
+    func smallDifferencesInFormatAreIgnored(
+        kind: BasisDifference.Kind, old: String, new: String, isWithheld: Bool
+    ) throws {
+        var content = content(metric: kind == .length ? "subject_consistency" : Self.flicker) { _ in 2 }
+        for index in content.scores.indices {
+            content.scores[index].basis = ScoreBasis([
+                kind: content.scores[index].video.system == "new" ? new : old
+            ])
+        }
+        #expect(try outputs(content).isWithheld == isWithheld)
+    }
+
+    @Test(arguments: [false, true]) func aRunDoesNotStopOnALeadThatADefectExplains(hasBars: Bool) throws {
+        var content = planting(.bars, in: content(samples: 256) { _ in 15 }) { variant, _ in
+            hasBars && variant == "new"
+        }
+        let rule = StoppingRule(
+            metrics: [Self.flicker], systems: content.systems, seed: 0, order: (0..<256).map { "s\($0)" })
+        content.stopping = rule
+        #expect(StoppingTest(content) { _, _ in true }.isDecided(rule.pairs[0], in: Self.flicker) == !hasBars)
+        #expect(try EarlyStopping(PlantedScores.report(content))?.undecided == (hasBars ? 1 : 0))
+    }
+
+    @Test func theDefectOfASingleModelIsAFindingWithItsName() throws {
+        let page = try PlantedScores.page(planting(.panels, in: content([System(id: "new")]) { _ in 0 }))
+        #expect(page.findings.first?.kind == .defect)
+        #expect(page.findings.first?.plain.contains("“new”") == true)
+    }
+}
