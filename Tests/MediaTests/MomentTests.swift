@@ -95,6 +95,30 @@ struct MomentTests {
         }
     }
 
+    @Test(.needs(.ffmpeg), arguments: ["late.mp4", "late.mkv"]) func timesCountFromTheSound(name: String)
+        throws
+    {
+        let whole = folder.file("whole.mp4")
+        try FFmpeg.convert(
+            "testsrc2=size=64x64:rate=25:duration=6", before: "-f lavfi -i sine=duration=6 -f lavfi",
+            "-c:v libx264 -preset fast -pix_fmt yuv420p -g 50 -sc_threshold 0", to: whole)
+        // The sound is kept from 0.5 s, and the picture from the next keyframe, at 2 s.
+        let film = folder.file(name)
+        try FFmpeg.convert(whole, "-ss 0.5 -c copy", to: film)
+        let all = try frames(of: film)
+
+        for start in [1000, 2000, 4000] {
+            let cut = folder.file("\(start).mkv")
+            try FFmpeg.convert(
+                film, before: "-ss \(start / 1000)", "-an -fps_mode passthrough -c:v ffv1", to: cut)
+            let wanted = all.suffix(try frames(of: cut).count)
+            try expect(Moment(unit: .milliseconds, start: start, end: nil), of: film, toHave: wanted)
+        }
+        try expect(Moment(unit: .frames, start: 60, end: 64), of: film, toHave: all[60...64])
+        #expect(MediaPath(film + "#ms=2000-").timeOrigin != "")
+        #expect(MediaPath(whole + "#ms=2000-").timeOrigin == "")
+    }
+
     @Test(.needs(.ffmpeg)) func aLateMomentDoesNotDecodeTheBeginning() throws {
         let film = try film(Self.kinds[0])
         let all = try frames(of: film)

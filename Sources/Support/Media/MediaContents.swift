@@ -302,7 +302,7 @@ package enum FileHash {
     private static func hash(_ path: String) throws -> String {
         let media = MediaPath(path)
         if let moment = media.moment {
-            return SHA256.hex(of: "\(try of(media.wholeVideo)) #\(moment.fragment)".utf8)
+            return SHA256.hex(of: "\(try of(media.wholeVideo)) #\(moment.fragment)\(media.timeOrigin)".utf8)
         }
         if let video = media.video { return SHA256.hex(of: "\(try of(media.file)) #\(video)".utf8) }
         guard let kind = PathKind(at: path) else { throw MediaError.missing(path: path) }

@@ -53,6 +53,16 @@ package struct MediaPath: Sendable, Hashable {
             && !["npy", "npz"].contains((file as NSString).pathExtension.lowercased())
     }
 
+    /// Part of what identifies a moment in time, if the picture of its file begins late; otherwise empty.
+    ///
+    /// Stored work without this text has counted the time from the first frame, and so has other frames.
+    package var timeOrigin: String {
+        guard moment?.unit == .milliseconds, let delay = (try? PacketIndex.of(file))?.delay, delay > 0 else {
+            return ""
+        }
+        return " with the picture from \(Int((1e6 * delay).rounded())) µs"
+    }
+
     /// The path of one video of an array file.
     package static func of(video: Int, in file: String) -> String { "\(file)#\(video)" }
 

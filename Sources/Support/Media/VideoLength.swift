@@ -24,14 +24,14 @@ extension VideoReader {
 /// How long a whole video is, found without decoding a file that may last hours. It can be a few frames off.
 package struct VideoExtent: Sendable, Codable {
     package let frames: Int
-    /// nil for arrays and folders of frames.
+    /// From the start of the file to the end of the last frame; nil for arrays and folders of frames.
     package let seconds: Double?
 
     /// - Throws: `MediaError`.
     package static func of(_ path: String) throws -> VideoExtent {
         let file = MediaPath(path).file
         if let index = try PacketIndex.of(file) {
-            return VideoExtent(frames: index.packets, seconds: index.seconds)
+            return VideoExtent(frames: index.packets, seconds: index.delay + index.seconds)
         }
 
         let stamp = FileStamp(

@@ -1,6 +1,6 @@
 /// A part of a longer video, such as the scene that a row of a table describes.
 package struct Moment: Sendable, Hashable {
-    /// Both count from the first frame that the video shows, which is frame 0.
+    /// Frame 0 is the first that the video shows. Times count from the start of the file, whose sound may begin earlier.
     package enum Unit: String, Sendable {
         case frames
         case milliseconds = "ms"

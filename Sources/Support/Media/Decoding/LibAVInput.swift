@@ -246,6 +246,15 @@ final class LibAVInput {
         libav.av_seek_frame(format, stream.pointee.index, time, AVSEEK_FLAG_BACKWARD) >= 0
     }
 
+    /// How long after the start of the earliest stream a time of this one is; 0 if either is unknown.
+    func secondsSinceStart(_ time: Int64) -> Double {
+        let start = format.pointee.start_time
+        guard time != LibAV.noTimestamp, start != LibAV.noTimestamp else { return 0 }
+        let elapsed = seconds(time) - Double(start) / Double(AV_TIME_BASE)
+        // The start is rounded to microseconds.
+        return elapsed < 1e-5 ? 0 : elapsed
+    }
+
     /// The stream's units of time in seconds.
     func seconds(_ time: Int64) -> Double {
         Double(time) * Double(stream.pointee.time_base.num) / Double(stream.pointee.time_base.den)

@@ -7,6 +7,8 @@ final class MomentSource: FrameSource {
     private let rate: Double?
     /// The number of the whole video's next frame; nil until the frames before the moment have been skipped.
     private var number: Int?
+    /// See `PacketIndex.delay`.
+    private var delay = 0.0
     private var firstSeconds: Double?
     private var hasFrames = false
     private var hasEnded = false
@@ -73,10 +75,11 @@ final class MomentSource: FrameSource {
         }
         guard let file = whole as? LibAVSource else { return 0 }
 
-        if moment.start > 0, let index = try PacketIndex.of(path),
-            let keyframe = index.keyframe(before: moment)
-        {
-            try file.jump(to: keyframe, firstTime: index.firstTime)
+        if moment.start > 0 || moment.unit != .frames, let index = try PacketIndex.of(path) {
+            delay = index.delay
+            if let keyframe = index.keyframe(before: moment) {
+                try file.jump(to: keyframe, firstTime: index.firstTime)
+            }
         }
         return try file.skipFrames { number, seconds in try place(ofFrame: number, at: seconds) == .before }
     }
@@ -88,7 +91,7 @@ final class MomentSource: FrameSource {
                 path: path, found: "a start time in a video without a frame rate",
                 advice: "Give the start in frames, or add a column “fps” to the table.")
         }
-        return moment.place(ofFrameAt: seconds)
+        return moment.place(ofFrameAt: delay + seconds)
     }
 }
 

@@ -19,6 +19,8 @@ struct PacketIndex: Codable {
     private(set) var arePacketsFrames = false
     /// When the first frame is shown, in the stream's units.
     private(set) var firstTime: Int64 = 0
+    /// From the start of the file to the first frame, in seconds. It is 0 unless another stream, such as the sound, begins earlier.
+    private(set) var delay = 0.0
     /// From the first frame to the end of the last.
     private(set) var seconds = 0.0
     /// Empty if the packets' times are unknown or ambiguous.
@@ -31,7 +33,7 @@ struct PacketIndex: Codable {
     /// nil for anything but a video file. Cost: reads the file once without decoding it, and remembers the result.
     static func of(_ file: String) throws -> PacketIndex? {
         guard try FileSignature(path: file) == .other, let stamp = FileStamp(path: file) else { return nil }
-        return try FileDigests.current.fact(FileStamp(path: "\(stamp.path)?packets", text: stamp.text)) {
+        return try FileDigests.current.fact(FileStamp(path: "\(stamp.path)?packet index", text: stamp.text)) {
             try PacketIndex(reading: file)
         }
     }
@@ -44,6 +46,7 @@ struct PacketIndex: Codable {
         guard scan.hasAllTimes, areTimesUnique, let earliest = sorted.first, let last = sorted.last else {
             packets = scan.times.count
             seconds = scan.duration(from: sorted.first ?? 0, to: sorted.last ?? 0)
+            delay = scan.input.secondsSinceStart(scan.input.stream.pointee.start_time)
             return
         }
 
@@ -53,6 +56,7 @@ struct PacketIndex: Codable {
             beginsCleanly ? earliest : try LibAVSource(path: file, .careful).timeOfFirstFrame() ?? earliest
         let shown = sorted.drop { $0 < firstTime }
         packets = shown.count
+        delay = scan.input.secondsSinceStart(firstTime)
         seconds = scan.duration(from: firstTime, to: last)
         arePacketsFrames = scan.showsEveryPacket && shown.first == firstTime
 
@@ -78,7 +82,10 @@ struct PacketIndex: Codable {
         }
     }
 
-    private func seconds(at time: Int64) -> Double { (Double(time) - Double(firstTime)) * secondsPerTick }
+    /// Since the start of the file.
+    private func seconds(at time: Int64) -> Double {
+        delay + (Double(time) - Double(firstTime)) * secondsPerTick
+    }
 
     /// The number of frames in a moment; nil if only decoding can tell.
     func length(of moment: Moment, in file: String) throws -> Int? {
