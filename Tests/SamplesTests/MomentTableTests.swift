@@ -17,7 +17,10 @@ struct MomentTableTests {
         set.samples.filter { $0.prompt != nil }.map { "\($0.id) \($0.video?.fileName ?? "")" }.sorted()
     }
 
-    private func doubts(_ set: TestSet) -> Int { set.warnings.count { $0.contains("--column start=none") } }
+    private func expectQuestion(about table: String, _ route: Dataset.Route = .data) {
+        let error = #expect(throws: SuiteError.self) { try data.read(table, route) }
+        #expect(error?.exitCode == 64)
+    }
 
     @Test(arguments: Dataset.Route.allCases) func idsDependOnNeitherPromptsNorOrder(route: Dataset.Route)
         throws
@@ -81,19 +84,40 @@ struct MomentTableTests {
         ("cut", "\"[100, 149]\"", [.frameSpan: "cut"], "frames=100-149"),
         ("audio_start_time", "3", [.start: "audio_start_time"], "ms=3000-"),
         ("timestamps", "\"[100, 110]\"", [.frameSpan: "timestamps"], "frames=100-110"),
+        ("from,to", "12,15", [.startTime: "from", .endTime: "to"], "ms=12000-15000"),
+        ("in_point,out_point", "12,15", [.startFrame: "in_point"], "frames=12-15"),
+        ("t0,t1", "12,15", [.startTime: "t0", .endTime: "t1"], "ms=12000-15000"),
+        ("offset", "12", [.startTime: "offset"], "ms=12000-"),
+        ("timestamp", "12", [.startTime: "timestamp"], "ms=12000-"),
+        ("frame_idx", "12", [.startFrame: "frame_idx"], "frames=12-"),
     ])
-    func otherHeadersWarnUntilTheirRolesAreStated(
+    func otherHeadersStopUntilTheirRolesAreStated(
         headers: String, cells: String, roles: [ColumnRole: String], fragment: String
     ) throws {
         let table = "video,prompt,\(headers)\na.mkv,it runs,\(cells)"
-        let doubted = try data.read(table, .data)
-        #expect(moments(doubted) == ["a a.mkv"])
-        #expect(doubts(doubted) == 1)
-        #expect(try data.read(table, .data, columns: [.start: "none"]).warnings == [])
+        expectQuestion(about: table)
+        #expect(try moments(data.read(table, .data, columns: [.start: "none"])) == ["a a.mkv"])
 
         let stated = try data.read(table, .data, columns: roles)
         #expect(stated.samples.map(\.video?.fileName) == ["a.mkv#\(fragment)"])
         #expect(stated.warnings == [])
+    }
+
+    @Test(arguments: Dataset.Route.allCases) func spansOfOneFilmStopUnderAnyNames(route: Dataset.Route) {
+        expectQuestion(
+            about: "video,prompt,von,bis\na.mkv,it runs,0,4\na.mkv,it sits,5,9\na.mkv,it digs,12,15", route)
+    }
+
+    @Test(arguments: [
+        "caption_number,words\na.mkv,it runs,0,2\na.mkv,it runs fast,1,3",
+        "distance_from_camera,time_in_seconds\na.mkv,it runs,3,12\nb.mkv,it sits,4,11",
+        "start,end\na.mkv,it runs,0,4\nb.mkv,it sits,0,9",
+        // One file is longer than its row says.
+        "start_time,end_time\nc.mkv,it runs,7,9\nd.mkv,it sits,417,419\na.mkv,it digs,50,52",
+    ])
+    func otherNumbersStopNothing(table: String) throws {
+        let set = try data.read("video,prompt,\(table)", .data)
+        #expect(!set.samples.contains { $0.video?.contains("#") == true })
     }
 
     @Test(arguments: ["time_start,time_end", "start,end", "start time,end time"]) func cutClipsStaySilently(
@@ -139,7 +163,7 @@ struct MomentTableTests {
 
     @Test func framesNeedARateForTimes() throws {
         try data.writeVideo("set/e", frames: 60)
-        #expect(try doubts(data.read("video,prompt,start_time,end_time\ne,it runs,3,4", .manifest)) == 1)
+        expectQuestion(about: "video,prompt,start_time,end_time\ne,it runs,3,4", .manifest)
         let set = try data.read("video,prompt,start_time,end_time,fps\ne,it runs,3,4,10", .manifest)
         #expect(moments(set) == ["e@3s e#frames=30-39"])
     }

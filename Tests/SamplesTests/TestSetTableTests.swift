@@ -71,16 +71,22 @@ final class TestSetTableTests {
             {"b": {"timestamps": [[0, 4], [9, 12]], "sentences": ["it runs", "it sits"], "class": "x"},
              "a": {"timestamps": [[0, 3]], "sentences": ["it grows"], "class": "y"}}
             """
-        let set = try data.read(json, route, ending: "json", columns: [.prompt: "sentences"])
+        let set = try data.read(json, route, ending: "json", columns: [.prompt: "sentences", .start: "none"])
         #expect(rows(set) == ["a.mp4|it grows|y", "b.mkv|it runs|x", "b.mkv|it sits|x"])
-        #expect(set.warnings.count { $0.contains("timestamps") } == 1)
+        #expect(throws: SuiteError.self) {
+            try data.read(json, route, ending: "json", columns: [.prompt: "sentences"])
+        }
     }
 
     @Test(arguments: Route.allCases, [5, 20])
-    func onlySeveralTimesInOneVideoAreAWarning(route: Route, start: Int) throws {
+    func onlySeveralTimesInOneVideoAreAQuestion(route: Route, start: Int) throws {
         try data.write(to: "set/a.mp4", "set/b.mp4")
         let table = "video,caption,start_time\na.mp4,it runs,5\na.mp4,it sits,\(start)\nb.mp4,it grows,9"
-        #expect(try data.read(table, route).warnings.count == (start == 5 ? 0 : 1))
+        if start == 5 {
+            #expect(try data.read(table, route).warnings == [])
+        } else {
+            #expect(throws: SuiteError.self) { try data.read(table, route) }
+        }
     }
 
     @Test(arguments: [Route.data, .prompts, .inFolder]) func convertedFilesKeepTheirRows(route: Route) throws

@@ -15,6 +15,8 @@ public enum SuiteError: Error, Sendable, Equatable {
     case unwritable(file: String, reason: String)
     case unreadable(file: String, reason: String)
     case definition(file: String, reason: String)
+    /// Only the user can say what some columns of a table mean.
+    case unclearColumns(file: String, reason: String)
     case syntax(file: String, line: Int, reason: String)
     case missingColumn(file: String, line: Int, expected: String, found: [String])
     case badField(file: String, line: Int, column: String, expected: String, found: String)
@@ -48,7 +50,7 @@ extension SuiteError: UserFacingError, ReasonedError {
     public var exitCode: Int32 {
         switch self {
         case .unknownSuite, .needsData, .needsDataset, .takesNoData, .notADataset, .alreadyFrozen,
-            .unknownProtocol, .badSystemName:
+            .unknownProtocol, .badSystemName, .unclearColumns:
             64
         case .unwritable: 1
         default: 65
@@ -78,7 +80,7 @@ extension SuiteError: UserFacingError, ReasonedError {
         case .unwritable(let file, let reason):
             "\(file): cannot be written (\(reason)); check permissions and free space"
         case .unreadable(let file, let reason): "\(file): cannot be read: \(reason)"
-        case .definition(let file, let reason): "\(file): \(reason)"
+        case .definition(let file, let reason), .unclearColumns(let file, let reason): "\(file): \(reason)"
         case .syntax(let file, let line, let reason): "\(file):\(line): \(reason)"
         case .missingColumn(let file, let line, let expected, let found):
             "\(file):\(line): expected \(expected), found the columns \(Self.list(found))"

@@ -37,7 +37,8 @@ struct MomentColumns {
 
         let found = roles.columnsWithoutRole.compactMap { Self.column(foundIn: $0, rows) }
             .filter { !declined.contains($0.part) }
-        columns = Self.chosen(stated: stated, found: found)
+        let named = Self.chosen(stated: stated, found: found)
+        columns = named.isEmpty ? Self.unnamedPair(among: roles.columnsWithoutRole, rows) : named
         guard let first = columns.first else { return nil }
 
         let file = roles.table.file
@@ -60,10 +61,12 @@ struct MomentColumns {
         let certainty: ListedMoment.Certainty
         if !stated.isEmpty {
             certainty = .stated
-        } else if first.part == .start, first.words.part == nil {
+        } else if named.isEmpty || first.part == .start && first.words.part == nil && !first.words.isPosition
+        {
             certainty = .faint
         } else {
-            certainty = haveOneUnit && first.words.isAboutClip ? .plain : .doubtful
+            let namesEdge = first.part == .span || first.words.part != nil
+            certainty = haveOneUnit && namesEdge && first.words.isAboutClip ? .plain : .doubtful
         }
         blank = ListedMoment(certainty: certainty, table: file, columns: names, advice: advice)
     }
@@ -149,7 +152,7 @@ extension MomentColumns {
         let texts = cells.compactMap(\.singleText)
         let numbers = texts.count { MomentCell($0) != nil }
         // `frames` alone counts them.
-        let isNamedLikeEdge = words.part != nil || words.unit == .seconds
+        let isNamedLikeEdge = words.part != nil || words.unit == .seconds || words.isPosition
         if 2 * spans > cells.count, !words.isAboutSize {
             column.part = .span
         } else if 2 * numbers <= texts.count || !isNamedLikeEdge {
@@ -157,6 +160,36 @@ extension MomentColumns {
         }
         column.unit = writtenUnit(of: column, rows)
         return column
+    }
+
+    /// Two neighbouring columns of any names whose numbers behave like starts and ends; empty if there are none.
+    private static func unnamedPair(among candidates: [ColumnTable.Column], _ rows: [ManifestRecord])
+        -> [Column]
+    {
+        for (left, right) in zip(candidates, candidates.dropFirst()) {
+            var pair = [
+                Column(header: left.header, words: MomentHeader(left.header), part: .start),
+                Column(header: right.header, words: MomentHeader(right.header), part: .end),
+            ]
+            let numbers = pair.map { column in
+                rows.compactMap { column.cell(in: $0)?.singleText.flatMap(MomentCell.init)?.value }
+            }
+            guard numbers.allSatisfy({ $0.count == rows.count }), !pair.contains(where: \.words.isAboutSize),
+                areSpans(starts: numbers[0], ends: numbers[1])
+            else { continue }
+            for index in pair.indices { pair[index].unit = writtenUnit(of: pair[index], rows) }
+            return pair
+        }
+        return []
+    }
+
+    /// Each end follows its start, and a later start mostly has a later end. A column that counts rows has no starts.
+    private static func areSpans(starts: [Double], ends: [Double]) -> Bool {
+        let later = starts.indices.dropFirst().filter { starts[$0] > starts[$0 - 1] }
+        let isCounter = later.allSatisfy { starts[$0] == starts[$0 - 1] + 1 }
+        let agreeing = later.count { ends[$0] > ends[$0 - 1] }
+        return !isCounter && 5 * agreeing >= 4 * later.count
+            && zip(starts, ends).allSatisfy { 0 <= $0 && $0 < $1 }
     }
 
     /// The unit of the header, of the names in a record, or of cells that are written as times.

@@ -16,9 +16,20 @@ struct MomentHeader {
     /// Its other words. `clip_start` belongs to `clip_end`, and not to `audio_end`.
     private(set) var subject: [String] = []
 
+    /// Whether `part` comes from a word such as `from`, which tables also use for other things.
+    private var isVague = false
+    /// Whether it names one place in a video, as `timestamp` does. `time` and `frames` may be lengths.
+    private(set) var isPosition = false
+
     private static let parts: [String: Part] = [
         "start": .start, "begin": .start, "onset": .start, "end": .end, "stop": .end, "finish": .end,
     ]
+    private static let vagueParts: [String: Part] = [
+        "from": .start, "first": .start, "offset": .start, "seek": .start, "ss": .start, "in": .start,
+        "inpoint": .start, "to": .end, "until": .end, "last": .end, "out": .end, "outpoint": .end,
+    ]
+    private static let editingWords: Set = ["point", "cut", "trim", "mark"]
+    private static let symbols: [String: Part] = ["t0": .start, "t1": .end]
     private static let units: [String: Unit] = [
         "frame": .frames, "frames": .frames, "ms": .milliseconds, "msec": .milliseconds,
         "millis": .milliseconds,
@@ -36,7 +47,8 @@ struct MomentHeader {
 
     init(_ header: String) {
         var units: Set<Unit> = []
-        for word in Self.words(of: header) {
+        let words = Self.words(of: header)
+        for word in words {
             if let part = Self.parts[word] {
                 self.part = part
             } else if let unit = Self.units[word] {
@@ -47,10 +59,34 @@ struct MomentHeader {
         }
         // `frame_time_ms` has milliseconds.
         unit = [.milliseconds, .seconds, .frames].first(where: units.contains)
+        guard part == nil else { return }
+
+        // `frame_num` may count the frames.
+        isPosition =
+            isAboutClip && !words.contains("num") && words.contains { ["timestamp", "frame"].contains($0) }
+        takeVaguePart(of: header, words)
+    }
+
+    /// Only beside words about the clip: `from_frame` may be a start, but `distance_from_camera` is none.
+    private mutating func takeVaguePart(of header: String, _ words: [String]) {
+        // In `time_in_seconds`, it is only a preposition.
+        let hasPreposition = words.dropFirst().dropLast().contains("in")
+        if let symbol = Self.symbols[header.lowercased()] {
+            part = symbol
+        } else if let word = subject.first(where: {
+            Self.vagueParts[$0] != nil && !($0 == "in" && hasPreposition)
+        }),
+            subject.allSatisfy({ $0 == word || Self.clipWords.contains($0) || Self.editingWords.contains($0) }
+            )
+        {
+            part = Self.vagueParts[word]
+            subject.removeAll { $0 == word }
+        }
+        isVague = part != nil
     }
 
     /// Whether its words are about nothing but the row's clip, unlike those of `audio_start_time`.
-    var isAboutClip: Bool { subject.allSatisfy(Self.clipWords.contains) }
+    var isAboutClip: Bool { !isVague && subject.allSatisfy(Self.clipWords.contains) }
 
     var isAboutSize: Bool { subject.contains(where: Self.sizeWords.contains) }
 

@@ -26,11 +26,18 @@ package struct MomentPlacement {
         }
 
         var fit: MomentFit? { fits.first ?? nil }
+
+        /// Whether the file contains the row's moment in some unit, and is cut to it in none.
+        var mayBeMoment: Bool { fits.contains(.longer) && !fits.contains(.cut) }
+
+        /// Its input image is then the same, whatever the columns mean.
+        var startsAtZero: Bool { !readings.isEmpty && readings.allSatisfy { $0.start == 0 } }
     }
 
     private enum Decision { case apply, leave, doubt }
 
     package private(set) var notes: [Note] = []
+    /// About the rows that will fail.
     package private(set) var warnings: [Note] = []
     package private(set) var hasMoments = false
 
@@ -39,18 +46,18 @@ package struct MomentPlacement {
     /// Cost: reads each file once that a row with a start names, without decoding it.
     ///
     /// - Parameter fields: those of the samples' files that are real videos.
-    /// - Throws: `SuiteError` for a cell of a stated column that cannot be used.
+    /// - Throws: `SuiteError` for columns that may be moments, and for a cell of a stated column that cannot be used.
     package init(in samples: inout [Sample], fields: [WritableKeyPath<Sample, String?>]) throws {
         for table in Self.rows(of: samples, fields).grouped(by: \.listed.table) {
             for row in table where row.listed.certainty == .stated { try Self.check(row) }
             let evidence = Evidence(table)
             let decisions = Dictionary(grouping: table, by: evidence.decision)
+            try Self.requireAnswer(about: decisions[.doubt, default: []].filter { !$0.startsAtZero })
             let applied = decisions[.apply] ?? []
             for row in applied {
                 samples[row.sample][keyPath: row.field] = MediaPath.of(row.readings[0], in: row.file)
             }
             describe(applied)
-            warn(about: decisions[.doubt] ?? [])
         }
     }
 
@@ -102,6 +109,8 @@ package struct MomentPlacement {
         private let longer: Int
         private let cut: Int
         private let contradicting: Int
+        /// Whether more files are cut to their rows, in some unit, than may contain a moment.
+        private let areMostCut: Bool
 
         init(_ rows: [Row]) {
             // A start at 0 fits under any unit.
@@ -109,6 +118,7 @@ package struct MomentPlacement {
             longer = fits.count { $0 == .longer }
             cut = fits.count { $0 == .cut || $0 == .shorter }
             contradicting = fits.count { $0 == .contradicting }
+            areMostCut = rows.count { $0.fits.contains(.cut) } > rows.count(where: \.mayBeMoment)
         }
 
         /// Where most starts lie outside their files, the columns mean something else than their headers say.
@@ -120,9 +130,7 @@ package struct MomentPlacement {
             case .plain: return decision(forPlain: row)
             case .faint: return row.sharesFile ? .doubt : .leave
             case .doubtful:
-                let fits = row.fits
-                let mayBeMoment = fits.contains(.longer) && !fits.contains(.cut)
-                return row.sharesFile || mayBeMoment ? .doubt : .leave
+                return row.sharesFile || row.mayBeMoment && !areMostCut ? .doubt : .leave
             }
         }
 
@@ -132,7 +140,9 @@ package struct MomentPlacement {
             case .longer: return areColumnsTrusted ? .apply : .doubt
             case .cut, .shorter, .whole: return .leave
             case .ambiguous: return areMostMoments ? .apply : cut > 0 ? .leave : .doubt
-            case .contradicting: return areMostMoments ? .apply : .doubt
+            case .contradicting:
+                if areMostMoments { return .apply }
+                return cut > longer + contradicting && !row.sharesFile ? .leave : .doubt
             case nil:
                 // A file that cannot be read fails later, with its reason.
                 let isUnreadable = row.extent == nil && !row.readings.isEmpty
@@ -161,19 +171,18 @@ package struct MomentPlacement {
                     + "and will fail, such as line \(example.listed.line) (\(example.file.fileName))"))
     }
 
-    private mutating func warn(about doubtful: [Row]) {
+    /// Otherwise these rows would get the beginning of their videos, and their prompts would describe other scenes.
+    private static func requireAnswer(about doubtful: [Row]) throws {
         guard let example = doubtful.first else { return }
         let listed = example.listed
         let rows = CountText.text(Set(doubtful.map(\.sample)).count, "row")
-        let remedy =
-            example.extent != nil && example.extent?.seconds == nil && example.fits == [nil]
-            ? "a column “fps”" : listed.advice
-        warnings.append(
-            .changingAll(
-                "\(listed.table): \(listed.columns) may give moments of longer videos, but \(rows), such as line \(listed.line) "
-                    + "(\(example.file.fileName)), will use the beginning of the video. To start at the moments, add \(remedy); "
-                    + "if the files are cut already, add --column start=none",
-                brief: "the start times in the table were not used"))
+        let lacksRate = example.extent != nil && example.extent?.seconds == nil && example.fits == [nil]
+        throw SuiteError.unclearColumns(
+            file: listed.table,
+            reason:
+                "\(listed.columns) may give moments of longer videos in \(rows), such as line \(listed.line) "
+                + "(\(example.file.fileName)). To start at the moments, add \(lacksRate ? "a column “fps”" : listed.advice); "
+                + "to use each video from its beginning, add --column start=none")
     }
 }
 
