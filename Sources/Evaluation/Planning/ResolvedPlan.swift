@@ -187,6 +187,8 @@ public struct ResolvedPlan: Sendable {
     package var reference = ReferenceSource.none
     /// nil unless a metric compares each video with its real clip.
     package var pairs: VideoPairs?
+    /// Those whose frames are checked: `pairs`, or else those that distribution metrics are cut like.
+    var checkedPairs: VideoPairs?
     /// Matches the real clips when only a row of an earlier command needs them.
     package var matchPairs: (@Sendable () throws -> VideoPairs)?
     /// Likewise for `RunPlan.imageWindows`.
