@@ -30,7 +30,7 @@ class Case:
     # As tables print it, for the last model.
     value: float | None = None
     videos: int | None = None
-    # Texts that the notes must have; None for no notes at all.
+    # Texts that the notes, or the error, must have; None for no notes at all.
     notes: tuple | None = ()
     status: int = 0
 
@@ -43,7 +43,7 @@ CASES = [
     # Frame rates.
     Case(f"score gen --reference real32 {PSNR}", 39.91, 6, ("16 fps", "32 fps")),
     Case(f"score gen --reference real32 {PSNR} --align index", 19.64),
-    Case(f"score real --reference real32 {FVD}", notes=("16 fps", "32 fps", "--reference-stride 2")),
+    Case(f"score real --reference real32 {FVD}", 0),
     Case(f"score real --reference real32 {FVD} --reference-stride 2", 0),
     Case(f"score frames32 {DYNAMIC}", 0, 6, ("8 fps was assumed", "--fps")),
     Case(f"score frames32 {DYNAMIC} --fps 32", 100, 6),
@@ -51,11 +51,14 @@ CASES = [
     Case(f"score real real32 {FLICKER}", notes=("real 16 fps", "real32 32 fps")),
     Case(f"score held {FLICKER}", 97.33, 6, ("6 of 6 videos",)),
     # Conditioning frames.
-    Case(f"score given5 --reference real {PSNR}", 54.93, 6, ("--conditioning-frames 5",)),
+    Case(f"score given5 --reference real {PSNR}", notes=("--conditioning-frames 5",), status=64),
+    Case(f"score given5 --reference real {PSNR} --conditioning-frames 1", 54.93, 6),
     Case(f"score given5 --reference real {PSNR} --conditioning-frames 5", 39.91, 6),
-    Case(f"score first-last --reference real {PSNR}", 43.66, 6, ("--last-conditioning-frames 1",)),
+    Case(f"score first-last --reference real {PSNR}", notes=("--last-conditioning-frames 1",), status=64),
+    Case(f"score first-last --reference real {PSNR} --last-conditioning-frames 0", 43.66, 6),
     Case(f"score first-last --reference real {PSNR} --last-conditioning-frames 1", 39.91, 6),
-    Case(f"score no-first --reference real {PSNR}", 29.44, 6, ("--reference-offset 1",)),
+    Case(f"score no-first --reference real {PSNR}", notes=("--reference-offset 1",), status=64),
+    Case(f"score no-first --reference real {PSNR} --reference-offset 0", 29.44, 6),
     Case(f"score no-first --reference real {PSNR} --reference-offset 1", 39.91, 6),
     # Files that are no samples.
     Case(f"score suffix {FLICKER}", 97.25, 12, ("--exclude '*_gt'",)),
@@ -120,6 +123,8 @@ def problems(case, program, inputs):
     result = subprocess.run(command, cwd=inputs, capture_output=True, text=True, check=False)
     if result.returncode != case.status:
         return [f"exit code {result.returncode}: {result.stderr.strip()[-400:]}"]
+    if case.status != 0:
+        return [f"the error lacks “{text}”: {result.stderr}" for text in case.notes if text not in result.stderr]
     record = json.loads(result.stdout)
     metrics = record["systems"][-1]["metrics"] if "systems" in record else record["metrics"]
     (found,) = metrics.values()

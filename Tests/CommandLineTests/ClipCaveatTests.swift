@@ -122,7 +122,9 @@ struct ClipCaveatTests {
             try model.write((0..<16).map { scene.square(8 + $0 / 2 * 2) }, to: "perfect/\(scene.id).mkv")
         }
         let found = try caveats(
-            after: "run real --generator model.py --reference-stride 1 --metrics flicker,psnr")
+            after:
+                "run real --generator model.py --reference-stride 1 --reference-offset 0 --metrics flicker,psnr"
+        )
         #expect(
             found.contains { if case .defect(let defect) = $0 { defect.kind == .repeats } else { false } })
         #expect(found.contains(.found(.otherStride(3))))
@@ -143,20 +145,6 @@ struct ClipCaveatTests {
         for variant in ["frozen", "wide", "stretched"] {
             #expect(try results.summary("isim_first", of: variant).mean > 0.99999, "\(variant)")
         }
-    }
-
-    @Test("An offset is exact or not advised if the reference repeats frames", arguments: [true, false])
-    func advisedOffset(repeatsEveryFrame: Bool) throws {
-        let scene = PanningScene("field", width: 32, height: 32, length: 80, rate: 32)
-        let real = (0..<80).map { number in
-            if repeatsEveryFrame { scene.frame(number / 2) } else { scene.frame(number == 6 ? 7 : number) }
-        }
-        try model.write(real, to: "fast/field.mkv", rate: 32)
-        try model.write((0..<16).map { real[7 + 4 * $0] }, to: "late/field.mkv")
-        let results = try model.results("score late --reference fast --metrics psnr")
-        #expect(results.hasNote("shifted"))
-        #expect(results.hasNote("--reference-offset 7 aligns") == !repeatsEveryFrame)
-        #expect(results.hasNote("aligns") == !repeatsEveryFrame)
     }
 
     @Test(.withReports) func failedVideosAndMissingScoresAreCountedApart() throws {

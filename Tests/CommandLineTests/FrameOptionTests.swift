@@ -17,17 +17,21 @@ struct FrameOptionTests {
 
     @Test(arguments: [
         ["--conditioning-frames", "3"], ["--last-conditioning-frames", "2"], ["--reference-offset", "1"],
-        ["--reference-stride", "2"], ["--fps", "8", "--reference-fps", "16"],
+        ["--reference-stride", "2"], ["--fps", "8", "--reference-fps", "16", "--align", "time"],
         ["--crop", "left", "--reference-crop", "right"],
     ])
     func anOptionIsPartOfTheKey(_ option: [String]) throws {
         let score = ["score", "mine", "--reference", "real"]
-        let plain = try project.evaluate(score, "psnr").values("psnr")
-        let changed = try project.evaluate(score + option, "psnr").values("psnr")
+        let consecutive = score + ["--reference-stride", "1"]
+        let other =
+            (option.contains("--reference-stride") || option.contains("--align") ? score : consecutive)
+            + option
+        let plain = try project.evaluate(consecutive, "psnr").values("psnr")
+        let changed = try project.evaluate(other, "psnr").values("psnr")
         #expect(plain.count == 3)
         #expect(changed != plain)
-        #expect(try changed == project.afresh(score + option, "psnr").values("psnr"))
-        #expect(try project.evaluate(score, "psnr").values("psnr") == plain)
+        #expect(try changed == project.afresh(other, "psnr").values("psnr"))
+        #expect(try project.evaluate(consecutive, "psnr").values("psnr") == plain)
     }
 
     @Test func aNewCheckpointIsTheOnlyOneDecoded() throws {

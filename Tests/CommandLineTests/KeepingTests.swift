@@ -61,7 +61,7 @@ struct KeepingTests {
             try FileManager.default.createDirectory(
                 atPath: workspace.path(folder), withIntermediateDirectories: true)
             for (start, name) in ["a", "b"].enumerated() {
-                let shift = folder == "old/real" ? 3 : 0
+                let shift = folder == "old/real" ? 100 : 0
                 _ = try workspace.clip("\(folder)/\(name).mp4", start: 20 * start + shift)
             }
         }

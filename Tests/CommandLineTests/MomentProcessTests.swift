@@ -36,7 +36,7 @@ struct MomentProcessTests {
     }
 
     @Test func onlySamplesThatHadTheWrongImageAreGeneratedAgain() throws {
-        _ = try model.results("sweep list.csv \(script) --column start=none")
+        _ = try model.results("sweep list.csv \(script) --column start=none --reference-offset 0")
         let numbered = try ids()
         #expect(model.project.takeCalls() == 3)
 

@@ -14,26 +14,6 @@ struct PerfectModelTests {
             "suites: [real]\nsystems: [\(systems)]\nlossless: true\n\(more)", to: "plan.yaml")
     }
 
-    @Test("A stride that nobody states is named, and stating it generates nothing again")
-    func assumedStride() throws {
-        let model = try PerfectModel()
-        try model.writeScript(declaring: "fps=8")
-        let assumed = try model.results(run)
-        #expect(assumed.hasNote("--reference-stride"))
-        let table = try model.project.run(["report", "runs/folder", "--table", "main", "--style", "plain"])
-            .output
-        #expect(table.contains("stride 1 is assumed"))
-        #expect(!table.contains("--reference-stride"))
-        #expect(model.project.takeCalls() == 3)
-
-        let stated = try model.results("\(run) --reference real --reference-stride 3")
-        #expect(model.project.takeCalls() == 0)
-        #expect(!stated.hasNote("assumed"))
-        #expect(try stated.summary("psnr", of: "perfect").mean == 100)
-        #expect(
-            try stated.summary("fvd", of: "perfect").mean < 0.01 * assumed.summary("fvd", of: "perfect").mean)
-    }
-
     @Test func anOptionReplacesTheModelsStrideAndSaysSo() throws {
         let model = try PerfectModel(stride: 2)
         try model.writeScript(declaring: "frame_stride=3")
@@ -55,19 +35,14 @@ struct PerfectModelTests {
         #expect(try model.results(command).summary("psnr", of: "perfect").mean == 100)
     }
 
-    @Test func aPlaybackRateIsNoStride() throws {
-        let model = try PerfectModel(stride: 1)
-        try model.writeScript(declaring: "fps=8")
-        try writePlan(model, systems: "model.py, frozen/")
-        try model.results("sweep plan.yaml \(options)").expectPerfect()
-    }
-
-    @Test func foldersShareTheStrideOfTheBundledModel() throws {
+    @Test func aFolderDoesNotTakeTheStrideOfAnotherModel() throws {
         let model = try PerfectModel(stride: 2)
         try writePlan(
             model, systems: "consisti2v, perfect/, frozen/",
-            more: "options: {steps: 1, frame-stride: 2, width: 32, height: 32}")
-        try model.results("sweep plan.yaml \(options)").expectPerfect()
+            more: "options: {steps: 1, frame-stride: 3, width: 32, height: 32}")
+        let asked = try model.results("sweep plan.yaml \(options)", status: 2)
+        #expect(!asked.aggregates.contains { $0.variant == "perfect" && $0.summary.count == 3 })
+        try model.results("sweep plan.yaml \(options) --reference-stride perfect=2,frozen=2").expectPerfect()
     }
 
     @Test func anAddedModelChangesNoClipOfTheOthers() throws {
@@ -102,7 +77,7 @@ struct PerfectModelTests {
         let model = try PerfectModel()
         try writePlan(
             model, systems: "model.py, frozen/",
-            more: "metrics: [fvd@i3d-tats, fid, psnr]\nweights: demo")
+            more: "metrics: [fvd@i3d-tats, fid, psnr]\nweights: demo\nreference_stride: frozen=3")
         for shard in ["1/2", "2/2"] { try model.project.run(["sweep", "plan.yaml", "--shard", shard]) }
         let merged = try model.results("merge plan.yaml")
         try merged.expectPerfect()
@@ -119,7 +94,7 @@ struct PerfectModelTests {
             }
             try model.write(frames, to: "perfect/\(scene.id).mkv")
         }
-        try writePlan(model, systems: "model.py, frozen/")
+        try writePlan(model, systems: "model.py, frozen/", more: "reference_stride: frozen=3")
         let results = try model.results("sweep plan.yaml \(options)")
         try results.expectPerfect(psnr: 45)
         #expect(results.comparisons?.isEmpty == true)
@@ -151,7 +126,7 @@ struct PerfectModelTests {
         let model = try PerfectModel()
         let scene = PerfectModel.scenes[0]
         try model.write((0..<45).map(scene.frame), to: "real/\(scene.id).mkv")
-        try writePlan(model, systems: "model.py, frozen/")
+        try writePlan(model, systems: "model.py, frozen/", more: "reference_stride: frozen=3")
         let preview = try model.project.run(["sweep", "plan.yaml", "--metrics", "psnr", "--dry-run"])
         #expect(
             preview.output.split(separator: "\n").contains {
@@ -238,19 +213,6 @@ struct PerfectModelTests {
             "run real --generator model.py --lossless --reference others --metrics fid --weights demo")
         #expect(results.hasNote("shape"))
         #expect(results.hasNote("20 frames"))
-    }
-
-    @Test("The advised offset is right between two steps", arguments: [1, 10])
-    func advisedOffset(first: Int) throws {
-        let scene = PanningScene("field", width: 32, height: 32, length: 60, rate: 24)
-        let model = try PerfectModel(scenes: [scene])
-        try model.writeAnswers(to: scene, as: scene.id, first: first, stride: 3)
-        let score = "score perfect --reference real --metrics psnr"
-        #expect(try model.results(score).hasNote("--reference-offset \(first) aligns"))
-
-        let aligned = try model.results("\(score) --reference-offset \(first)")
-        #expect(aligned.aggregates.first?.summary.mean == 100)
-        #expect(!aligned.hasNote("aligns"))
     }
 
     struct Layout: Sendable, CustomTestStringConvertible {

@@ -25,7 +25,7 @@ package struct PlanWarnings {
         get throws {
             let inputs =
                 try GeneratorInputs(resolved, decoder: decoder).warnings + missingVideos
-                + cutWarnings + resolved.clipWarnings
+                + resolved.questionWarnings + cutWarnings + resolved.clipWarnings
             var notices = missingWeights + inputs.map(Notice.init(note:))
             notices += Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
             notices += fewSamples.map(Notice.init(note:)) + Self.sentences(smallSets)

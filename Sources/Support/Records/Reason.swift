@@ -63,6 +63,8 @@ public enum Reason: Error, Sendable, Hashable {
     case otherSamples(suite: String)
     /// Two of the real clips that fit the video's name.
     case severalClips(String, String)
+    /// Only the user can say which real frames the video is compared with. The text has the evidence and the options.
+    case openQuestion(String)
     /// The file ended an earlier process, with the signal of this name.
     case crashed(signal: String)
     /// The file has another SHA-256 than when it was recorded.
@@ -124,7 +126,7 @@ public enum Reason: Error, Sendable, Hashable {
             """
         case .plain(let plain): plain.text
         case .about(let name, let reason): "\(name): \(reason.matter)"
-        case .other(let text): text
+        case .openQuestion(let text), .other(let text): text
         }
     }
 
@@ -194,6 +196,7 @@ extension Reason {
             ["too short", reader ?? "", "\(needed)", "\(found)"]
         case .otherSamples(let suite): ["other samples", suite]
         case .severalClips(let one, let other): ["several clips", one, other]
+        case .openQuestion(let text): ["open question", text]
         case .crashed(let signal): ["crashed", signal]
         case .changed(let expected, let found): ["changed", expected, found]
         case .plain(let plain): [plain.rawValue]
@@ -220,6 +223,7 @@ extension Reason {
         case ("other", 1): self = .other(rest[0])
         case ("other samples", 1): self = .otherSamples(suite: rest[0])
         case ("several clips", 2): self = .severalClips(rest[0], rest[1])
+        case ("open question", 1): self = .openQuestion(rest[0])
         case ("crashed", 1): self = .crashed(signal: rest[0])
         case ("changed", 2): self = .changed(expected: rest[0], found: rest[1])
         default:

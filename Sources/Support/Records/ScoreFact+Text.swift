@@ -57,8 +57,6 @@ extension ScoreFact.Kind {
         case .pairedByIndex:
             return "frames\(owners) are paired by number, although the references may have another frame rate"
         case .croppedReferences: return "the references are cropped to the shape of the videos\(owners)"
-        case .shiftedFrames: return "frames\(owners) seem shifted against their references"
-        case .givenFrames: return "some scored frames\(owners) seem to be copies of the reference"
         case .separateReferences(let videos):
             return "compared with a separate set of \(CountText.text(videos, "reference video"))"
         case .unusedReferences(let videos):

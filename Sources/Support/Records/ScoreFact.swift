@@ -27,6 +27,7 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         case unseenFrames(after: Int)
 
         // The reference clips.
+        /// Of a control that has no model to follow, and in stored runs.
         case assumedStride(Double)
         case assumedCut
         /// So many real videos end before their clips do.
@@ -36,7 +37,7 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         case otherWindow(videos: Int, checked: Int)
         /// So many input images are not the frame at which their clip starts.
         case otherInputFrame(samples: Int)
-        case pairedByTime, pairedByIndex, croppedReferences, shiftedFrames, givenFrames
+        case pairedByTime, pairedByIndex, croppedReferences
 
         // References that are read as they are.
         case separateReferences(videos: Int)

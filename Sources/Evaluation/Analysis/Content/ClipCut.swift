@@ -43,7 +43,7 @@ extension ClipCut {
         func text(_ number: Double) -> String { String(format: "%.4g", number) }
         switch pace ?? .stride(1) {
         case .stride(let stride): return "stride \(text(stride))"
-        case .rates([]): return "the same times"
+        case .rates([]): return "a stride that is not known yet"
         case .rates(let rates): return "\(Phrase.list(rates.map(text))) fps"
         }
     }

@@ -5,30 +5,80 @@ import Foundation
 import Hashing
 import Media
 
+/// How one video is aligned with its reference video.
+struct PlannedPair: Sendable {
+    /// What decides the pace once a custom model has generated the video.
+    enum PendingRule { case ratesAlone, lengthsAndRates }
+
+    var selection = FrameSelection()
+    /// With a pending rule, only what the model's description suggests.
+    fileprivate(set) var pace = ClipPace.stride(1)
+    fileprivate(set) var pendingRule: PendingRule?
+    /// Whether an option, the model or a protocol has decided them. The frames then raise no question about them.
+    fileprivate(set) var isStrideStated = true
+    fileprivate(set) var isOffsetStated = false
+    /// Whether a custom model generates the video, so that only the run can look at its frames.
+    fileprivate var isCheckedLater = false
+    /// These are nil unless the pace depends on them.
+    fileprivate var video: VideoHeader?
+    fileprivate var real: VideoHeader?
+    fileprivate var inputFrame = 0
+
+    func pace(for pair: VideoPairs.Video) -> ClipPace {
+        guard let pendingRule, pair.frames != nil, let video = header(of: pair), let real else { return pace }
+        switch pendingRule {
+        case .ratesAlone: return ClipPace(followingRatesOf: video, in: real)
+        case .lengthsAndRates:
+            return ClipPace(of: video, in: real, inputFrame: inputFrame, offset: selection.offset ?? 0)
+        }
+    }
+
+    /// That of the real video to the video's; nil if it is unknown.
+    func rateRatio(for pair: VideoPairs.Video) -> Double? {
+        header(of: pair).flatMap { real?.rate(over: $0) }
+    }
+
+    private func header(of pair: VideoPairs.Video) -> VideoHeader? {
+        guard pendingRule != nil, let frames = pair.frames, var header = video else { return video }
+        header.frames = frames
+        header.rate = selection.rate ?? pair.rate
+        return header
+    }
+
+    /// Identifies the frames that a video is compared with, also before it exists. It is empty for the default.
+    var id: String {
+        // Stored scores without this mark have never been checked, so they must not pass for ones that raised no question.
+        let mark = isCheckedLater ? " checked" : ""
+        guard let pendingRule else { return FramePairing(selection, step: pace.step).id + mark }
+        let rule = pendingRule == .ratesAlone ? "rates" : "lengths and rates"
+        return "\(FramePairing(selection).id) by \(rule) \(real?.rate ?? 0)\(mark)"
+    }
+}
+
 /// How the videos of a plan are aligned with their reference videos.
 struct PlannedPairs: Sendable {
-    fileprivate(set) var pairings: [PlannedFrames.Address: FramePairing] = [:]
+    fileprivate var pairs: [PlannedFrames.Address: PlannedPair] = [:]
     /// The positions of the systems whose stride depends on a length that only their videos will tell.
     fileprivate(set) var awaitingLength: Set<Int> = []
     /// What readers of the scores should know about it.
     fileprivate(set) var facts: [ScoreFact] = []
 
-    func pairing(of video: PlannedFrames.Address) -> FramePairing {
+    subscript(video: PlannedFrames.Address) -> PlannedPair {
         var anySeed = video
         anySeed.seed = nil
-        return pairings[video] ?? pairings[anySeed] ?? FramePairing()
+        return pairs[video] ?? pairs[anySeed] ?? PlannedPair()
     }
 
     /// A line for each pair whose frames are not the default ones, for the hash that tells runs apart.
     var identities: [String] {
-        pairings.filter { !$0.value.id.isEmpty }.map { $0.key.key + $0.value.id }.sorted()
+        pairs.filter { !$0.value.id.isEmpty }.map { $0.key.key + $0.value.id }.sorted()
     }
 }
 
 extension FramePlanner {
     /// What is remarkable about one pair.
     private struct Remark {
-        enum Kind { case byTime, equalLength, shortReference, unknownRate, aspectRatio }
+        enum Kind { case byTime, equalLength, shortReference, aspectRatio }
 
         var kind: Kind
         var variant: String
@@ -37,119 +87,140 @@ extension FramePlanner {
         var reference: VideoHeader
     }
 
-    /// Clips of different rates are aligned by time, unless they have the same length, which suggests that one of the rates
-    /// is arbitrary, or the reference is too short for it.
-    ///
     /// - Throws: `RunnerError.option` if alignment by time is asked for and a rate is unknown.
     func pairs(with clips: VideoPairs, _ samples: [Sample], fitting: PairFitting) throws -> PlannedPairs {
         var result = PlannedPairs()
         var remarks: [Remark] = []
         var reader = VideoHeader.Reader(makeDecoder)
         let samplesByID = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
-        let hasSeveralSystems = frames.systems.count > 1
         for video in videos {
             let system = video.address.system
-            var selection = frames.selection(of: video.address)
-            if let offset = clips.cuts?.rules[system].offset, offset != 0 { selection.offset = offset }
-            result.pairings[video.address] = FramePairing(selection)
-            if let cuts = clips.cuts, !cuts.pairsByRate, let stride = cuts.rules[system].stride {
+            var pair = PlannedPair(selection: frames.selection(of: video.address))
+            pair.isCheckedLater = video.isCustom
+            pair.isOffsetStated = pair.selection.offset != nil
+            if let offset = clips.cuts?.rules[system].offset, offset != 0 { pair.selection.offset = offset }
+            pair.pace = .stride(pair.selection.referenceStride ?? 1)
+            defer { result.pairs[video.address] = pair }
+
+            if let cuts = clips.cuts, let stride = cuts.rules[system].stride {
                 var length = cuts.rules[system].frames
                 if cuts.rules[system].acceptsCutVideos == true {
                     if let path = video.path { length = try reader.headerWithLength(of: path)?.frames }
                     if video.path == nil, length == nil { result.awaitingLength.insert(system) }
                 }
                 let isCut = cuts.isCutAlready(video.address.sample, system: system, videoLength: length)
-                result.pairings[video.address] = FramePairing(selection, step: isCut ? 1 : stride)
+                pair.pace = .stride(isCut ? 1 : stride)
                 continue
             }
             // A suite's protocol has chosen the frames of its clips already.
             guard let path = clips.file(at: video.place), let sample = samplesByID[video.address.sample],
-                !clips.isPreparedBySuite(sample),
-                var own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
-                var theirs = try reader.header(of: path)
+                !clips.isPreparedBySuite(sample)
             else { continue }
-            let mayCropReference = fitting.matchesSize && selection.referenceFit == nil && clips.cuts == nil
-            var crop = selection.crop
-            // Only the remark on the aspect ratio needs the size of the picture so early.
-            if crop == .auto, mayCropReference, let file = video.path {
-                crop = try reader.picture(of: file).map(FrameCrop.window)
+
+            let mayCropReference =
+                fitting.matchesSize && pair.selection.referenceFit == nil && clips.cuts == nil
+            try readHeaders(
+                of: video, and: path, into: &pair, clips.cuts, findsBars: mayCropReference, &reader)
+            guard let own = pair.video, let real = pair.real else { continue }
+            let name =
+                (frames.systems.count > 1 ? "\(video.system.id)/" : "") + (video.path?.fileName ?? sample.id)
+            try Self.decidePace(of: &pair, video, name: name, hasProtocol: clips.hasProtocol)
+
+            var kinds: [Remark.Kind] = []
+            switch pair.pace {
+            case _ where pair.pendingRule != nil || !video.system.competes: break
+            case .byTime: kinds.append(.byTime)
+            case .sameLength: kinds.append(.equalLength)
+            case .shortReference: kinds.append(.shortReference)
+            case .stride, .open: break
             }
-            own.apply(rate: selection.rate, crop: crop)
-            theirs.apply(
-                rate: frames.selection(ofReference: try? FileHash.of(path)).referenceRate,
-                crop: selection.referenceCrop)
-            let name = (hasSeveralSystems ? "\(video.system.id)/" : "") + (video.path?.fileName ?? sample.id)
-            if own.rate != theirs.rate || own.rate == nil {
-                own.frames = try own.frames ?? video.path.flatMap { try reader.length(of: $0) }
-                theirs.frames = try reader.length(
-                    of: path, exactUpTo: Self.decidingLength(of: theirs, for: own, selection))
-            }
-            let alignment = try Self.align(own, with: theirs, selection, fitting, name: name)
-            result.pairings[video.address] = alignment.pairing
-            let isCropped = mayCropReference && own.size.hasOtherShape(than: theirs.size)
-            for kind in [alignment.remark, isCropped ? .aspectRatio : nil].compactMap(\.self) {
-                remarks.append(
-                    Remark(kind: kind, variant: video.system.id, name: name, video: own, reference: theirs))
+            if mayCropReference, own.size.hasOtherShape(than: real.size) { kinds.append(.aspectRatio) }
+            remarks += kinds.map {
+                Remark(kind: $0, variant: video.system.id, name: name, video: own, reference: real)
             }
         }
         result.facts = remarks.grouped(by: \.kind).map(Self.fact)
         return result
     }
 
-    /// The length of a reference beyond which `align` decides and says the same.
-    private static func decidingLength(
-        of reference: VideoHeader, for video: VideoHeader, _ selection: FrameSelection
-    ) -> Int {
-        guard let frames = video.frames, let rate = video.rate, let referenceRate = reference.rate else {
-            return .max
+    /// - Parameter findsBars: whether the size has to be that of the picture which `--crop auto` keeps.
+    private func readHeaders(
+        of video: Video, and path: String, into pair: inout PlannedPair, _ cuts: CutRules?, findsBars: Bool,
+        _ reader: inout VideoHeader.Reader
+    ) throws {
+        let selection = pair.selection
+        let expected = cuts?.rules[video.address.system].format ?? video.expected
+        guard var own = try video.path.map({ try reader.header(of: $0) }) ?? expected else { return }
+        var crop = selection.crop
+        if crop == .auto, findsBars, let file = video.path {
+            crop = try reader.picture(of: file).map(FrameCrop.window)
         }
-        return VideoHeader.lengthBeyond(frames, stride: referenceRate / rate, offset: selection.offset ?? 0)
-            + 1
+        own.apply(rate: selection.rate, crop: crop)
+        if video.isCustom { own.frames = video.declaredFrames }
+
+        let source = cuts?.sources[video.address.sample]
+        guard var real = try source?.header ?? reader.header(of: path) else { return }
+        if source == nil {
+            real.apply(
+                rate: frames.selection(ofReference: try? FileHash.of(path)).referenceRate,
+                crop: selection.referenceCrop)
+        }
+        if own.rate != real.rate || own.rate == nil || video.isCustom {
+            own.frames = try own.frames ?? video.path.flatMap { try reader.length(of: $0) }
+            if source == nil {
+                let limit = own.frames.map {
+                    VideoHeader.lengthBeyond(
+                        $0, stride: real.rate(over: own) ?? 1, offset: selection.offset ?? 0)
+                }
+                real.frames = try reader.length(of: path, exactUpTo: video.isCustom ? .max : limit ?? .max)
+            }
+        }
+        pair.video = own
+        pair.real = real
+        pair.inputFrame = source?.inputFrame ?? 0
     }
 
-    private struct Alignment {
-        var pairing: FramePairing
-        var remark: Remark.Kind?
-    }
+    private static func decidePace(
+        of pair: inout PlannedPair, _ video: Video, name: String, hasProtocol: Bool
+    ) throws {
+        let selection = pair.selection
+        guard let own = pair.video, let real = pair.real, selection.alignment != .index,
+            selection.referenceStride == nil
+        else { return }
 
-    private static func align(
-        _ video: VideoHeader, with reference: VideoHeader, _ selection: FrameSelection,
-        _ fitting: PairFitting, name: String
-    ) throws -> Alignment {
-        let byIndex = FramePairing(selection)
-        guard selection.alignment != .index, selection.referenceStride == nil else {
-            return Alignment(pairing: byIndex)
-        }
-        guard let rate = video.rate, let referenceRate = reference.rate else {
-            if selection.alignment == .time {
+        if selection.alignment == .time {
+            guard real.rate(over: own) != nil else {
                 throw RunnerError.option(
                     "--align", expected: "known frame rates for “time”",
-                    found: "\(video.rate == nil ? "" : "the reference of ")\(name), which states none",
-                    advice: "Give the rate with \(video.rate == nil ? "--fps" : "--reference-fps").")
+                    found: "\(own.rate == nil ? "" : "the reference of ")\(name), which states none",
+                    advice: "Give the rate with \(own.rate == nil ? "--fps" : "--reference-fps").")
             }
-            let isMuchLonger = 2 * ((reference.frames ?? 0) - byIndex.offset) >= 3 * (video.frames ?? 1 << 30)
-            return Alignment(pairing: byIndex, remark: isMuchLonger ? .unknownRate : nil)
+            pair.pace = ClipPace(followingRatesOf: own, in: real)
+            if video.isCustom { pair.pendingRule = .ratesAlone }
+            return
         }
-        let byTime = FramePairing(selection, step: referenceRate / rate)
-        if selection.alignment == .time { return Alignment(pairing: byTime) }
-        guard FrameSelection.areDifferent(rate, referenceRate), let frames = video.frames,
-            let available = reference.frames
-        else { return Alignment(pairing: byIndex) }
-        // Many models write 4n + 1 frames for a clip of 4n.
-        if abs(frames + byIndex.offset - available) <= 1 {
-            return Alignment(pairing: byIndex, remark: .equalLength)
+
+        pair.pace = ClipPace(of: own, in: real, inputFrame: pair.inputFrame, offset: selection.offset ?? 0)
+        if hasProtocol {
+            // A dataset that prescribes no stride pairs its longer videos by time.
+            if pair.pace == .open { pair.pace = ClipPace(followingRatesOf: own, in: real) }
+            return
         }
-        guard fitting.matchesLength || byTime.neededFrames(forVideoOf: frames) <= available else {
-            return Alignment(pairing: byIndex, remark: .shortReference)
+        if let stride = video.modelStride {
+            if pair.pace == .open { pair.pace = .stride(stride) }
+            return
         }
-        return Alignment(pairing: byTime, remark: .byTime)
+        pair.isStrideStated = false
+        guard video.isCustom else { return }
+        pair.pendingRule = .lengthsAndRates
+        if !video.isRateDeclared { pair.pace = .stride(1) }
     }
 
     private static func fact(_ remarks: [Remark]) -> ScoreFact {
         let kind: ScoreFact.Kind =
             switch remarks[0].kind {
             case .byTime: .pairedByTime
-            case .equalLength, .shortReference, .unknownRate: .pairedByIndex
+            case .equalLength, .shortReference: .pairedByIndex
             case .aspectRatio: .croppedReferences
             }
         return ScoreFact(kind, variants: remarks.map(\.variant).uniqued(), note: note(remarks))
@@ -164,18 +235,14 @@ extension FramePlanner {
         switch first.kind {
         case .byTime:
             return
-                "\(rates), so paired metrics compare frames of the same time; --align index compares them by number"
+                "\(rates), but both last equally long, so frames of the same time are compared"
         case .equalLength:
             return
-                "\(rates), but the clips have the same length, so paired metrics compare frames by number; "
+                "\(rates), but the clips have the same length, so frames are compared by number; "
                 + "if both rates are right, use --align time --match-length"
         case .shortReference:
-            return "\(rates), but the reference is shorter, so paired metrics compare frames by number; "
+            return "\(rates), but the reference is shorter, so frames are compared by number; "
                 + "if both rates are right, use --align time --match-length"
-        case .unknownRate:
-            return "\(subject): the reference has more frames (such as \(first.reference.frames ?? 0) for "
-                + "\(first.video.frames ?? 0)) and a frame rate is unknown, so paired metrics assume equal rates; "
-                + "if they differ, give them with --fps and --reference-fps"
         case .aspectRatio:
             return
                 "\(subject): the aspect ratio differs from the reference's (such as \(first.video.size) against "
@@ -188,9 +255,9 @@ extension FramePlanner {
 extension VideoHeader {
     package var size: ReferenceWindow.Size { .init(width: width, height: height) }
 
-    /// A length from which a real video is longer than a clip of so many frames needs.
+    /// A length from which a real video is clearly longer than a clip of so many frames; see `ClipPace`.
     static func lengthBeyond(_ frames: Int, stride: Double, offset: Int) -> Int {
-        let spanned = min(Double(frames + 1) * max(1, stride), Double(Limits.frames))
+        let spanned = min(Double(frames + 2) * max(1, stride), Double(Limits.frames))
         return max(0, offset) + Int(spanned.rounded(.up))
     }
 

@@ -1,5 +1,6 @@
 import Benchmarks
 import Foundation
+import Generators
 import Hashing
 import Media
 import Metrics
@@ -16,6 +17,11 @@ struct FramePlanner: Sendable {
         var path: String?
         /// Of a video that is yet to be generated.
         var expected: VideoHeader?
+        var modelStride: Double?
+        /// Whether a program of the user's generates it. What that has not declared is only a guess in `expected`.
+        var isCustom = false
+        var declaredFrames: Int?
+        var isRateDeclared = false
     }
 
     private(set) var frames = PlannedFrames()
@@ -23,6 +29,7 @@ struct FramePlanner: Sendable {
     /// Names the frame options for models that this test set does not have.
     private(set) var unusedOptions: [String] = []
     private(set) var videos: [Video]
+    private(set) var systems: [System]
     /// The format of generated videos.
     let settings: SuiteProtocol
     /// Opens the record of the files that crash the decoder.
@@ -36,6 +43,7 @@ struct FramePlanner: Sendable {
     ) throws {
         let suite = sources.suite
         let systems = variants.systems
+        self.systems = systems.map(\.system)
         settings = variants.settings
         self.makeDecoder = makeDecoder
         frames.shared = configuration.frames.selection()
@@ -45,10 +53,12 @@ struct FramePlanner: Sendable {
         let ids = members.map(\.id)
         videos = systems.enumerated().flatMap { Self.videos(of: $1, at: $0, samples: ids, variants.settings) }
         try check(configuration, systems.map(\.system), suite)
-        // Other clips of a test set are cut by a stride, so its rates would only change the plan's hash.
-        let readsOwnRates =
-            sources.references.videos.isEmpty && !sources.testSetVideos.isEmpty
-            && frames.systems.contains { $0.alignment == .time }
+        // Where all clips are cut by a stated stride, the rates of a test set would only change the plan's hash.
+        let needsRates = zip(systems, frames.systems).contains { planned, selection in
+            let hasStride = selection.referenceStride != nil || planned.abilities?.frameStride != nil
+            return selection.alignment == .time || planned.system.competes && !hasStride
+        }
+        let readsOwnRates = sources.references.videos.isEmpty && !sources.testSetVideos.isEmpty && needsRates
         try takeRates(
             ofVideos: sources.finished.all.map(\.found),
             references: readsOwnRates ? sources.samples : sources.references.videos)
@@ -58,6 +68,7 @@ struct FramePlanner: Sendable {
     mutating func add(_ column: RealClipColumn, samples: [String]) {
         videos += Self.videos(of: column.system, at: frames.systems.count, samples: samples, settings)
         frames.systems.append(column.selection)
+        systems.append(column.system.system)
     }
 
     private mutating func findBars(inImagesOf members: [SampleRecord], _ suite: any Suite) throws {
@@ -84,7 +95,10 @@ struct FramePlanner: Sendable {
                 Video(
                     address: .init(system: position, sample: $0), place: VideoPlace(sample: $0),
                     system: system,
-                    expected: header)
+                    expected: header, modelStride: planned.abilities?.frameStride,
+                    isCustom: planned.custom != nil,
+                    declaredFrames: planned.size?.frames ?? planned.custom?.declaredFrames,
+                    isRateDeclared: planned.framesPerSecond != nil)
             }
         }
         let name = system.generator?.settings[System.nameSetting] ?? System.unnamed
@@ -160,7 +174,8 @@ struct FramePlanner: Sendable {
         let readsSet = plan.metrics.contains { $0.neededInputs.contains(.referenceSet) }
         for index in videos.indices where videos[index].clip == nil {
             let path = videos[index].path
-            let selection = frames.selection(ofReference: try? FileHash.of(path))
+            var selection = frames.selection(ofReference: try? FileHash.of(path))
+            selection.referenceStride = selection.referenceStride ?? videos[index].stride
             videos[index].view = FrameView(ofReference: selection)
             if readsSet, selection.referenceRate == nil, !MediaPath(path).canStateFrameRate {
                 plan.findings.isReferenceRateUnknown = true

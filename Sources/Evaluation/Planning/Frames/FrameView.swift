@@ -75,8 +75,12 @@ extension FrameView {
     {
         let reader = try VideoReader(path: video)
         guard !reader.properties.traits.contains(.setOfImages) else { return nil }
-        let first = try reader.frame(max(0, -number)).cropped(to: appliedCrop, of: video)
         let partner = try VideoReader(path: real).frame(max(0, number)).cropped(to: crop, of: real)
-        return WindowMatch(first, real: partner)
+        // If the video begins before the real one, the stride decides which of its frames shows the real frame 0.
+        var matches: [WindowMatch] = []
+        while matches.count <= max(0, -number), let frame = try reader.next() {
+            matches.append(WindowMatch(try frame.cropped(to: appliedCrop, of: video), real: partner))
+        }
+        return matches.min { $0.distance < $1.distance }
     }
 }

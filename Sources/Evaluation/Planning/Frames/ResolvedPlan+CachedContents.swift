@@ -28,7 +28,6 @@ extension ResolvedPlan {
         }
         guard pairs != nil || plan.hashed.frames != nil else { return found }
         let samples = Dictionary(uniqueKeysWithValues: members.map { ($0.id, $0.sample) })
-        let paired = plan.metrics.first { $0.neededInputs.contains(.realClip) }
         for position in plan.systems.indices {
             let name = plan.folderName(of: position)
             guard case .files(let files) = sources[position].producer else { continue }
@@ -40,14 +39,14 @@ extension ResolvedPlan {
                 )
                 .content(video.sha256)
                 found[content] = StoredFindings.key(ofPicture: content)
-                guard let pairs, let paired else { continue }
+                guard let pairs else { continue }
                 let place = VideoPlace(sample: video.sample, system: name, seed: video.index)
                 let partner = VideoPairs.Video(sample: sample, place: place, address: address)
                 // A clip that cannot be read fails with its reason when the video is scored.
-                guard let clip = pairs.identity(of: partner),
+                guard pairs.hasClip(partner),
                     let pair = try? pairs.content(of: partner, hash: content, clip: pairs.clip(of: partner))
                 else { continue }
-                found[pair] = StoredFindings.key(ofPair: content, clip: clip, paired)
+                found[pair] = StoredFindings.key(ofPicture: content)
             }
         }
         return found

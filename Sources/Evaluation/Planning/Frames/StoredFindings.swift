@@ -14,11 +14,6 @@ package struct StoredFindings {
     /// - Parameter content: `FrameView.content` of the video, or the hash of an input image.
     package static func key(ofPicture content: String) -> String { "picture \(content)" }
 
-    /// - Parameter clip: `VideoInputs.clip`.
-    static func key(ofPair content: String, clip: String, _ metric: MetricInfo) -> String {
-        "pair \(content) \(clip) \(metric.counterpart ?? "")"
-    }
-
     /// nil for a video whose first frame is not checked against its real video.
     package static func key(ofFits unit: RunUnit, in plan: RunPlan) -> String? {
         guard let cuts = plan.hashed.cuts, cuts.rules[unit.system].checksWindow, let file = unit.file,
@@ -38,13 +33,6 @@ package struct StoredFindings {
         }
     }
 
-    package func keep(_ findings: PairFindings, of content: String, clip: String, _ metric: MetricInfo) throws
-    {
-        if findings != PairFindings() {
-            try keep(findings, under: Self.key(ofPair: content, clip: clip, metric))
-        }
-    }
-
     func picture(_ content: String) throws -> PictureFindings? { try read(Self.key(ofPicture: content)) }
 
     /// Those of all videos and input images, by their content.
@@ -59,10 +47,6 @@ package struct StoredFindings {
         var view = view
         if view.removesBars { view.foundPicture = try picture(view.content(sha256))?.croppedTo }
         return view
-    }
-
-    package func pair(_ content: String, clip: String, _ metric: MetricInfo) throws -> PairFindings? {
-        try read(Self.key(ofPair: content, clip: clip, metric))
     }
 
     package func keep(_ findings: some Encodable, under key: String) throws {

@@ -60,15 +60,18 @@ package struct VideoHeader: Sendable, Hashable, Codable {
             return findings?.croppedTo
         }
 
-        /// - Parameter other: SHA-256 of a second file that `read` decodes. A crash is then laid to the pair.
+        /// - Parameters:
+        ///   - other: SHA-256 of a second file that `read` decodes. A crash is then laid to the pair.
+        ///   - pair: names that pair as scoring does, so that a crash in either place is not repeated in the other.
         mutating func fact<Fact: Codable>(
-            _ name: String, of path: String, beside other: String? = nil, read: () throws -> Fact
+            _ name: String, of path: String, beside other: String? = nil, as pair: String? = nil,
+            read: () throws -> Fact
         )
             throws -> Fact?
         {
             guard let content = try? FileHash.of(path) else { return nil }
             let decoder = try decoder.get()
-            let decoded = other.map { SHA256.hex(of: "\(content) \($0)".utf8) } ?? content
+            let decoded = pair ?? other.map { SHA256.hex(of: "\(content) \($0)".utf8) } ?? content
             return try? FileDigests.current.fact(FileStamp(path: "\(path)?\(name)", text: content)) {
                 try decoder?.check(path, content: content)
                 return try decoder?.decode(path, content: decoded, read) ?? read()

@@ -77,14 +77,18 @@ extension ClipTable {
 
         private func length(of sample: String) -> Int? { length ?? formats[sample]?.frames }
 
+        private func clipPace(of sample: String) -> ClipPace {
+            var video = formats[sample]
+            video?.frames = length(of: sample)
+            return cuts.pace(of: sample, system: system, video: video)
+        }
+
+        /// Whether the user has yet to state the stride of a sample's clip.
+        func isOpen(_ sample: String) -> Bool { clipPace(of: sample) == .open }
+
         private func clipWithoutFormat(of sample: String) -> ClipSpec? {
-            guard var clip = cuts.clip(of: sample, system: system, videoLength: length(of: sample)) else {
+            guard var clip = cuts.clip(of: sample, system: system, step: clipPace(of: sample).step) else {
                 return nil
-            }
-            if rule.stride == nil, let realRate = cuts.sources[sample]?.header?.rate,
-                let rate = formats[sample]?.rate
-            {
-                clip.pairing = FramePairing(clip.pairing.selection, step: realRate / rate)
             }
             clip.resampler = .window(fit ?? .crop)
             return clip
@@ -170,6 +174,12 @@ extension ClipTable.Variant {
     private var pace: ClipCut.Pace {
         if let stride = rule.stride { return .stride(stride) }
         let rates = Set(formats.values.compactMap(\.rate)).sorted()
+        if rule.strideOrigin == .videos {
+            let readable = formats.keys.filter { cuts.sources[$0]?.header != nil }
+            let steps = Set(readable.filter { !isOpen($0) }.map { clipPace(of: $0).step })
+            guard let step = steps.first else { return .rates([]) }
+            return steps.count == 1 ? .stride(step) : .rates(rates)
+        }
         let realRates = cuts.sources.values.compactMap(\.header?.rate).uniqued()
         if realRates.isEmpty { return .stride(1) }
         return rates.count == 1 && realRates.count == 1 ? .stride(realRates[0] / rates[0]) : .rates(rates)
@@ -182,7 +192,10 @@ extension ClipTable.Variant {
             .shortSide: "fitted by the short side",
         ]
         let frames = length.map { $0 == 1 ? "1 frame" : "\($0) frames" } ?? "each video's length"
-        let stride = rule.stride.map { String(format: "stride %.4g", $0) } ?? "the same times"
+        var stride = rule.stride.map { String(format: "stride %.4g", $0) } ?? "the same times"
+        if rule.strideOrigin == .videos, case .stride(let found) = pace {
+            stride = String(format: "stride %.4g", found)
+        }
         let size = commonSize.map { "\($0.width)×\($0.height)" } ?? "each video's size"
         return "\(frames) at \(stride), \(windows[fit] ?? "fitted like the first frames") to \(size)"
     }
@@ -191,23 +204,6 @@ extension ClipTable.Variant {
 // In words.
 extension ClipTable.Variant {
     var strideText: String { cut.paceText }
-
-    /// A playback rate is no stride. But if every video lasts as long as its real one, the rates are probably right.
-    var strideHint: String? {
-        let hints = formats.map { sample, video -> String? in
-            guard let real = cuts.sources[sample]?.header, let realRate = real.rate,
-                let realFrames = real.frames,
-                let rate = video.rate, let frames = video.frames
-            else { return nil }
-            let stride = realRate / rate
-            guard stride > 1, FrameSelection.areDifferent(stride, rule.stride ?? stride),
-                abs(Double(realFrames) / stride - Double(frames)) < 1
-            else { return nil }
-            return "the videos at \(FrameNoteText.rates([rate])) last as long as the real ones at "
-                + "\(FrameNoteText.rates([realRate])), which suggests --reference-stride \(FrameNoteText.number(stride))"
-        }
-        return Set(hints).count == 1 ? hints[0] : nil
-    }
 
     private var videosOfSameLength: Int {
         cuts.sources.values.count { length != nil && $0.header?.frames == length }

@@ -1,5 +1,6 @@
 import Analysis
 import Benchmarks
+import Media
 import Metrics
 import Store
 
@@ -25,8 +26,14 @@ package struct ClipTable {
             guard let file = unit.file else { continue }
             let view = try findings.completed(plan.view(of: unit), sha256: file.sha256)
             let seen = view.metadata(of: VideoMetadata(file))
-            let format = VideoHeader(
+            var format = VideoHeader(
                 width: seen.width, height: seen.height, frames: seen.frames, rate: seen.framesPerSecond)
+            // The store has a default rate for arrays and folders of frames, which is no evidence of a stride.
+            if cuts.rules[unit.system].strideOrigin == .videos, plan.systems[unit.system].kind == .imported,
+                !MediaPath(store.absolute(file.path)).canStateFrameRate
+            {
+                format.rate = plan.frameSelection(of: unit).rate
+            }
             let fits = try StoredFindings.key(ofFits: unit, in: plan).flatMap(findings.fits)
             videos[unit.system, default: []].append(.init(sample: unit.sample, format: format, fits: fits))
         }
@@ -45,8 +52,9 @@ package struct ClipTable {
 
     /// nil while it is unknown.
     subscript(variant: Int, sample: String) -> ClipSpec? {
+        if plan.systems[variant].competes, models[variant].isOpen(sample) { return nil }
         // A model's own frame rate would keep models from sharing a clip.
-        models[variant].clip(of: sample, framesPerSecond: plan.suite.settings.framesPerSecond)
+        return models[variant].clip(of: sample, framesPerSecond: plan.suite.settings.framesPerSecond)
     }
 
     /// The clips of a sample's real video that are known so far: one for all systems, or else one for each.
@@ -119,12 +127,6 @@ extension ClipTable {
         }
         let groups = models.indices.grouped { texts[$0] }
         var remarks = cuts.crop.map { " (within the crop \($0))" } ?? ""
-        let hasPairsByRate = metricsAtStride.count < plan.metrics.count(where: \.readsReferences)
-        if hasPairsByRate, models.contains(where: { $0.rule.strideOrigin == .assumed }),
-            plan.hashed.frames?.shared.alignment == nil
-        {
-            remarks += "; paired metrics follow the frame rates instead of the stride"
-        }
         if models.contains(where: { $0.hasCutVideos && $0.cut.pace != .stride(1) }) {
             remarks += "; at stride 1 where the real video is only as long as the generated one"
         }
@@ -137,12 +139,6 @@ extension ClipTable {
         "\(CountText.text(cuts.sources.count, "real video")) of the samples: \(summary)"
     }
 
-    /// Ids of the metrics that an assumed stride applies to.
-    private var metricsAtStride: [String] {
-        plan.metrics.filter { $0.readsReferences && !(cuts.pairsByRate && $0.describesSets != true) }.map(
-            \.id)
-    }
-
     /// A control does not move, so its stride matters only if it is alone.
     private var movingSystems: [Int] {
         let competing = models.indices.filter { plan.systems[$0].competes }
@@ -151,11 +147,12 @@ extension ClipTable {
 
     /// nil if every stride is stated or cannot matter.
     private var assumption: ScoreFact? {
-        guard !metricsAtStride.isEmpty else { return nil }
+        let readers = plan.metrics.filter(\.readsReferences).map(\.id)
+        guard !readers.isEmpty else { return nil }
         func fact(_ kind: ScoreFact.Kind, about systems: [Int], advice: String) -> ScoreFact {
             let owners = systems.count < movingSystems.count ? " of \(names(systems))" : ""
             return ScoreFact(
-                kind, variants: systems.map { plan.systems[$0].id }, metrics: metricsAtStride,
+                kind, variants: systems.map { plan.systems[$0].id }, metrics: readers,
                 note: "\(kind.text(owners: owners)); \(advice)")
         }
         if models.contains(where: \.hasCutVideos) {
@@ -164,8 +161,7 @@ extension ClipTable {
 
         let assumed = movingSystems.filter { models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut }
         guard let first = assumed.first, let stride = models[first].rule.stride else { return nil }
-        let advice =
-            models[first].strideHint ?? "if one generated frame spans N real frames, add --reference-stride N"
+        let advice = "if one generated frame spans N real frames, add --reference-stride N"
         return fact(.assumedStride(stride), about: assumed, advice: advice)
     }
 
@@ -233,7 +229,7 @@ extension ClipTable {
     }
 
     private var unusedRate: String? {
-        guard plan.hashed.frames?.shared.referenceRate != nil, !cuts.pairsByRate,
+        guard plan.hashed.frames?.shared.referenceRate != nil,
             cuts.rules.allSatisfy({ $0.stride != nil })
         else { return nil }
         return

@@ -52,8 +52,7 @@ struct CutPlanner {
             rules: variants.systems.compactMap { rules[$0.system.id] }, sources: real,
             crop: frames.shared.referenceCrop,
             isImplied: sources.references.videos.isEmpty
-                && sources.samples.allSatisfy { $0.reference == nil },
-            pairsByRate: areGivenApart && rules.values.allSatisfy { $0.modelStride == nil })
+                && sources.samples.allSatisfy { $0.reference == nil })
         guard areGivenApart, !sources.scoresRealClips else { return Result(cuts: cuts, files: files) }
 
         let moments = files.filter { MediaPath($0.value).moment != nil }.sorted(by: <)
@@ -81,8 +80,7 @@ struct CutPlanner {
         func decidingLength(realRate: Double?) -> Int {
             guard let frames else { return .max }
             var stride = rule.stride ?? 1
-            let mayFollowRates = rule.stride == nil || rule.strideOrigin == .assumed
-            if mayFollowRates, let realRate {
+            if rule.stride == nil, let realRate {
                 guard let rate else { return .max }
                 stride = max(stride, realRate / rate)
             }
@@ -160,16 +158,17 @@ struct CutPlanner {
                 guard format?.frames ?? 0 > 1 else { continue }
             }
             survey.pairs += 1
+            let step = cuts.pace(of: address.sample, system: address.system, video: format).step
             guard let length = format?.frames,
-                let pairing = cuts.clip(of: address.sample, system: address.system, videoLength: length)?
-                    .pairing
+                let pairing = cuts.clip(of: address.sample, system: address.system, step: step)?.pairing
             else {
                 survey.toCut += 1
                 continue
             }
 
-            if available < length + pairing.offset { survey.shorterThanVideo += 1 }
-            guard available >= pairing.neededFrames(forVideoOf: length) else { continue }
+            let needed = pairing.neededFrames(forVideoOf: length)
+            if available < min(needed, length + pairing.offset) { survey.shorterThanVideo += 1 }
+            guard available >= needed else { continue }
             let hasOnlyItsFrames =
                 pairing.offset == 0 && pairing.step == frames.shared.referenceStride ?? 1
                 && available < pairing.neededFrames(forVideoOf: length + 1)
@@ -183,26 +182,28 @@ struct CutPlanner {
     }
 }
 
-// The rules: the user's options, then the model's settings, then an assumption.
+// The rules: the user's options, then the model's settings, then its videos.
 extension CutPlanner {
     /// By the id of the system.
     private func rules(of systems: [PlannedSystem], realLengths: Set<Int>) -> [String: CutRules.Rule] {
         let own = systems.map { rule(of: $0, realLengths: realLengths) }
-        let stated = own.indices.filter { own[$0].strideOrigin != .assumed }
+        let stated = own.indices.filter { own[$0].strideOrigin != .videos }
         func slowest(_ indices: [Int]) -> CutRules.Rule? {
             indices.map { own[$0] }.min { $0.stride ?? .infinity < $1.stride ?? .infinity }
         }
 
         var rules: [String: CutRules.Rule] = [:]
         for (planned, var rule) in zip(systems, own) {
-            // A control has the format of its model, and follows it. A model that states no stride follows the others.
+            // A control has the format of its model, and follows it. Without one, it follows the slowest stated stride.
             let isControl = planned.system.isControl == true
             let alike = own.indices.filter {
                 isControl && systems[$0].system.competes && systems[$0].videoFormat == planned.videoFormat
             }
-            let leader =
-                slowest(alike.filter(stated.contains)) ?? slowest(stated.filter { own[$0].stride != nil })
-            if rule.strideOrigin == .assumed {
+            let statedAlike = alike.filter(stated.contains)
+            let followsVideos = !alike.isEmpty && statedAlike.isEmpty
+            if isControl, rule.strideOrigin == .videos, !followsVideos {
+                let leader = slowest(statedAlike) ?? slowest(stated.filter { own[$0].stride != nil })
+                rule.strideOrigin = .assumed
                 rule.stride = leader == nil ? 1 : leader?.stride
                 rule.acceptsCutVideos = leader?.acceptsCutVideos
             }
@@ -216,7 +217,7 @@ extension CutPlanner {
 
     private func rule(of planned: PlannedSystem, realLengths: Set<Int>) -> CutRules.Rule {
         let selection = configuration.frameSelection(of: planned.system)
-        var rule = CutRules.Rule(strideOrigin: .assumed, offset: selection.offset ?? 0)
+        var rule = CutRules.Rule(strideOrigin: .videos, offset: selection.offset ?? 0)
         rule.modelStride = planned.abilities?.frameStride
         rule.frames = planned.size?.frames ?? planned.custom?.declaredFrames
         if let size = planned.size {
@@ -235,6 +236,9 @@ extension CutPlanner {
             rule.stride = areAllCut ? 1 : stride
             rule.strideOrigin = areAllCut ? .alreadyCut : .model
             if mayBeCut, !areAllCut { rule.acceptsCutVideos = true }
+        } else if selection.alignment == .index {
+            rule.stride = 1
+            rule.strideOrigin = .option
         }
 
         if let stated = selection.statedFit {

@@ -6,7 +6,9 @@ import Benchmarks
 package struct CutRules: Sendable, Hashable, Codable {
     enum StrideOrigin: String, Sendable, Codable {
         case option, model
-        /// Nobody has stated it.
+        /// Nobody has stated it, so each video's length and rate decide; see `ClipPace`.
+        case videos
+        /// That of a control, which follows a model or has stride 1. In stored runs, also that of a model that stated none.
         case assumed
         /// The model has a larger stride, but the real videos are only as long as its own.
         case alreadyCut
@@ -14,7 +16,7 @@ package struct CutRules: Sendable, Hashable, Codable {
 
     /// What one system was asked to make.
     package struct Rule: Sendable, Hashable, Codable {
-        /// Real frames per frame of a video; nil for the ratio of the frame rates, which only `--align time` asks for.
+        /// Real frames per frame of a video; nil if it depends on the video, as with `--align time`.
         var stride: Double?
         var strideOrigin: StrideOrigin
         /// True if a real video that is only as long as the generated one counts as cut already, and is read at stride 1.
@@ -31,7 +33,8 @@ package struct CutRules: Sendable, Hashable, Codable {
         var format: VideoHeader?
 
         fileprivate var id: String {
-            "stride \(stride?.description ?? "by time") offset \(offset) fit \(fit?.rawValue ?? "found")"
+            let pace = stride?.description ?? (strideOrigin == .videos ? "of the videos" : "by time")
+            return "stride \(pace) offset \(offset) fit \(fit?.rawValue ?? "found")"
                 + (acceptsCutVideos == true ? " or cut" : "")
         }
     }
@@ -53,8 +56,6 @@ package struct CutRules: Sendable, Hashable, Codable {
     package var crop: FrameCrop?
     /// Whether neither an option nor a manifest names the real videos as references.
     var isImplied: Bool
-    /// Whether paired metrics follow the frame rates unless a stride is stated. That is the default for references that are given apart.
-    var pairsByRate: Bool
     /// True if the rules only choose among the references. Paired metrics then need none.
     package var areCutAlready: Bool?
     /// The hash of the moments that rows select in references that are given apart. No other hash of the plan covers them.
@@ -67,16 +68,27 @@ package struct CutRules: Sendable, Hashable, Codable {
         return moments.map { "\(ofRules) of \($0)" } ?? ofRules
     }
 
-    /// Without a format, and at stride 1 where the frame rates decide; nil for a sample without a real video.
-    func clip(of sample: String, system: Int, videoLength: Int?) -> ClipSpec? {
+    /// - Parameter video: nil while its format is unknown.
+    func pace(of sample: String, system: Int, video: VideoHeader?) -> ClipPace {
+        let rule = rules[system]
+        if isCutAlready(sample, system: system, videoLength: video?.frames ?? rule.frames) {
+            return .stride(1)
+        }
+        if let stride = rule.stride { return .stride(stride) }
+        guard let video, let source = sources[sample], let real = source.header else { return .stride(1) }
+        guard rule.strideOrigin == .videos else { return ClipPace(followingRatesOf: video, in: real) }
+        return ClipPace(of: video, in: real, inputFrame: source.inputFrame, offset: rule.offset)
+    }
+
+    /// Without a format; nil for a sample without a real video.
+    func clip(of sample: String, system: Int, step: Double) -> ClipSpec? {
         guard let source = sources[sample] else { return nil }
         let rule = rules[system]
-        let stride = isCutAlready(sample, system: system, videoLength: videoLength) ? 1 : rule.stride
         var selection = FrameSelection()
         selection.offset = rule.offset
         selection.referenceCrop = crop
         return ClipSpec(
-            inputFrame: source.inputFrame, pairing: FramePairing(selection, step: stride ?? 1),
+            inputFrame: source.inputFrame, pairing: FramePairing(selection, step: step),
             resampler: .window(rule.fit))
     }
 

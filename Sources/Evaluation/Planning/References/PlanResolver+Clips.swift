@@ -1,4 +1,5 @@
 import Benchmarks
+import Metrics
 import Records
 import Store
 
@@ -13,6 +14,8 @@ struct PlannedClips {
     var otherInputFrames: [String]
     /// nil unless a metric compares each video with its own clip.
     var pairs: VideoPairs?
+    /// The same, or those that only show whether distribution metrics have the right clips.
+    var checkedPairs: VideoPairs?
     /// These read files, so they are called only for a metric that needs them.
     var matchPairs: @Sendable () throws -> VideoPairs
     var findImageWindows: @Sendable () throws -> [ImageWindow?]
@@ -60,10 +63,28 @@ extension PlanResolver {
             try VideoPairs(
                 matching, own: own, for: samples, in: suite, hash: suiteHash, configuration, frames)
         }
+        let readsPairs = sources.selection.reads(.realClip)
+        let mayCutSet = !suite.definition.prescribesClips && suite.definition.source != .procedural
+        let checked = readsPairs || readsClips && mayCutSet ? try matchPairs() : nil
+        try checked?.questions.requireAnswers(for: Self.named(sources.selection.metrics, in: configuration))
+        if own == nil, let checked, checked.areReferenceSet, checked.areLinked {
+            reference.thin(by: checked.stridesByTime(of: frames.videos))
+        }
         return PlannedClips(
             variants: variants, frames: frames, cuts: own?.cuts, reference: reference,
             otherInputFrames: readsClips ? try links.samplesWithOtherInputFrame() : [],
-            pairs: sources.selection.reads(.realClip) ? try matchPairs() : nil, matchPairs: matchPairs,
+            pairs: readsPairs ? checked : nil, checkedPairs: checked, matchPairs: matchPairs,
             findImageWindows: findImageWindows)
+    }
+
+    /// The metrics that the user has asked for by their own names. Defaults and members of groups stop no command.
+    private static func named(_ metrics: [any Metric], in configuration: RunConfiguration) -> [MetricInfo] {
+        let ids = (configuration.metrics ?? []).filter { !MetricRegistry.isGroup($0) }.flatMap(
+            MetricRegistry.ids)
+        return metrics.map(\.descriptor).filter { ids.contains($0.id) }.map { descriptor in
+            var column = descriptor.info
+            column.inputs = descriptor.inputs
+            return column
+        }
     }
 }

@@ -25,6 +25,16 @@ extension PlanResolver {
                 hash: GivenReferences.hash(of: videos.map(\.path)))
         }
 
+        /// Reads real videos that have no cuts, such as each model's own, at the strides of their pairs.
+        mutating func thin(by strides: [String: Double]) {
+            guard case .videos(var videos) = source, let hash = planned?.hash, !strides.isEmpty else {
+                return
+            }
+            for index in videos.indices { videos[index].stride = strides[videos[index].path] }
+            source = .videos(videos)
+            planned?.hash = SHA256.hex(of: "\(hash) at \(videos.map { $0.stride ?? 1 })".utf8)
+        }
+
         /// Describes their clips as far as they are known, for the dry run and its estimates.
         mutating func cut(to clips: ClipTable) {
             guard case .videos(let videos) = source else { return }
@@ -138,6 +148,8 @@ package struct ReferenceVideo: Sendable, Equatable {
     package var sample: String?
     /// What the user's frame options leave of it.
     package var view = FrameView()
+    /// The stride of its pair, if it has no clip and no option states one.
+    var stride: Double?
 
     package init(
         path: String, clip: ClipSpec? = nil, system: Int? = nil, sample: String? = nil,
@@ -156,7 +168,7 @@ extension RunPlan {
     var hasStridesForSeparateSet: Bool {
         guard hashed.cuts == nil, let frames = hashed.frames else { return false }
         return frames.systems.contains {
-            $0.referenceStride != nil && $0.referenceStride != frames.shared.referenceStride
+            $0.referenceStride != nil && $0.referenceStride != frames.shared.referenceStride ?? 1
         }
     }
 

@@ -31,6 +31,12 @@ package struct RealClipColumn {
             guard hasModel ? planned.system.competes : planned.system.isControl == true else { continue }
             let clips = ClipTable.Variant(own.cuts, system: index, videos: videos[index] ?? [])
             guard let rule = clips.completeRule else { continue }
+            guard !planned.system.competes || !own.files.keys.contains(where: clips.isOpen) else {
+                throw RunnerError.option(
+                    "--real-clips", expected: "a known stride for \(planned.system.withShownTitle.title)",
+                    found: "longer real videos of another or an unknown frame rate",
+                    advice: "Add --reference-stride N if one frame spans N real frames.")
+            }
 
             self.rule = rule
             system = Self.system(cutBy: rule, own, videosHash: videosHash, planner)

@@ -47,6 +47,7 @@ package struct VideoPairs: Sendable {
         var address: PlannedFrames.Address
         /// nil until it has been generated or read.
         var frames: Int?
+        var rate: Double?
     }
 
     private var files: [VideoPlace: String] = [:]
@@ -58,6 +59,16 @@ package struct VideoPairs: Sendable {
     private(set) var notes: [String] = []
     /// Which of their frames are compared.
     private(set) var alignment = PlannedPairs()
+    /// Those that finished videos and the descriptions of models raise.
+    private(set) var questions = ClipQuestions()
+    /// The finished videos among them.
+    private var unanswered: Set<PlannedFrames.Address> = []
+    /// Whether the test set renders or prescribes its real clips.
+    let hasProtocol: Bool
+    /// Whether distribution metrics read these videos too, and not those of a protocol or of another set.
+    let areReferenceSet: Bool
+    /// Whether more than equal names says that they belong to their videos.
+    let areLinked: Bool
     private let suite: any Suite
     private let hash: String
     package let fitting: PairFitting
@@ -78,6 +89,9 @@ package struct VideoPairs: Sendable {
         cuts = own?.cuts.areCutAlready == true ? nil : own?.cuts
         prescribed = suite.definition.clipStride == nil ? nil : suite.protocolSettings
         let matched = matching.files
+        hasProtocol = suite.definition.source == .procedural || suite.definition.prescribesClips
+        areLinked = own != nil || configuration.reference.isEmpty
+        areReferenceSet = !hasProtocol && (areLinked || !matched.isEmpty)
         notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
         var reasons: [String: [(video: String, parts: [String]?)]] = [:]
@@ -104,9 +118,38 @@ package struct VideoPairs: Sendable {
                 ? videos[0].parts.map { ["": $0] } : videos.reduce(into: [:]) { $0[$1.video] = $1.parts }
         }
         alignment = try frames.pairs(with: self, samples, fitting: fitting)
+        try askQuestions(about: frames) { finished[$0] ?? chosen[$0.sample] }
+    }
+
+    private mutating func askQuestions(about planner: FramePlanner, sample: (VideoPlace) -> Sample?) throws {
+        let videos = planner.videos.compactMap { video in
+            sample(video.place).map {
+                ClipQuestions.Video(
+                    pair: Video(sample: $0, place: video.place, address: video.address), path: video.path)
+            }
+        }
+        var found = ClipQuestions(among: planner.systems)
+        var reader = VideoHeader.Reader(planner.makeDecoder)
+        try found.ask(about: videos, in: self, &reader)
+        questions = found
+        unanswered = Set(videos.filter { $0.path != nil }.map(\.pair.address).filter(found.isOpen))
     }
 
     private var areRendered: Bool { suite.definition.source == .procedural }
+
+    /// The strides of the real videos that are paired by time, by path.
+    func stridesByTime(of videos: [FramePlanner.Video]) -> [String: Double] {
+        var strides: [String: Double] = [:]
+        for video in videos {
+            guard case .byTime(let stride) = alignment[video.address].pace, stride > 1,
+                let path = file(at: video.place)
+            else { continue }
+            strides[path] = stride
+        }
+        return strides
+    }
+
+    func hasClip(_ video: Video) -> Bool { areRendered || file(at: video.place) != nil }
 
     /// What identifies the real clips of each sample, for runs that are joined. Several videos of a sample may have several.
     var contents: [String: String] {
@@ -117,7 +160,9 @@ package struct VideoPairs: Sendable {
 
     /// Tells the columns that compare with these clips from those of other clips.
     func mark(_ columns: inout [MetricInfo]) {
-        let lines = pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
+        let lines =
+            pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
+            + unanswered.map { "\($0.key) unanswered" }.sorted()
         let stride = prescribed == nil ? "" : " at stride \(suite.definition.clipStride ?? 1)"
         for place in columns.indices where columns[place].neededInputs.contains(.realClip) {
             columns[place].counterpart =
@@ -131,7 +176,10 @@ package struct VideoPairs: Sendable {
         files[place] ?? files[VideoPlace(sample: place.sample)]
     }
 
-    package func pairing(of unit: RunUnit) -> FramePairing { alignment.pairing(of: .init(unit)) }
+    package func pairing(of video: Video) -> FramePairing {
+        let planned = alignment[video.address]
+        return FramePairing(planned.selection, step: planned.pace(for: video).step)
+    }
 
     /// Whether the suite's protocol chooses the frames of a clip.
     func isPreparedBySuite(_ sample: Sample) -> Bool { prescribedClip(of: sample) != nil }
@@ -144,9 +192,13 @@ package struct VideoPairs: Sendable {
     /// Cost: decodes a real video whose length decides where the clip starts.
     package func clip(of video: Video) throws -> ClipSpec {
         let sample = video.sample
-        let pairing = alignment.pairing(of: video.address)
-        if var own = cuts?.clip(of: sample.id, system: video.address.system, videoLength: video.frames) {
-            if !alignment.awaitingLength.contains(video.address.system) { own.pairing = pairing }
+        let pairing = pairing(of: video)
+        if let cuts, var own = cuts.clip(of: sample.id, system: video.address.system, step: pairing.step) {
+            let system = video.address.system
+            let isCut =
+                alignment.awaitingLength.contains(system)
+                && cuts.isCutAlready(sample.id, system: system, videoLength: video.frames)
+            own.pairing = FramePairing(pairing.selection, step: isCut ? 1 : pairing.step)
             return own
         }
 
@@ -177,7 +229,10 @@ package struct VideoPairs: Sendable {
 extension VideoPairs {
     /// Identifies the frames that a video is compared with; nil if it has no clip. It begins with the hash of the clip's file.
     func identity(of video: Video) -> String? {
-        sourceID(of: video).map { $0 + selectionID(of: video.address) }
+        // A score that was stored before its question was asked must not pass for the answer.
+        let mark = unanswered.contains(video.address) ? " unanswered" : ""
+        let frames = alignment[video.address].id + windowID(of: video.address)
+        return sourceID(of: video).map { $0 + frames + mark }
     }
 
     /// What the features of a video and its clip are cached under.
@@ -187,8 +242,8 @@ extension VideoPairs {
         let real = try file(at: video.place).map(FileHash.of) ?? "\(hash) \(video.sample.id)"
         let start = clip.inputFrame == 0 ? "" : " from \(clip.inputFrame)"
         let frames = prescribedClip(of: video.sample).map { " \($0.storedID)" } ?? start
-        return SHA256.hex(
-            of: "pair \(digest) \(real) \(fitting.label)\(frames)\(selectionID(of: video.address))".utf8)
+        let selection = pairing(of: video).id + windowID(of: video.address)
+        return SHA256.hex(of: "pair \(digest) \(real) \(fitting.label)\(frames)\(selection)".utf8)
     }
 
     private func sourceID(of video: Video) -> String? {
@@ -203,10 +258,9 @@ extension VideoPairs {
             ? content : "\(content) from \(suite.id) \(sample.id)"
     }
 
-    private func selectionID(of video: PlannedFrames.Address) -> String {
-        let pairing = alignment.pairing(of: video).id
-        guard let rule = cuts?.rules[video.system] else { return pairing }
+    private func windowID(of video: PlannedFrames.Address) -> String {
+        guard let rule = cuts?.rules[video.system] else { return "" }
         let exception = alignment.awaitingLength.contains(video.system) ? " or cut" : ""
-        return "\(pairing) window \(rule.fit?.rawValue ?? "found")\(exception)"
+        return " window \(rule.fit?.rawValue ?? "found")\(exception)"
     }
 }

@@ -6,7 +6,7 @@ import Planning
 import Running
 import Store
 
-/// The notes of a report about frame rates, conditioning frames and what the frames show.
+/// The notes of a report about frame rates and what the frames show.
 struct FrameNotes {
     /// A scored video.
     private struct Video {
@@ -30,7 +30,7 @@ struct FrameNotes {
     /// FVD is said to miss most of a video from three times the frames that it reads.
     private static let clipFrames = 16
 
-    init(_ report: StoredRun) throws {
+    init(_ report: StoredRun) {
         self.report = report
         let plan = report.plan
         videos = report.units.compactMap { unit in
@@ -47,7 +47,7 @@ struct FrameNotes {
         metrics = (MetricRegistry.all + MetricRegistry.standIns).map(\.descriptor).filter {
             scored.contains($0.id)
         }
-        facts = try assumedRates + rateOfReference + unseenFrames + pairs() + pictures
+        facts = assumedRates + rateOfReference + unseenFrames + pictures
     }
 
     var all: [Note] { customMetrics + removedBars.map(Note.routine) + facts.map(Note.fact) }
@@ -164,18 +164,12 @@ extension FrameNotes {
     }
 
     /// An option with the value that was found, for each model: `--crop wide=64x48+24+0`.
-    ///
-    /// - Parameter isForAll: whether a value is for all models, also those in which nothing was found.
-    private func advice<Value: Hashable>(
-        _ option: FrameOptions.Option, _ found: [Found<Value>], isForAll: Bool = false
-    )
-        -> String
-    {
+    private func advice<Value: Hashable>(_ option: FrameOptions.Option, _ found: [Found<Value>]) -> String {
         let commonest = found.grouped(by: \.video.unit.system).compactMap {
             $0.grouped(by: \.value).max { $0.count < $1.count }?.first
         }
         let isShared =
-            Set(commonest.map(\.value)).count == 1 && (isForAll || commonest.count == plan.systems.count)
+            Set(commonest.map(\.value)).count == 1 && commonest.count == plan.systems.count
         let values =
             isShared
             ? ["\(commonest[0].value)"]
@@ -258,75 +252,6 @@ extension FrameNotes {
                 + "frame rate, which raises flickering and consistency scores; score the original files"
             facts.append(fact(.repeatedFrames, of: repeating.map(\.video), text))
         }
-        return facts
-    }
-
-    private func pairs() throws -> [ScoreFact] {
-        let paired = plan.metrics.filter { $0.neededInputs.contains(.realClip) && $0.carriedFrom == nil }
-        guard let metric = paired.first else { return [] }
-        let ids = paired.map(\.id)
-        let scored = videos.filter { video in
-            report.scores[video.unit.video]?.contains { ids.contains($0.metric) && $0.status == .finished }
-                == true
-        }
-        let stored = StoredFindings(store: report.store)
-        let all = try scored.compactMap { video -> Found<PairFindings>? in
-            guard let clip = video.unit.inputs?.values.clip else { return nil }
-            return try stored.pair(video.content, clip: clip, metric).map { Found(video: video, value: $0) }
-        }
-        /// One video may look like this by chance. So unless the sign is certain, half of a model's videos must agree.
-        func confirmed(
-            _ value: (Found<PairFindings>) -> Int?, isCertain: (PairFindings) -> Bool = { _ in false }
-        ) -> [Found<Int>] {
-            all.filter { value($0) != nil }.grouped { [$0.video.unit.system, value($0)] }.flatMap { group in
-                let total = scored.count { $0.unit.system == group[0].video.unit.system }
-                return group.filter { 2 * group.count >= total || isCertain($0.value) }.compactMap { found in
-                    value(found).map { Found(video: found.video, value: $0) }
-                }
-            }
-        }
-        let exact = confirmed { found in
-            guard let shift = found.value.shift, found.value.isShiftEstimated != true else { return nil }
-            return shift + (found.video.selection.offset ?? 0)
-        }
-        let shifted = exact.isEmpty ? confirmed(\.value.shift) : exact
-        var facts: [ScoreFact] = []
-        if !shifted.isEmpty {
-            let remedy =
-                exact.isEmpty
-                ? "state the real frame that they start with in --reference-offset"
-                : "\(advice(.referenceOffset, exact)) aligns them"
-            let text =
-                "the frames seem shifted against the reference's, as when only predicted frames are saved; \(remedy)"
-            facts.append(fact(.shiftedFrames, of: shifted.map(\.video), in: ids, text))
-        }
-        guard ids.contains(where: { !$0.hasSuffix("with-first") }) else { return facts }
-        let leading = confirmed(
-            { found in
-                found.value.leading.flatMap {
-                    $0.count > FramePairing(found.video.selection).skippedFrames ? $0.count : nil
-                }
-            },
-            isCertain: { $0.leading?.areExact == true })
-        let trailing = confirmed(
-            { found in
-                found.value.trailing.flatMap {
-                    $0.count > found.video.selection.lastConditioningFrames ?? 0 ? $0.count : nil
-                }
-            },
-            isCertain: { $0.trailing?.areExact == true })
-        func note(_ found: [Found<Int>], _ end: String, _ option: FrameOptions.Option) {
-            guard let most = found.map(\.value).max() else { return }
-            let frames = most == 1 ? "frame equals" : "\(most) frames equal"
-            // Models are comparable only on the same frames.
-            let all = advice(option, found.map { Found(video: $0.video, value: most) }, isForAll: true)
-            let text =
-                "the \(end) \(frames) the reference, or nearly, which improves "
-                + "paired metrics; if the model was given \(most == 1 ? "it" : "them"), use \(all)"
-            facts.append(fact(.givenFrames, of: found.map(\.video), in: ids, text))
-        }
-        note(leading, "first", .conditioningFrames)
-        note(trailing, "last", .lastConditioningFrames)
         return facts
     }
 }

@@ -20,7 +20,7 @@ extension StoredRun {
         notes += metricAdvice.map(Note.routine) + programNotes + repeatedVideos + (try packageNotes)
         notes +=
             FrameOptionEffects(plan).notes + [Note](texts: plan.findings.frameNotes ?? [], facts: planned)
-        notes += try FrameNotes(self).all + SampleGrouping(self).notes
+        notes += FrameNotes(self).all + SampleGrouping(self).notes
         notes += (planned + factsOfSets).map(Note.fact)
         return notes
     }

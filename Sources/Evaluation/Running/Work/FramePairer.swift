@@ -3,7 +3,7 @@ import Media
 import Metrics
 import Planning
 
-/// Joins each frame of a video with its partner in the reference clip, and notices what is odd about the pairs.
+/// Joins each frame of a video with its partner in the reference clip.
 final class FramePairer {
     /// Identifies the video together with the clip; nil for a clip that cannot be read.
     let pair: String?
@@ -12,14 +12,8 @@ final class FramePairer {
     private let open: () throws -> ClipReader
     /// Opened when the first frame is wanted.
     private var reader: ClipReader?
-    /// By their numbers.
-    private var firstFrames: [Int: RGBImage] = [:]
     private var framesSeen = 0
     private var pairs = 0
-    private var inspector = PairInspector()
-
-    /// So many frames of the video are looked for in the real one to find an exact shift.
-    private static let framesOfSearch = 4
 
     private var pairing: FramePairing { spec.pairing }
 
@@ -43,54 +37,6 @@ final class FramePairer {
         }
     }
 
-    /// What the pairs have shown so far. A shift is in frames of the clip.
-    var findings: PairFindings {
-        var findings = inspector.findings
-        let estimate = Int((Double(findings.shift ?? 0) * max(1, pairing.step)).rounded())
-        guard pairing.step > 1 || estimate > 0 else { return findings }
-
-        // The pairs have been read, so only frames beyond them can fail here.
-        let exact = try? exactShift(near: estimate)
-        let shift = exact ?? estimate
-        findings.shift = shift == 0 ? nil : shift
-        if shift != 0, exact == nil { findings.isShiftEstimated = true }
-        return findings
-    }
-
-    /// The pairs show a shift only in multiples of the step, so the real frames between them are compared too.
-    ///
-    /// - Returns: nil unless one shift clearly fits best.
-    private func exactShift(near estimate: Int) throws -> Int? {
-        let reach = (estimate == 0 ? 1 : 2) * Int(pairing.step.rounded(.up))
-        let lowest = max(estimate - reach, -pairing.offset)
-        guard lowest <= estimate, let first = firstFrames[0] else { return nil }
-        let shifts = lowest...estimate + reach
-        let reader = try open()
-        var real: [Int: PixelGrid] = [:]
-        func error(ofFrame index: Int, _ grid: PixelGrid, shift: Int) throws -> Double {
-            let number = spec.inputFrame + (pairing.referenceFrame(for: index) ?? 0) + shift
-            while real[number] == nil {
-                let next = spec.inputFrame + pairing.offset + lowest + real.count
-                guard let frame = try reader.frame(next) else { return .infinity }
-                real[next] = PixelGrid(try fitted(frame, to: first))
-            }
-            return real[number].map { grid.difference(to: $0) } ?? .infinity
-        }
-
-        // The first frame rules out most shifts. Real videos often repeat a frame, and then later ones decide.
-        var candidates = Array(shifts)
-        for (index, frame) in firstFrames.sorted(by: { $0.key < $1.key }) where candidates.count > 1 {
-            let grid = PixelGrid(frame)
-            let errors = try candidates.map { try error(ofFrame: index, grid, shift: $0) }
-            let best = errors.min() ?? 0
-            // Where the pairs show no shift, noise must not suggest one.
-            if index == 0, estimate == 0, errors[-lowest] <= 1.5 || best >= 0.7 * errors[-lowest] { return 0 }
-            candidates = candidates.indices.filter { errors[$0] <= 1.25 * best + 0.1 }.map { candidates[$0] }
-        }
-        // At the end of the search, a larger shift may fit even better.
-        return candidates.count == 1 && candidates[0] < shifts.upperBound ? candidates[0] : nil
-    }
-
     /// The video's next frame together with the clip's; nil for a frame that is not compared, and where the clip has ended.
     ///
     /// - Throws: `MediaError` for a file that cannot be read, `MetricError.unlikeClips` for frames of another size.
@@ -99,10 +45,8 @@ final class FramePairer {
         guard let number = pairing.referenceFrame(for: framesSeen) else { return nil }
         if reader == nil { reader = try open() }
         guard let found = try reader?.frame(spec.inputFrame + number) else { return nil }
-        if pairs < Self.framesOfSearch { firstFrames[framesSeen] = frame }
         let real = try fitted(found, to: frame)
         pairs += 1
-        inspector.add(frame, number: framesSeen, reference: real)
         return PairedFrame.joined(frame, real)
     }
 

@@ -39,7 +39,7 @@ struct Reuse {
 
     /// nil if the run reads every frame as the file has it, and has no input image to compare them with.
     private func reading(of unit: RunUnit, image: String?) -> FrameReading? {
-        let pairing = resolved.pairs?.pairing(of: unit) ?? FramePairing()
+        let pairing = resolved.pairs?.pairing(of: inputs.video(unit)) ?? FramePairing()
         guard resolved.plan.hashed.frames != nil || pairing != FramePairing() || image != nil else {
             return nil
         }

@@ -231,6 +231,9 @@ package struct SetEvaluation {
     ) throws {
         let descriptor = metric.descriptor
         func leftOut(_ reason: Reason) -> MetricError { .leftOut(metric: descriptor.id, reason: reason) }
+        if videos.members.isEmpty, let question = sets.openQuestion(of: system, descriptor.id) {
+            throw question
+        }
         if !descriptor.takesImages, videos.members.isEmpty, sets.areImages(system) {
             throw leftOut(.plain(.setOfImages))
         }

@@ -20,6 +20,7 @@ package struct VideoScorer {
     package let shown: ShownFrames
     /// Where external judges keep their messages.
     package let logs: String
+    private let withheld = WithheldScores()
 
     package init(run: RecordedRun, pipeline: VideoPipeline, shown: ShownFrames, logs: String) {
         self.run = run
@@ -44,9 +45,10 @@ package struct VideoScorer {
     ) throws -> [RunUnit] {
         let all = try run.units()
         let units = all.filter { $0.file != nil || run.isImported($0) }
+        let reopened = try withheld.update(with: all, of: run, pipeline)
         let settled = try store.completedMetrics(run: run.id, videos: units.map(\.video))
         let unscored = units.filter { missing(of: $0, settled, pruned) != nil }
-        let open = unscored.filter(isWanted)
+        let open = unscored.filter { isWanted($0) || reopened.contains($0.system) }
         guard !open.isEmpty else { return [] }
         let total = all.count { $0.file != nil || $0.status == .planned || run.isImported($0) }
         let steps = VideoPipeline.Steps(
@@ -58,6 +60,11 @@ package struct VideoScorer {
         return try pipeline.process(
             groupedBySize(open), as: .score, done: units.count - unscored.count, total: total, waits: waits,
             steps)
+    }
+
+    /// Withholds the scores that all videos together put in question. A shard has seen only its own.
+    package func withholdScoresInQuestion() throws {
+        try scoreMissing(where: { _ in false })
     }
 
     /// A device prepares its networks for every frame size, and keeps only the last few.
@@ -137,7 +144,7 @@ package struct VideoScorer {
         let sample = run.inputs.sample(of: unit)
         let file = try file(at: path, content, recorded: unit.file)
         let video = run.inputs.scored(unit, at: path, content: content)
-        let cached = try cachedScores(metrics, of: video, at: path)
+        let cached = try cachedScores(metrics, of: video, unit, at: path)
         let scored = metrics.map(\.descriptor).filter { cached[$0.id] == nil }
         let real =
             scored.frameFeatures.contains(where: \.isPaired) ? pairer(of: unit, content: content) : nil
@@ -148,12 +155,11 @@ package struct VideoScorer {
         let frames = try reader.features(scored.frameFeatures, of: pass, at: path)
         let rate = unit.file?.framesPerSecond ?? pass.file.framesPerSecond
         try keepFindings(of: pass, unit, sha256: content, fileRate: rate)
-        try keepPairFindings(of: pass, beside: real, video.inputs, frames)
         var features = FeaturesAtHand(
             sample: sample, metadata: pass.metadata, frames: frames,
             image: try imageFeatures(scored.flatMap(\.imageFeatures), of: sample, video, pass, at: path),
             prompt: try reader.features(scored.flatMap(\.promptFeatures), ofTextsIn: video.inputs))
-        if let pairing = resolved.pairs?.pairing(of: unit), pairing != FramePairing() {
+        if let pairing = resolved.pairs?.pairing(of: run.inputs.video(unit)), pairing != FramePairing() {
             features.scoredPairs = pairing.scoredPairs(inVideoOf: pass.metadata.frames ?? 0)
         }
         var timings = pass.timings
@@ -179,17 +185,6 @@ package struct VideoScorer {
             scores: scores, timings: [whole] + timings)
     }
 
-    /// Stores what a pass has noticed in a pair. This comes before the features are stored: a video with features is not decoded again.
-    private func keepPairFindings(
-        of pass: FeatureReader.Pass, beside real: FramePairer?, _ inputs: VideoInputs,
-        _ features: KnownFeatures
-    ) throws {
-        guard let real, let clip = inputs.clip, features.fresh.contains(where: \.key.isPaired),
-            let metric = resolved.plan.metrics.first(where: { $0.neededInputs.contains(.realClip) })
-        else { return }
-        try StoredFindings(store: store).keep(real.findings, of: pass.content, clip: clip, metric)
-    }
-
     /// What the store knows of a file. Throws: `Reason.changed`.
     private func file(at path: String, _ content: String, recorded: VideoFile?) throws -> VideoFile? {
         if let recorded {
@@ -204,8 +199,9 @@ package struct VideoScorer {
         return file
     }
 
-    /// Scores that take no work, by metric: the store has their keys, or the file is no video.
-    private func cachedScores(_ metrics: [any Metric], of video: ScoredFile, at path: String) throws
+    /// Scores that take no work, by metric: the store has their keys, the file is no video, or they are withheld.
+    private func cachedScores(_ metrics: [any Metric], of video: ScoredFile, _ unit: RunUnit, at path: String)
+        throws
         -> [String: ScoreRecord]
     {
         let areImages = try MediaContents.areImages(at: path)
@@ -216,6 +212,9 @@ package struct VideoScorer {
                     column, status: .skipped, cause: .plain(.fileOfImages), engine: run.origin.engine)
                 score.key = video.keyOfSkip(for: column).digest
                 found[column.id] = score
+            } else if let reason = withheld.reason(for: column, of: unit) {
+                found[column.id] = ScoreRecord(
+                    column, status: .failed, cause: reason, engine: run.origin.engine)
             } else if column.describesSets != true {
                 // Metrics of sets are here for their features, which may have been pruned.
                 found[column.id] = try run.storedScores.score(column, of: video)

@@ -56,6 +56,15 @@ package struct VideoSets {
         return reasons.contains(nil) ? nil : reasons.first ?? nil
     }
 
+    /// What the user has to answer before a system's videos join the set; nil if none waits for that.
+    func openQuestion(of system: Int, _ metric: String) -> Reason? {
+        for unit in units where unit.system == system {
+            let cause = scores[unit.video]?.first { $0.metric == metric }?.cause
+            if case .openQuestion? = cause { return cause }
+        }
+        return nil
+    }
+
     /// Whether the files of a system are sets of images.
     package func areImages(_ system: Int) -> Bool {
         units.contains { unit in

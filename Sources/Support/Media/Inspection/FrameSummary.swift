@@ -67,6 +67,33 @@ package struct PixelGrid: Sendable {
         return total / Double(values.count)
     }
 
+    /// The mean absolute difference of the brightness, 0…255. Codecs keep that far better than the colours.
+    func lumaDifference(to other: PixelGrid) -> Double {
+        var sum = 0
+        for red in stride(from: 0, to: values.count, by: 3) {
+            func difference(_ channel: Int) -> Int {
+                Int(values[red + channel]) - Int(other.values[red + channel])
+            }
+            sum += abs(299 * difference(0) + 587 * difference(1) + 114 * difference(2))
+        }
+        return Double(sum) / Double(1000 * values.count / 3)
+    }
+
+    /// The mean squared difference of the values. Noise adds the same amount to it, whichever grid is compared.
+    func squaredDifference(to other: PixelGrid) -> Double {
+        let sum = values.withUnsafeBufferPointer { one in
+            other.values.withUnsafeBufferPointer { other in
+                var sum: Int32 = 0
+                for index in one.indices {
+                    let difference = Int32(one[index]) &- Int32(other[index])
+                    sum &+= difference &* difference
+                }
+                return sum
+            }
+        }
+        return Double(sum) / Double(values.count)
+    }
+
     /// The mean absolute difference of the values, 0…255.
     package func difference(to other: PixelGrid) -> Double {
         let sum = values.withUnsafeBufferPointer { one in

@@ -1,0 +1,217 @@
+import Analysis
+import Media
+
+/// What only the user can say about the real frames that one model's videos are compared with.
+enum ClipQuestion: Sendable, Hashable {
+    /// The options that most of the inspected videos ask for. nil stands for what they have now.
+    struct Fit: Sendable, Hashable {
+        enum Stride: Sendable, Hashable {
+            case frames(Double)
+            case byTime
+        }
+
+        var stride: Stride?
+        var offset: Int?
+        var needsMatchedLength = false
+    }
+
+    /// The real videos are longer, and their rate differs or is unknown.
+    case longerReference(hasRates: Bool, Fit?)
+    /// The frames clearly fit another stride or a shift. A model that lags or hurries looks the same.
+    case otherTiming(Fit, current: Fit)
+    /// So many frames at each end are copies of the real ones. The model may have been given them.
+    case copies(leading: Int?, trailing: Int?, skipped: Int)
+}
+
+// What the pixels ask.
+extension ClipQuestion {
+    /// An inspected video.
+    struct Witness {
+        var evidence: PairEvidence
+        var plan: PlannedPair
+        var pace: ClipPace
+        var rateRatio: Double?
+
+        fileprivate var current: FrameTiming {
+            FrameTiming(stride: pace.step, offset: plan.selection.offset ?? 0)
+        }
+
+        /// Whether a stride selects the frames that were found.
+        fileprivate func fits(stride: Double?) -> Bool {
+            guard let stride, let found = evidence.timing else { return false }
+            let other = FrameTiming(stride: stride, offset: found.offset)
+            return (0..<TimingSearch.frames).allSatisfy {
+                found.position(ofFrame: $0) == other.position(ofFrame: $0)
+            }
+        }
+
+        /// Whether its frames contradict a stride or an offset that nobody has stated.
+        fileprivate var objects: Bool {
+            guard let found = evidence.timing else { return false }
+            // A slower video than any stride explains is merely wrong.
+            if !plan.isStrideStated, found.stride >= 1, !fits(stride: pace.step) { return true }
+            let hasAboutItsStride = abs(found.stride / pace.step - 1) < 0.1
+            return !plan.isOffsetStated && hasAboutItsStride && found.offset != current.offset
+        }
+    }
+
+    /// nil if the videos fit their clips, or fit nothing clearly. One video may look shifted by chance, so several have to agree.
+    init?(askedBy witnesses: [Witness], matchesLength: Bool) {
+        let moving = witnesses.filter(\.evidence.hasMotion)
+        guard
+            let question = Self.aboutTiming(of: moving, matchesLength: matchesLength)
+                ?? Self.aboutCopies(in: moving)
+        else { return nil }
+        self = question
+    }
+
+    private static func aboutTiming(of moving: [Witness], matchesLength: Bool) -> ClipQuestion? {
+        let objecting = moving.filter(\.objects)
+        let agreeing = moving.count { $0.evidence.timing == $0.current }
+        guard let first = objecting.first, objecting.count > agreeing, 3 * objecting.count >= moving.count,
+            var fit = Fit(of: objecting, matchesLength: matchesLength)
+        else { return nil }
+
+        let onlyShifted = objecting.count { $0.fits(stride: $0.pace.step) }
+        if first.plan.isStrideStated || 2 * onlyShifted > objecting.count { fit.stride = nil }
+        var current = Fit()
+        if fit.stride != nil { current.stride = Fit.Stride(of: moving.map(\.pace)) }
+        if fit.offset != nil { current.offset = first.current.offset }
+        return current == Fit() ? nil : .otherTiming(fit, current: current)
+    }
+
+    private static func aboutCopies(in moving: [Witness]) -> ClipQuestion? {
+        guard let plan = moving.first?.plan else { return nil }
+        func commonest(_ counts: [Int]) -> Int? {
+            2 * counts.count >= moving.count ? counts.sorted(by: >).commonest : nil
+        }
+        let selection = plan.selection
+        let skipped = FramePairing(selection, step: moving[0].pace.step).skippedFrames
+        // At a slightly wrong pace, the first frames are right by themselves.
+        let inStep = moving.filter { $0.evidence.timing == nil || $0.evidence.timing == $0.current }
+        var leading = commonest(inStep.compactMap(\.evidence.leadingCopies).filter { $0 > skipped })
+        var trailing = commonest(inStep.compactMap(\.evidence.trailingCopies))
+        if selection.conditioningFrames != nil { leading = nil }
+        if selection.lastConditioningFrames != nil { trailing = nil }
+        guard leading != nil || trailing != nil else { return nil }
+        return .copies(leading: leading, trailing: trailing, skipped: skipped)
+    }
+}
+
+extension ClipQuestion.Fit {
+    /// nil if the frames of these videos fit no stride that an option can state.
+    init?(of witnesses: [ClipQuestion.Witness], matchesLength: Bool) {
+        let timings = witnesses.compactMap(\.evidence.timing)
+        guard let timing = timings.commonest else { return nil }
+        let ofNumber = witnesses.count { $0.fits(stride: timing.stride) }
+        let ofRates = witnesses.count { $0.fits(stride: $0.rateRatio) }
+        let isWhole = timing.stride == timing.stride.rounded()
+        if ofRates > ofNumber || ofRates == ofNumber && !isWhole {
+            stride = .byTime
+        } else if timing.stride >= 1 {
+            stride = .frames(timing.stride)
+        } else {
+            return nil
+        }
+
+        let commonOffset = timings.map(\.offset).commonest
+        offset = commonOffset == witnesses[0].current.offset ? nil : commonOffset
+        needsMatchedLength = !matchesLength && witnesses.contains(where: \.evidence.outlastsReference)
+    }
+}
+
+extension ClipQuestion.Fit.Stride {
+    /// The one that keeps these paces.
+    fileprivate init(of paces: [ClipPace]) {
+        let steps = Set(paces.map(\.step))
+        if steps.count == 1, let step = steps.first, step == step.rounded() {
+            self = .frames(step)
+        } else {
+            self = .byTime
+        }
+    }
+}
+
+extension Array where Element: Hashable {
+    /// Of equally common ones, the first.
+    fileprivate var commonest: Element? { grouped(by: \.self).max { $0.count < $1.count }?.first }
+}
+
+// In words.
+extension ClipQuestion {
+    /// The evidence, and the options for each answer, without a capital and a full stop.
+    ///
+    /// - Parameter names: the models that the options are for; empty for all.
+    func text(for names: [String]) -> String {
+        switch self {
+        case .longerReference(let hasRates, let fit):
+            let cause = hasRates ? "have another frame rate" : "a frame rate is unknown"
+            let evidence = "the reference videos are longer and \(cause), so the stride has to be stated"
+            let any = Self.option(.referenceStride, "N", names) + " if one frame spans N real frames"
+            if let fit {
+                return
+                    "\(evidence). The frames fit \(fit.text); add \(fit.options(names)) for that, or \(any)"
+            }
+            let consecutive = Fit(stride: .frames(1)).options(names) + " for consecutive frames"
+            let byTime = hasRates ? "\(Fit(stride: .byTime).options(names)) if both rates are right, " : ""
+            return "\(evidence). Add \(byTime)\(consecutive), or \(any)"
+        case .otherTiming(let fit, let current):
+            return "the frames fit the reference videos at \(fit.text), not at \(current.text). Add "
+                + "\(fit.options(names)) if the model is meant to do that, or \(current.options(names)) to count it as an error"
+        case .copies(let leading, let trailing, let skipped):
+            var ends: [String] = []
+            var given: [String] = []
+            var predicted: [String] = []
+            // Models are comparable only on the same frames, so these options are for all.
+            if let leading {
+                ends.append("first \(leading)")
+                given.append(Self.option(.conditioningFrames, "\(leading)", []))
+                predicted.append(Self.option(.conditioningFrames, "\(skipped)", []))
+            }
+            if let trailing {
+                ends.append("last \(trailing)")
+                given.append(Self.option(.lastConditioningFrames, "\(trailing)", []))
+                predicted.append(Self.option(.lastConditioningFrames, "0", []))
+            }
+            return
+                "only the \(ends.joined(separator: " and the ")) of the frames are copies of the reference's. Add "
+                + "\(given.joined(separator: " ")) if the model was given them, or \(predicted.joined(separator: " ")) to score them"
+        }
+    }
+
+    fileprivate static func option(_ option: FrameOptions.Option, _ value: String, _ names: [String])
+        -> String
+    {
+        let values = names.isEmpty ? [value] : names.map { "\($0)=\(value)" }
+        return ShellWords([option.flag, values.joined(separator: ",")]).text
+    }
+}
+
+extension ClipQuestion.Fit {
+    private static func text(of number: Double) -> String { Int(exactly: number)?.description ?? "\(number)" }
+
+    /// `stride 3 and offset 1`
+    fileprivate var text: String {
+        var parts: [String] = []
+        switch stride {
+        case .frames(let number): parts.append("stride \(Self.text(of: number))")
+        case .byTime: parts.append("equal times")
+        case nil: break
+        }
+        if let offset { parts.append("offset \(offset)") }
+        return parts.joined(separator: " and ")
+    }
+
+    fileprivate func options(_ names: [String]) -> String {
+        var options: [String] = []
+        switch stride {
+        case .frames(let number):
+            options.append(ClipQuestion.option(.referenceStride, Self.text(of: number), names))
+        case .byTime: options.append(ClipQuestion.option(.align, "time", names))
+        case nil: break
+        }
+        if let offset { options.append(ClipQuestion.option(.referenceOffset, "\(offset)", names)) }
+        if needsMatchedLength { options.append("--match-length") }
+        return options.joined(separator: " ")
+    }
+}

@@ -1,0 +1,186 @@
+import Hashing
+import Store
+import Tensor
+
+/// The open questions about a run's reference clips. The metrics that they affect get no value until an option answers them.
+package struct ClipQuestions: Sendable, Equatable {
+    /// A video of the plan.
+    struct Video {
+        var pair: VideoPairs.Video
+        /// nil for one that is yet to be generated.
+        var path: String?
+    }
+
+    private struct Asked: Sendable, Equatable {
+        var question: ClipQuestion
+        /// nil for all videos of the model.
+        var videos: Set<PlannedFrames.Address>?
+        var affectsSets: Bool
+    }
+
+    private var systems: [System] = []
+    /// By the position of the system.
+    private var asked: [Int: Asked] = [:]
+
+    /// So many videos of each model are decoded to see which real frames they show.
+    package static let inspectedVideos = 8
+
+    package init() {}
+
+    init(among systems: [System]) { self.systems = systems }
+
+    /// Replaces the questions about the models that these videos belong to.
+    mutating func ask(about videos: [Video], in pairs: VideoPairs, _ reader: inout VideoHeader.Reader) throws
+    {
+        let paired = videos.filter { systems[$0.pair.address.system].competes && pairs.hasClip($0.pair) }
+        for own in paired.grouped(by: \.pair.address.system) {
+            asked[own[0].pair.address.system] = try Self.question(about: own, in: pairs, &reader)
+        }
+    }
+
+    private static func question(
+        about videos: [Video], in pairs: VideoPairs, _ reader: inout VideoHeader.Reader
+    )
+        throws -> Asked?
+    {
+        let witnesses = try witnesses(among: videos, in: pairs, &reader)
+        let matchesLength = pairs.fitting.matchesLength
+        let open = videos.map(\.pair).filter { pairs.alignment[$0.address].pace(for: $0) == .open }
+        let areMostOpen = 2 * open.count >= videos.count
+
+        if !areMostOpen,
+            let question = ClipQuestion(
+                askedBy: witnesses.filter { $0.pace != .open }, matchesLength: matchesLength)
+        {
+            if case .copies = question { return Asked(question: question, affectsSets: false) }
+            return Asked(question: question, affectsSets: pairs.areReferenceSet)
+        }
+        guard !open.isEmpty else { return nil }
+
+        let fitting = witnesses.filter { $0.evidence.timing != nil && (areMostOpen || $0.pace == .open) }
+        let fit = ClipQuestion.Fit(of: fitting, matchesLength: matchesLength)
+        let hasRates = open.allSatisfy { pairs.alignment[$0.address].rateRatio(for: $0) != nil }
+        // Equal names alone do not make a separate set of references the samples' own.
+        return Asked(
+            question: .longerReference(hasRates: hasRates, fit),
+            videos: areMostOpen ? nil : Set(open.map(\.address)),
+            affectsSets: pairs.areReferenceSet && (pairs.areLinked || fit != nil))
+    }
+
+    /// They are chosen by a hash, so they come from all categories, and further videos seldom replace one.
+    private static func witnesses(
+        among videos: [Video], in pairs: VideoPairs, _ reader: inout VideoHeader.Reader
+    )
+        throws -> [ClipQuestion.Witness]
+    {
+        let ranked = videos.filter { $0.path != nil }.map { video in
+            (
+                video: video,
+                rank: "\(video.pair.address.seed ?? 0) \(SHA256.hex(of: video.pair.sample.id.utf8))"
+            )
+        }
+        let chosen = ranked.sorted { $0.rank < $1.rank }.prefix(inspectedVideos).map(\.video)
+        let witnesses = try PlanningProgress.map(chosen, "comparing frames with reference") {
+            video -> ClipQuestion.Witness? in
+            guard let path = video.path,
+                let evidence = try reader.evidence(of: video.pair, at: path, in: pairs)
+            else {
+                return nil
+            }
+            let plan = pairs.alignment[video.pair.address]
+            return ClipQuestion.Witness(
+                evidence: evidence, plan: plan, pace: plan.pace(for: video.pair),
+                rateRatio: plan.rateRatio(for: video.pair))
+        }
+        return witnesses.compactMap(\.self)
+    }
+
+    func isOpen(for video: PlannedFrames.Address) -> Bool {
+        guard let asked = asked[video.system] else { return false }
+        return asked.videos?.contains(video) ?? true
+    }
+
+    private func affects(_ metric: MetricInfo, ofSystem system: Int) -> Bool {
+        guard let asked = asked[system] else { return false }
+        if metric.neededInputs.contains(.referenceSet) { return asked.affectsSets }
+        guard metric.neededInputs.contains(.realClip) else { return false }
+        // Such a metric scores the given frames by definition.
+        if case .copies = asked.question { return !metric.id.hasSuffix("with-first") }
+        return true
+    }
+
+    package func withholds(_ metric: MetricInfo, of unit: RunUnit) -> Bool {
+        isOpen(for: .init(unit)) && affects(metric, ofSystem: unit.system)
+    }
+
+    /// Why a system's withheld scores have no value; nil without a question.
+    package func reason(ofSystem system: Int) -> Reason? { text(ofSystem: system).map(Reason.openQuestion) }
+
+    /// - Throws: `Unanswered` if no model can have one of these metrics.
+    func requireAnswers(for metrics: [MetricInfo]) throws {
+        let models = systems.indices.filter { systems[$0].competes }
+        let impossible = metrics.filter { metric in
+            !models.isEmpty && models.allSatisfy { affects(metric, ofSystem: $0) && asked[$0]?.videos == nil }
+        }
+        guard !impossible.isEmpty else { return }
+        throw Unanswered(description: warnings(about: metrics).joined(separator: ".\n") + ".")
+    }
+
+    struct Unanswered: UserFacingError {
+        var description: String
+        var exitCode: Int32 { 64 }
+        var endsRun: Bool { true }
+    }
+}
+
+// In words.
+extension ClipQuestions {
+    /// One for each question that affects any of these metrics.
+    package func warnings(about metrics: [MetricInfo]) -> [String] {
+        asked.keys.sorted().grouped(by: text(ofSystem:)).compactMap { alike in
+            let affected = metrics.filter { affects($0, ofSystem: alike[0]) }.map(\.id)
+            guard !affected.isEmpty, let text = text(ofSystem: alike[0]) else { return nil }
+            var subject = PlanWarnings.listed(alike.map { systems[$0].withShownTitle.title })
+            if let samples = asked[alike[0]]?.videos?.map(\.sample).sorted().uniqued() {
+                subject += " in \(CountText.text(samples.count, "sample")) (\(PlanWarnings.listed(samples)))"
+            }
+            return "\(affected.joined(separator: ", ")) cannot be computed for \(subject): \(text)"
+        }
+    }
+
+    private func text(ofSystem system: Int) -> String? {
+        guard let question = asked[system]?.question else { return nil }
+        let alike = asked.keys.sorted().filter { asked[$0]?.question == question }
+        guard alike.count < systems.count(where: \.competes) else { return question.text(for: []) }
+        // Commas separate the values of an option.
+        let names = alike.compactMap { systems[$0].optionNames.first { !$0.contains(",") } }
+        return question.text(for: names.uniqued())
+    }
+}
+
+extension ResolvedPlan {
+    /// The questions that are open with the videos that a run has now. Only its videos show what a custom model does.
+    ///
+    /// Cost: decodes a few videos of each custom model, once.
+    package func clipQuestions(with units: [RunUnit], in store: Store, decoder: GuardedDecoder) throws
+        -> ClipQuestions
+    {
+        guard let pairs = checkedPairs else { return ClipQuestions() }
+        let generated = units.filter { sources[$0.system].custom != nil && $0.file != nil }
+        guard !generated.isEmpty else { return pairs.questions }
+
+        let inputs = PlannedInputs(self)
+        let videos = try generated.map {
+            ClipQuestions.Video(pair: inputs.video($0), path: try path(of: $0, in: store))
+        }
+        var questions = pairs.questions
+        var reader = VideoHeader.Reader { decoder }
+        try questions.ask(about: videos, in: pairs, &reader)
+        return questions
+    }
+
+    /// What is known of them before the first video.
+    package var questionWarnings: [String] {
+        checkedPairs?.questions.warnings(about: metrics.map(planned)) ?? []
+    }
+}

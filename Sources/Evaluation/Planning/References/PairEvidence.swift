@@ -1,0 +1,105 @@
+import Benchmarks
+import Hashing
+import Media
+
+/// What the pixels of one video say about the real frames that it shows.
+struct PairEvidence: Codable {
+    /// Whether the real video changes at all. A static scene fits every stride.
+    private(set) var hasMotion = false
+    /// Counted from the input image; nil unless the frames clearly have one.
+    private(set) var timing: FrameTiming?
+    /// Whether the real video ends before the video does at that timing.
+    private(set) var outlastsReference = false
+    /// The numbers of frames at each end that are copies of the real ones.
+    private(set) var leadingCopies: Int?
+    private(set) var trailingCopies: Int?
+
+    /// Cost: decodes the video, and the real one at least as far as `TimingSearch` looks.
+    ///
+    /// - Parameter rateRatio: that of the real video to the video's; nil if it is unknown.
+    fileprivate init(
+        of path: String, _ view: FrameView, clip: ClipSpec, real reader: ClipReader, rateRatio: Double?
+    )
+        throws
+    {
+        let video = try VideoReader(path: path)
+        guard !video.properties.traits.contains(.setOfImages) else { return }
+        var first: RGBImage?
+        var frames: [PixelGrid] = []
+        while let whole = try video.next() {
+            let frame = try view.frames([whole], from: frames.count, of: path)[0]
+            first = first ?? frame
+            frames.append(PixelGrid(frame))
+        }
+        guard let first else { return }
+
+        let pairing = clip.pairing
+        let start = max(0, pairing.offset)
+        let searched = start..<start + TimingSearch.realFrames
+        let partners = frames.indices.map(pairing.referenceFrame)
+        let real = try Self.grids(
+            Set(searched).union(partners.compactMap(\.self)), of: clip, reader, like: first)
+        guard real[start] != nil else { return }
+
+        var copies = CopySearch()
+        for (number, partner) in partners.enumerated() {
+            guard let partner, let grid = real[partner] else { continue }
+            copies.add(frames[number], number: number, real: grid)
+        }
+        leadingCopies = copies.leading
+        trailingCopies = copies.trailing
+
+        // Some models spread their frames over the whole real video.
+        let length = reader.hasEnded ? reader.framesRead - clip.inputFrame : nil
+        var likelyStrides = [rateRatio].compactMap(\.self)
+        if let length, frames.count > 1 {
+            likelyStrides += [
+                Double(length - 1) / Double(frames.count - 1), Double(length) / Double(frames.count),
+            ]
+        }
+        let search = TimingSearch(frames, real: searched.compactMap { real[$0] })
+        hasMotion = search.hasMotion
+        let expected = FrameTiming(stride: pairing.step, offset: pairing.offset - start)
+        timing = search.timing(expecting: expected, likelyStrides: likelyStrides)
+        timing?.offset += start
+        if let timing, let length { outlastsReference = timing.position(ofFrame: frames.count - 1) >= length }
+    }
+
+    /// The real frames of these numbers that exist, cut like the video's first frame.
+    private static func grids(
+        _ numbers: Set<Int>, of clip: ClipSpec, _ reader: ClipReader, like first: RGBImage
+    )
+        throws -> [Int: PixelGrid]
+    {
+        var resampler = clip.resampler
+        var grids: [Int: PixelGrid] = [:]
+        for number in numbers.sorted() {
+            // Damage after the frames that are compared costs no score, so it must not hide the evidence either.
+            guard let frame = try? reader.frame(clip.inputFrame + number) else { break }
+            if resampler == .window(nil) {
+                resampler = .window(WindowMatch(first, real: frame).bestFits.first ?? .crop)
+            }
+            grids[number] = PixelGrid(try resampler.resized(frame, to: .init(of: first)))
+        }
+        return grids
+    }
+}
+
+extension VideoHeader.Reader {
+    /// nil if either video cannot be read, which fails with its reason when it is scored.
+    mutating func evidence(of video: VideoPairs.Video, at path: String, in pairs: VideoPairs) throws
+        -> PairEvidence?
+    {
+        let plan = pairs.alignment[video.address]
+        var view = FrameView(ofVideo: plan.selection)
+        if view.removesBars { view.foundPicture = try picture(of: path) }
+        guard let content = try? FileHash.of(path), let clip = try? pairs.clip(of: video),
+            let pair = try? pairs.content(of: video, hash: view.content(content), clip: clip)
+        else { return nil }
+        let ratio = plan.rateRatio(for: video)
+        return try fact("timing in \(pair) at \(ratio ?? 0)", of: path, as: pair) {
+            try PairEvidence(
+                of: path, view, clip: clip, real: pairs.reader(of: clip, for: video), rateRatio: ratio)
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import Planning
+import Store
+
+/// Follows the `ClipQuestions` of a run while its custom models generate, and says which scores have to wait for an answer.
+final class WithheldScores {
+    private var questions = ClipQuestions()
+    /// By the position of the system.
+    private var reasons: [Int: Reason] = [:]
+
+    /// Asks with the videos that the run has now, and withdraws the values that are in question: a custom model's first videos
+    /// may have been scored before the others raised it. Call it only while no video is being scored.
+    ///
+    /// - Returns: the positions of the custom models whose question has changed. Their videos have to be looked at again.
+    func update(with units: [RunUnit], of run: RecordedRun, _ pipeline: VideoPipeline) throws -> Set<Int> {
+        guard !run.wasFinished else { return [] }
+        let resolved = run.resolved
+        let before = reasons
+        questions = try resolved.clipQuestions(with: units, in: run.store, decoder: pipeline.reader.decoder)
+        let systems = resolved.plan.systems.indices
+        for system in systems { reasons[system] = questions.reason(ofSystem: system) }
+
+        let changed = Set(systems.filter { reasons[$0] != before[$0] })
+        for metric in resolved.plan.metrics {
+            let videos = units.filter { changed.contains($0.system) && questions.withholds(metric, of: $0) }
+            try run.store.withdraw(metric.id, ofVideos: videos.map(\.video), from: run.id)
+        }
+        let custom = systems.filter { resolved.sources[$0].custom != nil }
+        if custom.allSatisfy({ Self.hasEnoughVideos($0, among: units) }) {
+            announce(resolved, pipeline.share)
+        }
+        return changed.intersection(custom)
+    }
+
+    /// The first videos may suggest another option than all of them do.
+    private static func hasEnoughVideos(_ system: Int, among units: [RunUnit]) -> Bool {
+        let own = units.filter { $0.system == system }
+        return own.count { $0.file != nil } >= ClipQuestions.inspectedVideos
+            || !own.contains { $0.status == .planned }
+    }
+
+    /// Says what was not known before the first video.
+    private func announce(_ resolved: ResolvedPlan, _ share: SharedWork) {
+        let known = resolved.questionWarnings
+        for warning in questions.warnings(about: resolved.metrics.map(resolved.planned))
+        where !known.contains(warning) {
+            share.tellOnce("warning: \(warning)")
+        }
+    }
+
+    /// nil if the metric can be computed.
+    func reason(for metric: MetricInfo, of unit: RunUnit) -> Reason? {
+        questions.withholds(metric, of: unit) ? reasons[unit.system] : nil
+    }
+}

@@ -1,0 +1,157 @@
+/// Which real frames a video shows: its frame i is the real frame `offset + i × stride`, rounded.
+package struct FrameTiming: Sendable, Hashable, Codable {
+    package var stride: Double
+    package var offset: Int
+
+    package init(stride: Double, offset: Int) {
+        self.stride = stride
+        self.offset = offset
+    }
+
+    package func position(ofFrame index: Int) -> Int { offset + Int((Double(index) * stride).rounded()) }
+}
+
+/// Finds the `FrameTiming` that the first frames of a video clearly have.
+///
+/// Errors alone prove nothing, because a frozen video is closer to the real one at any smaller stride. So a timing has to lead each
+/// frame to about its nearest real frame, and those have to advance.
+package struct TimingSearch {
+    /// So many frames of the video are compared.
+    package static let frames = 16
+    /// With so many real frames, which limits the strides and offsets that can be found.
+    package static let realFrames = 192
+
+    /// [F][R]: how much larger the squared error of a frame is with each real frame than with its nearest one.
+    private let excess: [[Double]]
+    /// The mean of the smallest squared errors: noise, and whatever else no timing explains.
+    private let noise: Double
+    private let realCount: Int
+    /// Whether the real video changes enough to tell timings apart.
+    package let hasMotion: Bool
+
+    /// Squared errors below this are rounding.
+    private static let faintError = 1.0
+    private static let largestOffset = 64
+
+    /// - Parameter real: consecutive frames. Neither list may be empty.
+    package init(_ video: [PixelGrid], real: [PixelGrid]) {
+        let errors = video.prefix(Self.frames).map { frame in real.map(frame.squaredDifference) }
+        let smallest = errors.map { $0.min() ?? 0 }
+        excess = zip(errors, smallest).map { row, least in row.map { $0 - least } }
+        noise = smallest.reduce(0, +) / Double(smallest.count)
+        realCount = real.count
+        hasMotion = real.contains { $0.squaredDifference(to: real[0]) > 4 * Self.faintError }
+    }
+
+    /// nil if the frames fit no timing clearly. Another one than `expected` also has to fit clearly better.
+    ///
+    /// - Parameter likelyStrides: those that the lengths and frame rates suggest.
+    package func timing(expecting expected: FrameTiming, likelyStrides: [Double]) -> FrameTiming? {
+        let scored = candidates(expected, likelyStrides).compactMap {
+            timing -> (timing: FrameTiming, excess: Double)? in
+            let compared = frames(coveredBy: timing)
+            guard compared.count >= max(3, (excess.count + 1) / 2) else { return nil }
+            return (timing, meanExcess(of: timing, in: compared))
+        }
+        // Of timings that only noise tells apart, the simplest.
+        guard let least = scored.map(\.excess).min(),
+            let best = scored.first(where: { $0.excess <= least + 0.005 * noise })
+        else { return nil }
+
+        let covered = frames(coveredBy: best.timing)
+        let ofFrozen = (0..<realCount).map { meanExcess(of: FrameTiming(stride: 0, offset: $0), in: covered) }
+        guard isClearlyLess(best.excess, than: ofFrozen.min() ?? 0) else { return nil }
+        if best.timing == expected { return expected }
+
+        let shared = covered.clamped(to: frames(coveredBy: expected))
+        guard !shared.isEmpty else { return nil }
+        let isBetter = isClearlyLess(
+            meanExcess(of: best.timing, in: shared), than: meanExcess(of: expected, in: shared))
+        return isBetter ? best.timing : nil
+    }
+
+    private func isClearlyLess(_ excess: Double, than other: Double) -> Bool {
+        excess <= 0.1 * other && other - excess > Self.faintError + 0.02 * noise
+    }
+
+    /// The simplest first. Strides below 1 are among them, so that slow motion is not taken for a shift.
+    private func candidates(_ expected: FrameTiming, _ likelyStrides: [Double]) -> [FrameTiming] {
+        let steps = max(1, excess.count - 1)
+        // Half of the frames have to lie within the real ones.
+        let longestSpan = min(2 * realCount, Self.realFrames)
+        let whole = (0...longestSpan / steps).dropFirst().map(Double.init)
+        // Several fractions select the same first frames. Ratios of usual rates, such as 30/16, hold for the later ones too.
+        let usual = [2, 4, 5, 3, 8].flatMap { parts in (parts...8 * parts).map { Double($0) / Double(parts) }
+        }
+        let fractions = (1...longestSpan).map { Double($0) / Double(steps) }
+        let others = (whole + likelyStrides + usual + fractions).map { ($0 * 1000).rounded() / 1000 }
+
+        return ([expected.stride] + others).uniqued().flatMap { stride -> [FrameTiming] in
+            let earliest = -min(Self.largestOffset, Int(stride * Double(excess.count / 2)))
+            let offsets = (earliest...min(Self.largestOffset, realCount)).sorted {
+                (abs($0), -$0) < (abs($1), -$1)
+            }
+            return ([expected.offset] + offsets).map { FrameTiming(stride: stride, offset: $0) }
+        }
+    }
+
+    /// The frames whose partners are among the real frames.
+    private func frames(coveredBy timing: FrameTiming) -> Range<Int> {
+        let start = excess.indices.count { timing.position(ofFrame: $0) < 0 }
+        let end = excess.indices.count { timing.position(ofFrame: $0) < realCount }
+        return start..<end
+    }
+
+    private func meanExcess(of timing: FrameTiming, in frames: Range<Int>) -> Double {
+        frames.reduce(0) { $0 + excess[$1][timing.position(ofFrame: $1)] } / Double(frames.count)
+    }
+}
+
+/// Counts the frames at each end of a video that are copies of their real frames, although the others are not.
+package struct CopySearch {
+    private struct Pair {
+        /// The number of the frame in the video.
+        var number: Int
+        var error: Double
+        /// Whether the frame is clearly closer to its partner than to the first real frame. Where the scene has not changed, a
+        /// frozen video is right without having been given anything.
+        var followsScene: Bool
+    }
+
+    private var pairs: [Pair] = []
+    private var firstReal: PixelGrid?
+
+    package init() {}
+
+    package mutating func add(_ frame: PixelGrid, number: Int, real: PixelGrid) {
+        let first = firstReal ?? real
+        firstReal = first
+        let followsScene = frame.squaredDifference(to: real) + 1 < 0.7 * frame.squaredDifference(to: first)
+        pairs.append(Pair(number: number, error: frame.lumaDifference(to: real), followsScene: followsScene))
+    }
+
+    /// nil for a single frame, which is the usual input image.
+    package var leading: Int? { Self.copies(atStartOf: pairs).last.map { $0.number + 1 } }
+
+    package var trailing: Int? {
+        guard let last = pairs.last, let earliest = Self.copies(atStartOf: pairs.reversed()).last else {
+            return nil
+        }
+        // The model has missed only its first frames, if any.
+        guard 2 * (last.number - earliest.number) < last.number else { return nil }
+        return last.number - earliest.number + 1
+    }
+
+    /// Errors of copies are low and level, and then jump. Those of predicted frames grow gradually.
+    private static func copies(atStartOf pairs: [Pair]) -> ArraySlice<Pair> {
+        guard let first = pairs.first else { return [] }
+        let isExact = first.error < 0.05
+        let level = pairs.prefix { isExact ? $0.error < 0.05 : $0.error <= 1.5 * first.error + 0.5 }
+        guard level.contains(where: \.followsScene), let highest = level.map(\.error).max(),
+            let next = pairs.dropFirst(level.count).prefix(3).map(\.error).min()
+        else { return [] }
+        // One or two frames cannot show that the errors are level, so the jump has to be larger.
+        let jump: Double = level.count <= 2 ? 4 : 2
+        return next > jump * highest && next > (isExact ? 0.25 : 1.5) ? level : []
+    }
+}
