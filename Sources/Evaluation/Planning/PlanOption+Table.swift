@@ -182,8 +182,8 @@ extension PlanOption {
         PlanOption(
             .align, value: "rule",
             help:
-                "For psnr, ssim and lpips: pair frames by time or by index (default: time if the frame rates and the "
-                + "numbers of frames differ, otherwise index; a test set's own videos follow their stride)."),
+                "For paired metrics and reference clips: pair frames by time or by index (default: the model's frame "
+                + "stride, or time if both videos last equally long)."),
         PlanOption(
             .conditioningFrames, value: "n",
             help:
@@ -205,8 +205,8 @@ extension PlanOption {
         PlanOption(
             .referenceStride, value: "n",
             help:
-                "Use every n-th frame of the reference videos, such as 2 or 30/16 (default for a test set's own "
-                + "videos: the model's frame stride)."),
+                "Use every n-th frame of the reference videos, such as 2 or 30/16 (default: the model's frame "
+                + "stride, or what the lengths and frame rates show)."),
         PlanOption(
             .referenceFPS, list: .whole, value: "rate",
             help: "Frame rate of the reference videos, if their files state none or a wrong one."),

@@ -154,6 +154,7 @@ public struct PlanResolver: Sendable {
         }
         resolved.videoTable = sources.finished.selected
         resolved.pairs = clips.pairs
+        resolved.checkedPairs = clips.checkedPairs
         resolved.matchPairs = clips.matchPairs
         resolved.findImageWindows = clips.findImageWindows
         resolved.areMetricsChosen = configuration.metrics != nil

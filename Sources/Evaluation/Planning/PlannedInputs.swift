@@ -39,7 +39,7 @@ package struct PlannedInputs {
     package func video(_ unit: RunUnit) -> VideoPairs.Video {
         VideoPairs.Video(
             sample: sample(of: unit), place: resolved.plan.place(of: unit), address: .init(unit),
-            frames: unit.file?.frames)
+            frames: unit.file?.frames, rate: unit.file?.framesPerSecond)
     }
 
     package func inputs(of unit: RunUnit) -> RecordedInputs {

@@ -212,6 +212,7 @@ public final class Runner {
             try scorer.inspectMissing()
         } else {
             _ = try intake.discardMisreadVideos()
+            try scorer.withholdScoresInQuestion()
         }
         if try isSuperseded { return }
         if !recorded.wasFinished {
