@@ -98,9 +98,10 @@ struct FairComparisonTests {
                 try project.evaluate(words("score videos \(options)"), "flicker").content.scores ?? []
             return String(scores.compactMap(\.video.sample.last).sorted())
         }
-        #expect(try samples("--limit 2") == "ad")
-        #expect(try samples("--skip 2") == "bce")
-        #expect(try samples("--skip 2 --limit 2") == "be")
+        let (first, rest) = try (samples("--limit 2"), samples("--skip 2"))
+        #expect(first.count == 2)
+        #expect(String((first + rest).sorted()) == "abcde")
+        #expect(try String((first + samples("--skip 2 --limit 2")).sorted()) == samples("--limit 4"))
         let rejected = try project.run(words("score videos --metrics flicker --skip 5"), status: 64)
         #expect(rejected.errors.contains("fewer than the 5 samples"))
     }

@@ -188,7 +188,12 @@ struct OldStoreTests {
             ("6d212d4", "0.1.0"), ("39c53d8", "0.2.0 (39c53d866e)"),
         ])
     func merging(folder: String, version: String) throws {
-        _ = try tool(["merge", "plan.yaml", "\(folder)/s1", "\(folder)/s2", "--out", "merged"])
+        // The limit in `plan.yaml` selects other samples than these shards have, so their recorded plan is used.
+        let shards = ["s1", "s2"].map { workspace.path("\(folder)/\($0)") }
+        let plans = try Store(path: shards[0] + "/store.sqlite", access: .readOnly).runs()
+            .map { try $0.decodedPlan() }
+        try ShardMerge(plans, planFile: "plan.yaml", folders: shards)
+            .join(into: SweepFolder(workspace.path("merged"))).close()
         let store = try Store(path: workspace.path("merged/store.sqlite"), access: .readOnly)
         let codes = "SELECT DISTINCT code FROM score LEFT JOIN engine ON engine.id = score.engine"
         #expect(try store.rows(codes) == ["\"\(version)\""])
@@ -202,7 +207,8 @@ struct OldStoreTests {
         let parts = try values("\(folder)/s1") + values("\(folder)/s2")
         #expect(try values("merged").sorted() == Set(parts).sorted())
         guard folder == "39c53d8" else { return }
-        let (before, after) = (try rows("\(folder)/merged/scores.csv"), try rows("merged/demo/scores.csv"))
+        _ = try tool(["report", "merged", "--out", "again"])
+        let (before, after) = (try rows("\(folder)/merged/scores.csv"), try rows("again/scores.csv"))
         #expect(before.map { $0["value"] } == after.map { $0["value"] })
     }
 
@@ -235,12 +241,15 @@ struct OldStoreTests {
                 expected.append((String(line), []))
             }
         }
+        let shards = ["s1", "s2"]
+        for (index, shard) in shards.enumerated() {
+            _ = try tool(["sweep", "plan.yaml", "--shard", "\(index + 1)/2", "--out", shard])
+        }
         for (command, keys) in expected {
             let found = try self.keys(tool(command.split(separator: " ").map(String.init)).output)
             #expect(keys.subtracting(found).isEmpty, "\(command)")
         }
         // Version 0.1.0 printed the whole report.
-        let shards = ["39c53d8/s1", "39c53d8/s2"]
         let whole = try tool(["merge", "plan.yaml"] + shards + ["--out", "again", "--json", "--per-video"])
             .output
         let printed = try keys(whole)

@@ -1,4 +1,5 @@
 import Foundation
+import Harness
 import Media
 import Statistics
 import TestSupport
@@ -81,10 +82,10 @@ struct RouteDraw: CustomStringConvertible {
     var description: String { "draw \(seed)" }
     var rate: Int { rateSource == .file ? 8 : 12 }
 
-    /// The first sample of each category, then the second, and so on.
+    /// Which samples are drawn is arbitrary, so this alone is taken from the product.
     var selected: [Scene] {
-        let categories = ["Food", "Sports"].map { category in scenes.filter { $0.category == category } }
-        let order = scenes.indices.flatMap { round in categories.compactMap { $0.dropFirst(round).first } }
+        let ids = SampleOrder.of(scenes.map { Sample(id: $0.id, category: $0.category) }, seed: 0)
+        let order = ids.compactMap { id in scenes.first { $0.id == id } }
         return Array(order.dropFirst(skip ?? 0).prefix(limit ?? order.count))
     }
 

@@ -44,7 +44,7 @@ struct SharedOptionTests {
         "{suites: [A], systems: [m, {system: still, options: {fps: 4, frames: 2, width: 16, height: 16}}]}",
     ])
     func aFolderInAPlanGetsItsFrameRate(plan: String) throws {
-        try script.project.put("m/0.npy", 0, frames: 12)
+        for number in 0..<3 { try script.project.put("m/\(number).npy", number, frames: 12) }
         try script.project.write(plan, to: "plan.yaml")
         let options = "--metrics dynamic_degree@flow --weights demo --limit 1"
         func flow(in folder: String) throws -> [Double] {

@@ -138,7 +138,7 @@ import Testing
         #expect(result.errors.contains(reason), "\(result.errors)")
         let scored = try Store(path: workspace.path("\(how)/store.sqlite"), access: .readOnly)
             .rows("SELECT sample FROM scores_long WHERE value NOTNULL ORDER BY sample")
-        #expect(scored == [#""v1""#, #""v3""#])
+        #expect(scored == [#""v15""#, #""v29""#])
         let log = workspace.path("\(how)/logs/Copier.log")
         if how == "crash" { #expect(try String(contentsOfFile: log, encoding: .utf8).contains("no memory")) }
         // The next run tries again.

@@ -15,6 +15,12 @@ import Testing
         }
     }
 
+    @Test func aCategoryInTheNameOfASampleChangesNothing() {
+        let inFolders = samples.map { Sample(id: "\($0.category)/\($0.id)", category: $0.category) }
+        let names = SampleOrder.of(inFolders, seed: 0).map { String($0.split(separator: "/")[1]) }
+        #expect(names == SampleOrder.of(samples, seed: 0))
+    }
+
     @Test func theOrderDependsOnTheSeedAlone() {
         #expect(SampleOrder.of(samples, seed: 3) == SampleOrder.of(samples.reversed(), seed: 3))
         #expect(SampleOrder.of(samples, seed: 3) != SampleOrder.of(samples, seed: 4))

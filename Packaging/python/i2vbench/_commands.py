@@ -114,7 +114,7 @@ def run(
         suite: an id of ``i2vbench list suites``, such as ``"i2v-bench"`` or ``"demo"``.
         data: the data set's folder, or your manifest for ``"folder"``.
         generator: an id of ``i2vbench list generators``.
-        limit: most samples, spread over the categories.
+        limit: most samples; a random choice in which the categories keep their proportions.
         skip: leaves out the samples that a ``limit`` of this number selects.
         options: other options of ``i2vbench run``, such as ``{"steps": 25, "ablate": True}``.
 

@@ -1,6 +1,6 @@
 import Hashing
 
-/// The order in which a run with a stopping rule takes its samples.
+/// The order in which `--limit`, `--skip` and a stopping rule take the samples.
 package enum SampleOrder {
     /// A random order in which every prefix has the categories in the proportions of the whole set. Equal turns would
     /// favour small categories, and early means would estimate something else than the mean of the set.
@@ -10,7 +10,10 @@ package enum SampleOrder {
         func draw(_ name: String) -> UInt64 { SampleSeed.derive(planSeed: seed, sampleID: name) }
         let places = Dictionary(grouping: samples, by: \.category).flatMap { category, members in
             let offset = Double(draw("category order/\(category)") >> 11) * 0x1p-53
-            let shuffled = members.map { (id: $0.id, key: draw("sample order/\($0.id)")) }
+            // A sample is `cats/tom` in a folder and `tom` in a manifest, and must have the same place in both.
+            let shuffled =
+                members
+                .map { (id: $0.id, key: draw("sample order/\($0.id.trimmingPrefix(category + "/"))")) }
                 .sorted { ($0.key, $0.id) < ($1.key, $1.id) }
             return shuffled.enumerated().map { rank, sample in
                 (id: sample.id, place: (Double(rank) + offset) / Double(members.count))

@@ -82,8 +82,17 @@ struct ReleasedStoreTests {
         "The half-finished shard generates only what it lacks, also from a backup", arguments: [false, true])
     func shard(isBackup: Bool) throws {
         let folders = isBackup ? ["--out", "new", "--save-to", "s2"] : ["--out", "s2"]
-        let result = try run(["sweep", "plan.yaml", "--shard", "2/2", "--verbose"] + folders)
-        #expect(result.output.hasPrefix("shard 2/2: 6 of 6 videos, 12 of 12 scores"))
-        #expect(result.errors.contains("4 videos generated"), "\(result.errors)")
+        if isBackup {
+            // The project has moved, so only local results show that the backup is of this plan.
+            try FileManager.default.createDirectory(
+                atPath: project + "/new", withIntermediateDirectories: true)
+            try FileManager.default.copyItem(
+                atPath: project + "/s2/store.sqlite", toPath: project + "/new/store.sqlite")
+        }
+        // This leaves the shard one sample, of whose three videos one is finished.
+        let samples = ["--categories", "balls,vehicles", "--skip", "6", "--limit", "2"]
+        let result = try run(["sweep", "plan.yaml", "--shard", "2/2", "--verbose"] + samples + folders)
+        #expect(result.output.hasPrefix("shard 2/2: 3 of 3 videos, 6 of 6 scores"))
+        #expect(result.errors.contains("2 videos generated"), "\(result.errors)")
     }
 }

@@ -110,7 +110,7 @@ extension PlanResolver {
         }
         var places: [Place] = suite.samples.enumerated().map { ($0, $1) }
         places.removeAll { !used.contains($0.sample.category) }
-        let all = places.map(\.sample)
+        let total = places.count
         let skip = configuration.skip ?? 0
         guard places.isEmpty || skip < places.count else {
             throw RunnerError.option(
@@ -119,7 +119,7 @@ extension PlanResolver {
                 found: "\(skip)", advice: "No sample is left; add new ones to confirm a result.")
         }
         if configuration.limit != nil || skip > 0 {
-            places = Self.spread(places, skip: skip, limit: configuration.limit ?? places.count)
+            places = Self.part(of: places, skip: skip, limit: configuration.limit ?? places.count)
         }
         guard !places.isEmpty else {
             throw RunnerError.noSamples(
@@ -127,32 +127,15 @@ extension PlanResolver {
                 found: "\(CountText.text(suite.samples.count, "sample")) before --limit and --categories",
                 categories: names)
         }
-        return SampleSelection(
-            metrics: metrics, places: places, subset: Self.subset(places.map(\.sample), of: all))
+        let subset = ScoreFact.Kind.subset(samples: places.count, total: total)
+        return SampleSelection(metrics: metrics, places: places, subset: places.count < total ? subset : nil)
     }
 
-    private static func subset(_ chosen: [Sample], of all: [Sample]) -> ScoreFact.Kind? {
-        guard chosen.count < all.count else { return nil }
-        let counts = Dictionary(grouping: chosen, by: \.category).mapValues(\.count)
-        let changesOfShares = all.grouped(by: \.category).map { members in
-            let share = Double(counts[members[0].category] ?? 0) / Double(chosen.count)
-            return abs(share - Double(members.count) / Double(all.count))
-        }
-        // Rounding to whole samples moves a little weight between the categories anyway.
-        let movedWeight = changesOfShares.reduce(0, +) / 2
-        return .subset(
-            samples: chosen.count, total: all.count,
-            changesMix: changesOfShares.count > 1 ? movedWeight > 0.05 : nil)
-    }
-
-    /// Takes one sample of every category, then a second of every category and so on, in the suite's order.
-    private static func spread(_ places: [Place], skip: Int, limit: Int) -> [Place] {
-        var taken: [String: Int] = [:]
-        let ranked = places.map { place -> (round: Int, place: Place) in
-            taken[place.sample.category, default: 0] += 1
-            return (taken[place.sample.category] ?? 0, place)
-        }
-        return ranked.sorted { ($0.round, $0.place.position) < ($1.round, $1.place.position) }
-            .dropFirst(skip).prefix(limit).map(\.place).sorted { $0.position < $1.position }
+    /// A random part with the categories in the proportions of the whole, listed in the test set's order.
+    private static func part(of places: [Place], skip: Int, limit: Int) -> [Place] {
+        // The plan's seeds must not choose the samples, or `--skip` would overlap a `--limit` with other seeds.
+        let order = SampleOrder.of(places.map(\.sample), seed: 0)
+        let chosen = Set(order.dropFirst(skip).prefix(limit))
+        return places.filter { chosen.contains($0.sample.id) }
     }
 }
