@@ -71,7 +71,7 @@ struct ClipCaveatTests {
             after: "score perfect --reference others --limit 2 --metrics fid --weights demo")
         #expect(found.contains(.found(.separateReferences(videos: 3))))
         #expect(found.contains(.found(.otherReferenceSize(isOtherShape: true))))
-        #expect(found.contains(.found(.subset(samples: 2, total: 3, changesMix: true))))
+        #expect(found.contains(.found(.subset(samples: 2, total: 3))))
     }
 
     @Test func clipsOfDifferentTimesGetNoVerdict() throws {

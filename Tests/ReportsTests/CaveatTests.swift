@@ -125,7 +125,7 @@ struct CaveatTests {
                 content.scores[index].status = .failed
             }
         case .wrongStart: content.add([.fact(ScoreFact(.wrongStart, variants: [faulty]))])
-        case .subset: content.add([.fact(ScoreFact(.subset(samples: 12, total: 80, changesMix: true)))])
+        case .subset: content.add([.fact(ScoreFact(.subset(samples: 12, total: 80)))])
         case .condition:
             content.add([
                 .routine("array read as T×H×W×C"), .changing(nil, of: [faulty], "transparency was ignored"),

@@ -74,7 +74,7 @@ struct FindingWordsTests {
 
     @Test func aTrialSaysSoInItsFirstLine() throws {
         var content = PlantedScores.content(samples: 4)
-        content.add([.fact(ScoreFact(.subset(samples: 4, total: 15, changesMix: nil)))])
+        content.add([.fact(ScoreFact(.subset(samples: 4, total: 15)))])
         #expect(try WrittenPage(content).lines[2].contains("4 of 15 samples"))
     }
 }

@@ -128,8 +128,8 @@ package struct FirstPage {
 
     /// Whether the page has a caveat among its first lines, or in the title of a metric.
     static func isStatedElsewhere(_ caveat: Caveat) -> Bool {
-        // The number of samples leads the page. Only a changed mix of categories needs further words.
-        if case .found(.subset(_, _, let changesMix)) = caveat.kind { return changesMix != true }
+        // The number of samples leads the page.
+        if case .found(.subset) = caveat.kind { return true }
         return caveat.invalidates || caveat.isAboutStandIn || caveat.kind == .noise
     }
 

@@ -8,13 +8,8 @@ extension ScoreFact.Kind {
         func number(_ value: Double) -> String { String(format: "%.4g", value) }
         switch self {
         case .alteredDataset: return "this is an incomplete or altered copy of the dataset"
-        case .subset(let samples, let total, let changesMix):
-            let count =
-                "only \(samples) of \(CountText.text(total, "sample")) \(samples == 1 ? "is" : "are") used"
-            guard let changesMix else { return count }
-            return changesMix
-                ? "\(count), and their mix of categories differs from the test set's"
-                : "\(count), with the test set's mix of categories"
+        case .subset(let samples, let total):
+            return "only \(samples) of \(CountText.text(total, "sample")) \(samples == 1 ? "is" : "are") used"
         case .condition(let text): return owners.isEmpty ? text : "\(text) (videos\(owners))"
         case .toyNetworks:
             return

@@ -4,8 +4,8 @@ package struct ScoreFact: Sendable, Hashable, Codable {
     package enum Kind: Sendable, Hashable, Codable {
         // The samples.
         case alteredDataset
-        /// `--limit` or `--skip` chose them. `changesMix` is nil for a single category.
-        case subset(samples: Int, total: Int, changesMix: Bool?)
+        /// `--limit` or `--skip` chose them.
+        case subset(samples: Int, total: Int)
 
         /// Any other condition, in a few words without a capital or a full stop.
         case condition(String)

@@ -147,7 +147,7 @@ extension ReportContent {
     /// The number of samples in the whole test set, if `--limit` or `--skip` has chosen some of them.
     package var samplesBeforeLimit: Int? {
         for fact in facts {
-            if case .subset(let samples, let total, _) = fact.kind, samples == suite.samples { return total }
+            if case .subset(let samples, let total) = fact.kind, samples == suite.samples { return total }
         }
         return nil
     }
