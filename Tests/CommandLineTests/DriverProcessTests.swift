@@ -92,14 +92,12 @@ struct DriverProcessTests {
         #expect(firstStep.hasSuffix(" left"))
     }
 
-    @Test("Videos that are too short for a metric are announced")
+    @Test("Videos that are too short for a named metric are not generated")
     func shortVideos() throws {
         let result = try run([
             "run", "demo", "--limit", "2", "--frames", "8", "--metrics", "fvd,flicker", "--dry-run",
         ])
-        #expect(
-            result.output.contains("will fail: the videos have 8 frames, and at least 16 are needed"),
-            "\(result.errors)")
+        #expect(result.status == 64 && result.errors.contains("at least 16"), "\(result.errors)")
     }
 
     @Test("A sweep downloads the weights that it lacks, unless it is offline")

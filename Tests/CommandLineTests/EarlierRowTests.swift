@@ -265,10 +265,8 @@ struct EarlierRowTests {
 
     @Test func aRowOfFewPromptsStaysAndBringsThem() throws {
         let first = try #require(try score(mine + prompts("b.mp4,a ball"), "clipsim")["clipsim"])
-        #expect(try score(mine, "temporal_flickering,overall_consistency")["clipsim"] == first)
+        #expect(try score(mine, "temporal_flickering")["clipsim"] == first)
         #expect(try status().gallery.items.map(\.prompt) == [nil, "a ball", nil])
-        let skipped = try status().report.content.scores.filter { $0.metric == "overall_consistency" }
-        #expect(skipped.map(\.cause) == Array(repeating: .lacks(.prompt), count: 3))
     }
 
     @Test func aReportHasOneReferenceAndOnePromptForEachSample() throws {

@@ -63,7 +63,6 @@ struct HistoryTests {
         #expect(try project.text("out/details.md").contains("carried over from run 1"))
         #expect(
             try project.evaluate(["score", "A", "--images", "none"], Self.flicker).metrics == [Self.flicker])
-        #expect(try project.evaluate(["score", "A"], "isim_average").values("isim_average") == [:])
 
         try project.write(Project.judge.replacing("OFFSET = 0", with: "OFFSET = 1"), to: "judge.py")
         try project.put("images/a.png", 99)

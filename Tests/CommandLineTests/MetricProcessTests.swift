@@ -18,15 +18,14 @@ struct MetricProcessTests {
             "score", SharedParity.path("data/consisti2v_samples"), "--weights", "demo", "--verbose",
             "--metrics",
             "temporal_flickering,temporal_flickering@static,motion_smoothness,dynamic_degree,dynamic_degree@flow,"
-                + "background_consistency,subject_consistency,object_consistency,scene_consistency@vbench,"
-                + "scene_consistency@corrected,overall_consistency,i2v_subject,clipsim,isim",
+                + "background_consistency,subject_consistency,overall_consistency,i2v_subject,clipsim,isim",
             "--out", workspace.path("out"),
         ]
         let first = try Tool.run(arguments)
         #expect(first.status == 0, "\(first.errors)")
         // A clip of 16 frames at 8 a second: 7 interpolations; 15 pairs and the two ends; 16 frames in two sizes,
-        // the input image and the prompt; 16 frames in two sizes and the image; a clip and its prompt. Three metrics
-        // of every clip lack a prompt. Eight clips move so much that their ends are not compared.
+        // the input image and the prompt; 16 frames in two sizes and the image; a clip and its prompt.
+        // Eight clips move so much that their ends are not compared.
         #expect(
             first.errors.contains(
                 "12 decoded, 156 scores; network inputs processed: amt_s 84, clip_vit_b32 408, dino_vitb16 396, "
@@ -151,8 +150,7 @@ struct MetricProcessTests {
         let shown = try Tool.run(["stats", "show", file])
         #expect(shown.output.contains("fid@inception-2015") && shown.output.contains("64 vectors"))
         let score = [
-            "score", workspace.path("made"), "--verbose", "--metrics", "fvd,fid,kid@inception-2015",
-            "--reference",
+            "score", workspace.path("made"), "--verbose", "--metrics", "fvd,fid", "--reference",
         ]
         let videos = try Tool.run(
             score + [workspace.path("real"), "--weights", "demo", "--out", workspace.path("videos")])
@@ -167,7 +165,11 @@ struct MetricProcessTests {
             #expect(line(videos, id) != nil && line(videos, id) == line(kept, id), "\(id)")
         }
         #expect(videos.output.contains("short") && videos.output.contains("at least 16 frames"))
-        #expect(kept.output.contains("kid@inception-2015 was skipped"))
+        let kernel = try Tool.run([
+            "score", workspace.path("made"), "--metrics", "kid@inception-2015", "--reference", file,
+            "--weights", "demo", "--out", workspace.path("kernel"),
+        ])
+        #expect(kernel.status == 64, "KID needs the videos themselves")
         let other = try Tool.run(
             score + [file, "--weights", "synthetic:salt", "--limit", "2", "--out", workspace.path("other")])
         #expect(other.status == 2 && other.output.contains("weights"), "\(other.output)")

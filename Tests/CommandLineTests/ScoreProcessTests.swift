@@ -65,7 +65,7 @@ struct ScoreProcessTests {
     @Test("Without any metric that can be computed the status says so")
     func nothing() throws {
         let clip = try workspace.clip("clip.mp4")
-        #expect(try score([clip, "--metrics", "clipsim"]).status == 69)
+        #expect(try score([clip, "--metrics", "subject_consistency"]).status == 69)
     }
 
     @Test("Videos that cannot be read are named, the others are scored", .withReports)
@@ -264,18 +264,17 @@ struct ScoreProcessTests {
         #expect(lines.contains { $0.hasPrefix("CLIPSIM") && $0.contains("‡") })
     }
 
-    @Test("Why a metric was skipped is told as long as it is so")
+    @Test("Why a metric cannot be computed is told as long as it is so")
     func skipped() throws {
         let clip = try workspace.clip("a.mp4")
         let prompts = workspace.path("list.csv")
         try Data("video,prompt\na.mp4,caf".utf8 + [0xE9, 0x0A]).write(to: URL(fileURLWithPath: prompts))
         let metrics = ["--metrics", "temporal_flickering,clipsim", "--weights", "demo"]
-        _ = try score([clip, "--prompts", prompts] + metrics)
+        let first = try score([clip, "--prompts", prompts] + metrics)
+        #expect(first.status != 0 && first.errors.contains("list.csv"), "\(first.errors)")
         let next = try score([clip] + metrics)
-        #expect(next.status == 0 && next.output.contains("clipsim was skipped"))
-        #expect(next.output.contains("no prompt; add prompts") && !next.output.contains("list.csv"))
-        let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
-        #expect(try store.rows("SELECT metric FROM score") == ["\"temporal_flickering\""])
+        #expect(next.status == 64)
+        #expect(next.errors.contains("no prompt; add prompts") && !next.errors.contains("list.csv"))
     }
 
     @Test(
@@ -289,9 +288,10 @@ struct ScoreProcessTests {
             for name in names {
                 _ = try workspace.clip("\(system)/\(name).mp4", start: 10 * (Int(name) ?? 0) + names.count)
             }
+            let metrics = system == "mine" ? "temporal_flickering,clipsim" : "temporal_flickering"
             let run = try Tool.run(
                 [
-                    "score", workspace.path(system), "--metrics", "temporal_flickering,clipsim", "--weights",
+                    "score", workspace.path(system), "--metrics", metrics, "--weights",
                     "demo", "--out", workspace.path("run-" + system),
                 ] + (system == "mine" ? ["--prompts", workspace.path("given.txt")] : []))
             #expect(run.status == 0)
@@ -304,7 +304,7 @@ struct ScoreProcessTests {
         #expect(text.contains("matched by file name, ignoring letter case, punctuation and leading zeros"))
         #expect(text.contains("theirs has no video for this sample"))
         // What one run skipped is no failure because another had prompts.
-        #expect(text.contains("no prompt") && text.contains("Nothing failed."))
+        #expect(text.contains("Nothing failed."))
         // Each number leads to the run that knows it, under the name it has there.
         let page = try String(contentsOfFile: workspace.path("both/report.html"), encoding: .utf8)
         for cell in [

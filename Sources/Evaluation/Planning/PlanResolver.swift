@@ -158,6 +158,7 @@ public struct PlanResolver: Sendable {
         resolved.matchPairs = clips.matchPairs
         resolved.findImageWindows = clips.findImageWindows
         resolved.areMetricsChosen = configuration.metrics != nil
+        if outline == nil { resolved.namedMetrics = sources.selection.namedMetrics }
         resolved.excludesImages = sources.excludesImages
 
         plan.inputs.programs = resolved.plannedPrograms

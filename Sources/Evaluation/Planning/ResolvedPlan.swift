@@ -203,6 +203,8 @@ public struct ResolvedPlan: Sendable {
     package var settingWarnings: [String] = []
     /// Whether the user chose the metrics, instead of taking the suite's.
     package var areMetricsChosen = false
+    /// Empty while a dataset is missing, because its samples are unknown.
+    var namedMetrics: [NamedMetric] = []
     /// Set if no real video is long enough for the reference clips of some variant. It says so, with advice if there is any.
     var referenceObstacle: String?
     /// Whether some of them are too short, which a warning says before the first video.

@@ -228,7 +228,8 @@ public struct SweepEvaluation: Sendable {
             names: entries.map(\.name), runs: results.reports, outcomes: results.outcomes, folder: home,
             paperTables: tables?.markdown, experiment: results.experiment,
             reportsBySuite: results.reportsBySuite,
-            hasWholePaper: try refreshPaper(results, of: driver, observer))
+            hasWholePaper: try refreshPaper(results, of: driver, observer),
+            lacksNamedMetric: results.lacksNamedMetric)
     }
 
     /// Returns false if a table or a figure could not be made.
@@ -265,6 +266,8 @@ public struct SweepReport: Sendable {
     let reportsBySuite: [String: Report]
     /// False if a table or a figure of the plan's paper could not be made.
     let hasWholePaper: Bool
+    /// Whether some test set cannot have a metric that the user has named.
+    let lacksNamedMetric: Bool
 
     /// The first page for all suites; nil after an interruption, and for a shard.
     package var page: FirstPage? {
@@ -280,7 +283,8 @@ public struct SweepReport: Sendable {
         let codes = Set(outcomes.map(\.exitCode))
         if codes.contains(130) { return 130 }
         let code = codes.count == 1 ? codes.first ?? 0 : 2
-        return code == 0 && !hasWholePaper ? 2 : code
+        let isIncomplete = !hasWholePaper || lacksNamedMetric
+        return code == 0 && isIncomplete ? 2 : code
     }
 }
 

@@ -29,12 +29,14 @@ extension EvaluationDriver {
         let resolver = context.resolver(mayWrite: part != .joined)
         guard !context.isOffline, part != .joined else {
             let plans = try requests.map { try $0.resolve($0.configuration, resolver) }
+            try checkNamedMetrics(in: plans)
             if part != .joined { for plan in plans { try checkEncoder(for: plan) } }
             return plans
         }
         try NeededWeights(promptsOf: requests.map(\.configuration), locator: context.locator)
             .download(settings: context.downloads, observer: observer, interruption: interruption)
         let drafts = try requests.map { try draft($0, resolver) }
+        try checkNamedMetrics(in: drafts.map(\.resolved))
         for draft in drafts { try checkEncoder(for: draft.resolved) }
         let downloads = NeededWeights(joining: drafts.map(\.downloads), locator: context.locator)
         if !downloads.isEmpty, mayDownload {
@@ -48,6 +50,13 @@ extension EvaluationDriver {
             let isFinal = !draft.hasStandInGenerator && !draft.downloads.hasArrivals
             return isFinal ? draft.resolved : try request.resolve(request.configuration, resolver)
         }
+    }
+
+    /// A metric is an error only if no test set can have it, so a command that selects some of them cannot tell. A recorded
+    /// experiment is repeated as it was.
+    func checkNamedMetrics(in plans: [ResolvedPlan]) throws {
+        guard plans.count >= sweep?.suites.count ?? 1, context.originalStore == nil else { return }
+        try plans.requireNamedMetrics()
     }
 
     private var mayDownload: Bool {

@@ -14,7 +14,8 @@ import Tensor
 /// What `--dry-run` says of one plan.
 package struct PlanPreview: Sendable {
     /// Where weights or a dataset are missing, stand-ins take their place.
-    package var plan: RunPlan
+    package var plan: RunPlan { resolved.plan }
+    var resolved: ResolvedPlan
     /// Includes the work that missing weights will do once they are downloaded.
     package var estimate: PlanEstimate
     /// Videos of this plan that an earlier plan of the same command generates.
@@ -44,6 +45,7 @@ extension EvaluationDriver {
         return try withStoreForReading { store in
             var earlier = PlannedVideos()
             let previews = try requests.map { try preview($0, store, after: &earlier) }
+            try checkNamedMetrics(in: previews.map(\.resolved))
             try checkModelNames(in: previews.map(\.plan))
             try checkNames?(NameCatalog(previews.map { .init($0.plan, $0.samples, knowsSamples: false) }))
             return previews
@@ -90,7 +92,7 @@ extension EvaluationDriver {
         try earlier.add(complete)
         let stored = try store?.units(of: complete.request(RunEnvironment())) ?? []
         return PlanPreview(
-            plan: draft.resolved.plan,
+            resolved: draft.resolved,
             estimate: try estimate(
                 complete, request, store, shared: shared, spareFolders: context.spareFolders),
             sharedVideos: sharedVideos, downloads: draft.downloads,

@@ -41,6 +41,8 @@ package struct EvaluationDriver: Sendable {
         package var reportsBySuite: [String: Report] = [:]
         /// All suites of the results folder; nil unless the run is a sweep.
         package var experiment: ExperimentResults?
+        /// Whether some test set cannot have a metric that the user has named.
+        package var lacksNamedMetric = false
 
         package var interrupted: RunOutcome? { outcomes.first(where: \.isInterrupted) }
     }
@@ -231,6 +233,7 @@ package struct EvaluationDriver: Sendable {
             }
             let outcome = try runner.run()
             results.outcomes.append(outcome)
+            if !plan.impossibleMetrics.isEmpty { results.lacksNamedMetric = true }
             if outcome.isInterrupted { return results }
             if !part.isShard {
                 results.reports.append(try report(outcome, of: assigned, runner, store, files, observer))

@@ -54,10 +54,10 @@ extension PlanResolver {
             let run = try? store.runsByRequest().first, let plan = try? store.run(run).decodedPlan(),
             var command = ShellWords(parsing: plan.command)
         else { return nil }
+        let leftOut = plan.findings.defaultMetrics?.leftOut ?? []
+        let computed = plan.metrics.filter { $0.program == nil && !leftOut.contains($0.id) }.map(\.id)
         command.set(
-            "--metrics",
-            to: (plan.metrics.filter { $0.program == nil }.map(\.id) + (configuration.metrics ?? []))
-                .uniqued().joined(separator: ","))
+            "--metrics", to: (computed + (configuration.metrics ?? [])).uniqued().joined(separator: ","))
         let isElsewhere = plan.directory.map { $0.standardizedPath != ".".standardizedPath } ?? false
         command.set("--out", to: isElsewhere ? folder.standardizedPath : folder)
         let place = isElsewhere ? " in \(plan.directory ?? "")" : ""

@@ -12,6 +12,8 @@ struct SampleSelection {
     var stopping: StoppingPlanner?
     /// nil unless `--limit` or `--skip` leaves samples out.
     var subset: ScoreFact.Kind?
+    /// The metrics that the user has asked for by their own names, and not as members of a group.
+    var namedMetrics: [NamedMetric] = []
 
     var samples: [Sample] { places.map(\.sample) }
 
@@ -31,6 +33,11 @@ extension PlanResolver {
         let ofImages = configuration.metrics == nil ? suite.definition.imageMetrics ?? [] : []
         let all = try metrics(usual + ofImages, timeLimit: configuration.timeLimit)
         var chosen = try select(configuration, from: suite, for: all)
+        let names = (configuration.metrics ?? []).filter { !MetricRegistry.isGroup($0) }
+        chosen.namedMetrics = try names.map { name in
+            let found = try metrics([name], timeLimit: configuration.timeLimit)
+            return NamedMetric(name: name, ids: found.map(\.descriptor.id))
+        }
         if let skip = configuration.skip, skip > 0 {
             chosen.notes.append(.routine("--skip leaves out the samples that --limit \(skip) selects"))
         }

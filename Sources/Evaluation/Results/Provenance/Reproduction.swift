@@ -139,7 +139,10 @@ package struct Reproduction: Sendable {
         if name == "import-scores" { return command.words + operands }
         // Where a run has stopped depends on all its models, and on the metrics that it waited for.
         if let metrics {
-            let ids = (metrics + (plan.hashed.stopping?.metrics ?? [])).uniqued()
+            // Naming a default metric that no sample can have would be an error.
+            let leftOut = plan.findings.defaultMetrics?.leftOut ?? []
+            let computed = metrics.filter { !leftOut.contains($0) }
+            let ids = (computed + (plan.hashed.stopping?.metrics ?? [])).uniqued()
             let names = ids.map { id in plan.metrics.first { $0.id == id }?.program ?? id }
             command.set("--metrics", to: names.joined(separator: ","))
         }

@@ -1,0 +1,96 @@
+import Analysis
+import Benchmarks
+import Metrics
+
+/// A name in `--metrics` that is no group. One such as `fvd` stands for several forms of a metric.
+struct NamedMetric: Sendable {
+    var name: String
+    var ids: [String]
+}
+
+/// A metric that the user has named, and that no sample of a test set can have.
+package struct ImpossibleMetric: Sendable {
+    /// As the user wrote it.
+    package var name: String
+    /// What is missing, with the option that supplies it if there is one.
+    var reason: String
+
+    var error: RunnerError {
+        .option(
+            "--metrics", expected: "metrics that the samples can be scored with", found: name,
+            advice:
+                "No sample can have it: \(reason.withoutFullStop). Supply what it needs, or remove the metric."
+        )
+    }
+}
+
+extension [ResolvedPlan] {
+    /// - Throws: `RunnerError.option` for a metric that none of the test sets which name it can have.
+    package func requireNamedMetrics() throws {
+        let possible = flatMap { plan in
+            plan.namedMetrics.map(\.name).filter { name in
+                !plan.impossibleMetrics.contains { $0.name == name }
+            }
+        }
+        if let impossible = flatMap(\.impossibleMetrics).first(where: { !possible.contains($0.name) }) {
+            throw impossible.error
+        }
+    }
+}
+
+extension ResolvedPlan {
+    package var impossibleMetrics: [ImpossibleMetric] {
+        namedMetrics.compactMap { named in
+            // A stopping rule may have replaced a metric, and then says so itself.
+            let columns = plan.metrics.filter { named.ids.contains($0.id) }
+            let reasons = columns.compactMap(obstacleForAllSamples)
+            guard reasons.count == columns.count, let reason = reasons.first else { return nil }
+            return ImpossibleMetric(name: named.name, reason: reason)
+        }
+    }
+
+    /// Why a distribution metric has nothing to compare with; nil for other metrics.
+    func missingReference(of metric: MetricInfo) -> Reason? {
+        guard metric.neededInputs.contains(.referenceSet) else { return nil }
+        switch reference {
+        case .none: return .lacks(.referenceSet)
+        case .statistics:
+            return (try? MetricRegistry.metric(metric.id)) is any FrechetMetric
+                ? nil : .plain(.onlyStatistics)
+        case .system, .videos: return nil
+        }
+    }
+
+    private func obstacleForAllSamples(to metric: MetricInfo) -> String? {
+        if let reason = missingReference(of: metric) { return reason.description }
+        var first: Reason?
+        for member in members {
+            guard let lack = plan.lack(of: metric, on: member) else {
+                return shortcomingOfAllVideos(for: metric)
+            }
+            first = first ?? lack
+        }
+        return suite.finished == nil ? first?.descriptionForTestSet : first?.description
+    }
+
+    /// Only videos that are still to be generated have a length and size that is known for all of them.
+    private func shortcomingOfAllVideos(for column: MetricInfo) -> String? {
+        guard let metric = try? MetricRegistry.metric(column.id) else { return nil }
+        let models = sources.filter { $0.system.kind != .reference }
+        let sizes = models.compactMap(\.size)
+        guard sizes.count == models.count, let longest = sizes.map(\.frames).max(),
+            let largest = sizes.map({ min($0.width, $0.height) }).max()
+        else { return nil }
+
+        let demands = metric.demands(framesPerSecond: plan.suite.settings.framesPerSecond)
+        if longest < demands.frames {
+            return
+                "the videos will have \(CountText.text(longest, "frame")), and at least \(demands.frames) are needed"
+        }
+        if column.weights != .demo, largest < demands.side {
+            return
+                "the shorter side of the frames will have \(largest) pixels, and at least \(demands.side) are needed"
+        }
+        return nil
+    }
+}
