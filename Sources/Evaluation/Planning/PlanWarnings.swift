@@ -92,7 +92,7 @@ package struct PlanWarnings {
     }
 
     private func missingInputs(of metric: MetricInfo) -> [Problem] {
-        if let reason = missingReference(of: metric) {
+        if let reason = resolved.missingReference(of: metric) {
             return [Problem(metric: metric.id, text: "will be skipped: \(reason)", topic: .skip(reason))]
         }
         let samples = samples(meantFor: metric)
@@ -113,21 +113,11 @@ package struct PlanWarnings {
         resolved.members.filter { plan.suite.omits?[$0.category]?.contains(metric.id) != true }
     }
 
-    private func missingReference(of metric: MetricInfo) -> Reason? {
-        guard metric.neededInputs.contains(.referenceSet) else { return nil }
-        switch resolved.reference {
-        case .none: return .lacks(.referenceSet)
-        case .statistics:
-            return (try? MetricRegistry.metric(metric.id)) is any FrechetMetric
-                ? nil : .plain(.onlyStatistics)
-        case .system, .videos: return nil
-        }
-    }
-
     /// Generated videos that will be too short, too small or too few. Finished videos may differ from each other, and are told
     /// one by one.
     private func shortcomings(of column: MetricInfo) -> [Problem] {
-        guard missingReference(of: column) == nil, let metric = try? MetricRegistry.metric(column.id) else {
+        guard resolved.missingReference(of: column) == nil, let metric = try? MetricRegistry.metric(column.id)
+        else {
             return []
         }
         let demands = metric.demands(framesPerSecond: plan.suite.settings.framesPerSecond)

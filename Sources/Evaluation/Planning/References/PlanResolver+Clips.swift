@@ -53,7 +53,6 @@ extension PlanResolver {
 
         var reference = reference(sources, variants.systems)
         if let own { reference.take(own.files, of: sources.samples) }
-        try reference.require(for: sources.selection.metrics)
         let suite = sources.suite
         let samples = sources.samples
         let findImageWindows = { @Sendable [frames, systems = variants.systems] in

@@ -45,16 +45,6 @@ extension PlanResolver {
             }
             source = .videos(expected)
         }
-
-        /// Without real videos, a run of nothing but metrics that need them would be in vain.
-        func require(for metrics: [any Metric]) throws {
-            guard case .none = source, let first = metrics.first,
-                metrics.allSatisfy({ $0.descriptor.inputs.contains(.referenceSet) })
-            else { return }
-            throw RunnerError.option(
-                "--reference", expected: "real videos to compare with, for \(first.descriptor.id)",
-                found: "none", advice: "Add --reference FOLDER.")
-        }
     }
 
     /// What sets are compared with: what was asked for, else the real clips of the suite.
