@@ -16,9 +16,9 @@ struct SmallModelSweepTests {
             return try store.runsByRequest().map { try store.run($0).decodedPlan() }
         }
 
-        try project.run(sweep + ["--weights", "small"])
+        try project.run(sweep + ["--weights", "small,demo"])
         let plan = try #require(try runs().first)
-        #expect(plan.weights == "small")
+        #expect(plan.weights == "demo")
         #expect(plan.systems.map(\.weights) == [.demo])
         #expect(plan.systems.map(\.isSmallModel) == [true])
         #expect(plan.systems[0].generator?.settings["width"] == "128")
@@ -29,5 +29,17 @@ struct SmallModelSweepTests {
         #expect(try runs()[0].systems[0].generator == plan.systems[0].generator)
         let videos = try FileManager.default.subpathsOfDirectory(atPath: project.path("out/videos"))
         #expect(videos.count { $0.hasSuffix(".mp4") } == 1)
+    }
+
+    @Test func theMetricsGetNoToyNetworks() throws {
+        let project = try Project()
+        try project.put("clips/a.npy", 1)
+        let options = "--weights small --metrics subject_consistency --offline"
+        try project.run(line: "score clips \(options) --out scored", status: 69)
+        try project.run(line: "sweep clips \(options) --frames 2 --out out", status: 69)
+        let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
+        let plan = try #require(try store.runs().first).decodedPlan()
+        #expect(plan.weights == "official")
+        #expect(plan.systems.map(\.isSmallModel) == [true])
     }
 }

@@ -48,7 +48,8 @@ struct StandInTests {
 
     @Test(.slow) func aToyValueFillsNoGap() throws {
         let sweep = ["sweep", "clips", "--offline"] + Self.quick
-        let toy = try project.run(sweep + ["--weights", "small", "--metrics", "flicker,clipsim,isim_first"])
+        let toy = try project.run(
+            sweep + ["--weights", "small,demo", "--metrics", "flicker,clipsim,isim_first"])
         let table = try project.run(["report", "runs/clips", "--table", "main", "--style", "plain"])
         for text in [toy.output, table.output, try project.text("runs/clips/report.md")] {
             #expect(text.replacing("\n", with: " ").contains("know only toy scenes"))

@@ -109,7 +109,8 @@ extension PlanOption {
         },
         PlanOption(
             "weights", .text, .common, paths: .weights,
-            help: "official, small or demo (both built in), synthetic[:SALT] (random, for testing), or a "
+            help:
+                "official, demo (built in), small (only the built-in model), synthetic[:SALT] (random, for testing), or a "
                 + "checkpoint file or folder. In a list separated by commas, each network comes from the first "
                 + "source that has it (default: official, unless the test set sets others, as demo does)."
         ) { value, run in

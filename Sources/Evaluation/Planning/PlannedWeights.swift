@@ -1,10 +1,12 @@
+import Benchmarks
 import Checkpoints
 import Metrics
 import Synchronization
 
 extension FeatureExtractors {
     /// The metrics' networks with the weights that somebody chose.
-    package convenience init(_ choice: WeightChoice, locator: WeightLocator) {
+    package convenience init(_ given: WeightChoice, locator: WeightLocator) {
+        let choice = given.forMetrics()
         self.init(registrations: ExtractorRegistry.all) { networks in
             let sources = try locator.sources(of: networks, in: choice)
             let sourceByNetwork = Dictionary(uniqueKeysWithValues: zip(networks, sources))
@@ -40,5 +42,16 @@ private final class PlannedWeights: Sendable {
         }
         guard planned != weights.sha256 else { return }
         throw CheckpointError.changed(file: weights.name)
+    }
+}
+
+extension RunConfiguration {
+    /// The weights of the metrics' networks, as `WeightChoice` reads them.
+    package func metricWeights(on definition: SuiteDefinition) -> String {
+        let standard = definition.weights.rawValue
+        guard let weights else { return standard }
+        let choice = WeightChoice(weights)
+        guard choice.entries.contains(.small) else { return weights }
+        return choice.forMetrics(otherwise: WeightChoice(standard)).description
     }
 }

@@ -88,7 +88,7 @@ struct ExtractCommand: ExampleCommand {
     /// The given file, or the one beside the weights of a component that was found in a folder.
     private func configurationFile(_ network: NetworkDescriptor, _ locator: WeightLocator) throws -> String? {
         if let config { return config }
-        let source = try locator.sources(of: [network.id], in: WeightChoice(weights))[0]
+        let source = try locator.sources(of: [network.id], in: WeightChoice(weights).forMetrics())[0]
         guard case .path(let path) = source, network.file?.isComponent == true else {
             return nil
         }

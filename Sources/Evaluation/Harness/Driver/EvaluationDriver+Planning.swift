@@ -138,10 +138,10 @@ extension EvaluationDriver {
     /// The configuration with random weights for the metrics whose own are still to be downloaded. They have the same cost.
     private func withStandIns(_ configuration: RunConfiguration) throws -> RunConfiguration {
         var result = configuration
-        let weights =
-            try configuration.weights ?? context.suites.definition(configuration.task.suite).weights.rawValue
-        result.generatorWeights = configuration.generatorWeights ?? weights
-        var sources = WeightChoice(weights).entries
+        let definition = try context.suites.definition(configuration.task.suite)
+        result.generatorWeights =
+            configuration.generatorWeights ?? configuration.weights ?? definition.weights.rawValue
+        var sources = WeightChoice(configuration.metricWeights(on: definition)).entries
         // The sources after the official one are used only if the download fails.
         if mayDownload, let official = sources.firstIndex(of: .official) {
             sources.removeSubrange((official + 1)...)

@@ -36,7 +36,7 @@ extension PlanResolver {
 
         var sources = RunSources(
             suite: suite, selection: selection,
-            weights: configuration.weights ?? suite.definition.weights.rawValue, finished: checked.videos,
+            weights: configuration.metricWeights(on: suite.definition), finished: checked.videos,
             references: references, matching: matching, files: suite.files,
             matchSummary: checked.videos.summary,
             groups: RunSources.groups(of: checked.videos.selected.rows.map(\.sample)))

@@ -41,7 +41,8 @@ extension PlanResolver {
         let references = try GivenReferences(configuration.reference)
         let own = Self.realVideos(of: suite, in: files, namedBy: references)
         var sources = RunSources(
-            suite: suite, selection: selection, weights: weights, finished: finished, references: references,
+            suite: suite, selection: selection, weights: configuration.metricWeights(on: suite.definition),
+            finished: finished, references: references,
             matching: try ClipMatching(
                 own.isEmpty ? references.videos : [], with: suite.samples, configuration),
             files: suite.files, notes: finished.summary.map(Note.routine),

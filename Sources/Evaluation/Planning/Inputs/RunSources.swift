@@ -10,6 +10,7 @@ import Media
 struct RunSources {
     let suite: any Suite
     var selection: SampleSelection
+    /// Those of the metrics.
     let weights: String
     let finished: FinishedVideos
     let references: GivenReferences

@@ -53,12 +53,13 @@ package struct NeededWeights: Sendable {
                     }
                 }
             }
-            guard WeightChoice(weights).includesOfficial else { continue }
+            let ofMetrics = WeightChoice(configuration.metricWeights(on: definition))
+            guard ofMetrics.includesOfficial else { continue }
             let main = configuration.addsMainMetrics ? MetricInfo.usualIDs : []
             let usual = main + definition.metrics + (definition.imageMetrics ?? [])
             for id in (configuration.metrics ?? usual).flatMap(MetricRegistry.ids) {
                 for file in try OfficialFile.files(forMetrics: id) {
-                    add(file, for: id, weights: WeightChoice(weights))
+                    add(file, for: id, weights: ofMetrics)
                 }
             }
         }

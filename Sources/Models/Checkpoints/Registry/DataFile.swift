@@ -58,7 +58,7 @@ extension WeightLocator {
         case .path(let path):
             // A folder of trained weights need not hold the tables, which do not depend on them.
             if let own = Self.dataFile(official, at: path) { return try DataFile(official, at: own) }
-        case .official, .list: break
+        case .official, .small, .list: break
         }
         return try DataFile(official, at: try requiredFile(official).path)
     }

@@ -6,17 +6,14 @@ public enum WeightChoice: Sendable, Hashable, CustomStringConvertible {
     case official
     /// The small weights included in this package.
     case demo
+    /// The included ConsistI2V that keeps any picture. It supplies no network of a metric.
+    case small
     /// Pseudorandom weights computed from tensor names and a salt.
     case synthetic(salt: String)
     /// A file, or a folder that contains files under their official names.
     case path(String)
     /// Several sources in order of preference. Each network comes from the first source that has it.
     case list([WeightChoice])
-
-    /// The small ConsistI2V that keeps any picture, and the demo's weights for every other network.
-    ///
-    /// A released enum cannot gain a case, so this is a list of a form that no other text gives.
-    package static let small = WeightChoice.list([.list([.demo])])
 
     /// Parses `official`, `demo`, `small`, `synthetic`, `synthetic:SALT`, a path, or several of these separated by commas.
     ///
@@ -76,11 +73,21 @@ public enum WeightChoice: Sendable, Hashable, CustomStringConvertible {
 
     /// The sources as the user has named them, in order of preference.
     package var entries: [WeightChoice] {
-        guard case .list(let choices) = self, self != .small else { return [self] }
+        guard case .list(let choices) = self else { return [self] }
         return choices.flatMap(\.entries)
     }
 
-    /// The sources in order of preference, with `demo` in place of `small`. None of them is a list.
+    /// The sources of the metrics' networks.
+    ///
+    /// - Parameter standard: applies if the choice names nothing but the small model.
+    package func forMetrics(otherwise standard: WeightChoice = .official) -> WeightChoice {
+        guard entries.contains(.small) else { return self }
+        let others = entries.filter { $0 != .small }
+        return others.count > 1 ? .list(others) : others.first ?? standard
+    }
+
+    /// The sources in order of preference. None of them is a list. Like `demo`, `small` supplies a whole built-in model, so it is
+    /// listed as that.
     package var sources: [WeightChoice] { entries.map { $0 == .small ? .demo : $0 } }
 
     /// Whether `small` is listed before any `demo`.

@@ -13,7 +13,9 @@ extension WeightLocator {
     /// - Parameter networks: the main network first.
     /// - Throws: `CheckpointError` for a list with a source that cannot supply anything.
     package func sources(of networks: [String], in choice: WeightChoice) throws -> [WeightChoice] {
-        guard case .list = choice, let main = networks.first else { return networks.map { _ in choice } }
+        guard case .list = choice, let main = networks.first else {
+            return networks.map { _ in choice.sources.first ?? choice }
+        }
         try validate(choice)
         let listed = choice.sources
         var chosen: [String: WeightChoice] = [:]
@@ -154,7 +156,7 @@ extension WeightLocator {
         case .synthetic: return true
         case .official: return official.flatMap(officialFile) != nil
         // Every generator has a demo size; its parts are model components or have no official file.
-        case .demo:
+        case .demo, .small:
             return demoFile(for: network) != nil || official?.isComponent != false || official?.isData == true
         case .path(let path): return try has(network, official: official, at: path)
         case .list(let sources): return try sources.contains { try has(network, in: $0) }

@@ -41,17 +41,17 @@ public struct WeightLocator: Sendable {
         -> any WeightSource
     {
         if let official = try? OfficialFile.file(for: network), official.isData {
-            return try dataFile(official, sources(of: [network], in: choice)[0])
+            return try dataFile(official, sources(of: [network], in: choice.forMetrics())[0])
         }
         switch choice {
         case .list:
-            let source = try sources(of: [network], in: choice)[0]
+            let source = try sources(of: [network], in: choice.forMetrics())[0]
             return try weights(for: network, source, isPublishedSize: isPublishedSize)
         case .synthetic(let salt): return SyntheticWeights(salt: salt)
         case .demo:
             guard let file = demoFile(for: network) else { return SyntheticWeights() }
             return CheckpointWeights(try Checkpoint.open(file.path), provenance: .demo)
-        case .official:
+        case .official, .small:
             let official = try OfficialFile.file(for: network)
             let file = try requiredFile(official, for: network)
             return CheckpointWeights(

@@ -224,7 +224,7 @@ extension DiffusionModel {
             return try open(list: weights, size: size, locator: locator)
         case .synthetic(let salt):
             return try synthetic(size, salt: salt)
-        case .demo:
+        case .demo, .small:
             return try demo()
         case .official:
             guard let file = try? OfficialFile.file(for: UNet.name) else {
