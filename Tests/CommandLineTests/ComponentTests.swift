@@ -91,14 +91,19 @@ struct RetrainedCheckpointTests {
         #expect(table.contains("at inference: S.Cond in “Flat”."))
     }
 
-    @Test func theAdviceOnTheTrainingsSettingsEndsTheWarning() throws {
-        try train("vanilla8", ["n_frames": 8], noise: "vanilla")
+    @Test func theTrainingsSettingsApplyUnlessOptionsAreGiven() throws {
+        try train("short", ["n_frames": 3], noise: "pyoco_progressive")
         let command =
-            "sweep clips --generator-weights vanilla8/final_checkpoint --weights demo --metrics flicker --dry-run"
-        let advice = try #require(try clips.run(command).output.firstMatch(of: #/trained with.* add (--.*)/#))
-            .1
-        #expect(advice == "--noise vanilla --frames 8")
-        #expect(!(try clips.run("\(command) \(advice)").output.contains("trained")))
+            "sweep clips --generator-weights short/final_checkpoint --weights demo --steps 1 --metrics flicker --out out"
+        let query =
+            "SELECT value || ' ' || origin FROM variant_settings WHERE setting IN ('frames', 'noise') ORDER BY setting"
+        try clips.run(command)
+        #expect(try clips.column(query, in: "out") == ["3 checkpoint", "progressive checkpoint"])
+
+        try clips.run(command + " --noise progressive --frames 3")
+        #expect(try clips.column("SELECT count(*) FROM video", in: "out") == ["1"])
+        try clips.run(command + " --noise mixed")
+        #expect(try clips.column("SELECT count(*) FROM video", in: "out") == ["2"])
     }
 }
 

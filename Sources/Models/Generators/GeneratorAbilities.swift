@@ -20,6 +20,8 @@ public struct GeneratorAbilities: Sendable {
     package var ablation: Variants<Ablation>?
     /// Whether the user named the weights, so that facts about the published model's training do not apply.
     package var hasOwnCheckpoint = false
+    /// The settings that such a checkpoint was trained with.
+    package var trainedOptions = GeneratorOptionValues()
     /// Whether it is the included model that only moves the camera.
     package var isSmallModel = false
     /// The same networks with the options of another setup, whose weights are not looked at; nil if there are none to share.

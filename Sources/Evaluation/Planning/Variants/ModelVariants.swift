@@ -302,7 +302,9 @@ extension ModelVariants {
             if ["ds", "dt"].contains(name) {
                 setting.origin = setting.origin ?? origin(VariantSetting.stopFrequency)
             }
-            setting.origin = setting.origin ?? defaults(setting)
+            let trained = variant.built.generator.abilities.trainedOptions[name]
+            let isTrained = trained.map { VariantSetting.text(ofNumber: $0.text) } == setting.value
+            setting.origin = setting.origin ?? (isTrained ? .checkpoint : defaults(setting))
             return setting
         }
     }

@@ -40,6 +40,8 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
     private static func settings(of model: ConsistI2VModel, _ setup: GeneratorSetup) -> ConsistI2VSettings {
         if model.isSmall { return .forSmallModel(setup) }
         let isDemoSize = model.isDemoSizeWithAnyConditioning
+        var setup = setup
+        setup.prescribed.merge(model.trainedOptions) { _, trained in trained }
         return setup.settings(
             over: ConsistI2VSettings(preset: isDemoSize ? .demo : .released), isDemoSize: isDemoSize)
     }
@@ -96,13 +98,14 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
         var abilities = ownAbilities
         abilities.describe(model)
         abilities.describe(settings.guidance)
-        abilities.warnings += [configurationWarning, trainingWarning].compactMap(\.self)
+        if let configurationWarning { abilities.warnings.append(configurationWarning) }
         if model.isSmall {
             abilities.isSmallModel = true
             abilities.warnings += settings.warningsForSmallModel
             abilities.inactiveSettings["frame-stride"] = "the small model has one speed"
         }
         abilities.hasOwnCheckpoint = model.training != nil
+        abilities.trainedOptions = model.trainedOptions
         abilities.components = Self.descriptor.components
         abilities.trainedWithout = ConsistI2VComponent.all.filter {
             $0.isMissing(from: model.configuration.unet)
@@ -127,22 +130,6 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
         }
         return "ConsistI2V's unet/config.json differs from the values that the authors' script sets: "
             + "\(differences.joined(separator: ", ")). The file's values are used; edit it to follow the script"
-    }
-
-    /// The authors' script also takes these values from its user, and not from the checkpoint.
-    private var trainingWarning: String? {
-        guard let training = model.training else { return nil }
-        var options: [String] = []
-        let noise = training.noise ?? settings.noise
-        if noise != settings.noise { options.append("--noise \(noise.rawValue)") }
-        if let alpha = training.alpha, noise != .vanilla, alpha != settings.noiseAlpha {
-            options.append("--alpha \(VariantSetting.text(ofNumber: "\(alpha)"))")
-        }
-        let frames = model.configuration.unet.frames
-        if frames != settings.frames { options.append("--frames \(frames)") }
-        guard !options.isEmpty else { return nil }
-        return
-            "\(training.checkpoint) was trained with other settings; to use those, add \(options.joined(separator: " "))"
     }
 
     public var firstFrameCheck: FirstFrameCheck? { settings.firstFrameCheck }
@@ -329,6 +316,15 @@ extension ConsistI2VGenerator {
 public typealias ConsistI2VModel = DiffusionModel<ConsistI2VUNet>
 
 extension ConsistI2VModel {
+    /// The settings that a user's checkpoint was trained with. They go before a test set's, and the user's options before both.
+    fileprivate var trainedOptions: GeneratorOptionValues {
+        guard let training else { return [:] }
+        return GeneratorOptionValues([
+            "noise": training.noise.map { .text($0.rawValue) }, "alpha": training.alpha.map { .number($0) },
+            "frames": .integer(configuration.unet.frames),
+        ])
+    }
+
     /// A demo model that was trained without a component keeps the demo's settings, so that the two can be compared.
     fileprivate var isDemoSizeWithAnyConditioning: Bool {
         guard var demo = try? Self.demoConfiguration() else { return false }

@@ -57,7 +57,7 @@ struct UNetFile {
         let blocks = trainingFiles.lazy.compactMap(FileManager.default.contents).compactMap {
             Self.block("unet_additional_kwargs:", in: $0)
         }
-        return TrainingSettings(of: given, block: blocks.first ?? "")
+        return TrainingSettings(block: blocks.first ?? "")
     }
 
     var warnings: [String] {
@@ -122,16 +122,13 @@ struct UNetFile {
 
 /// What the configuration of a training run says about its initial noise.
 package struct TrainingSettings: Sendable {
-    /// The path that the user wrote.
-    let checkpoint: String
     let noise: InitialNoise?
     let alpha: Double?
 
     /// - Parameter block: the run's `unet_additional_kwargs`.
-    fileprivate init(of checkpoint: String, block: String) {
+    fileprivate init(block: String) {
         let method = block.firstMatch(of: #/\bnoise_sampling_method:[ "']*(?:pyoco_)?([a-z]+)/#)
         let strength = block.firstMatch(of: #/\bnoise_alpha: *([0-9.eE+-]+)/#)
-        self.checkpoint = checkpoint
         noise = method.flatMap { InitialNoise(rawValue: String($0.1)) }
         alpha = strength.flatMap { Double($0.1) }
     }
