@@ -132,14 +132,15 @@ struct GeneratorPromptTests {
         #expect(rows.map { "\($0)" }.map { $0.contains(#/1-[01]_regular/#) } == [true, true])
     }
 
-    @Test func barsAreAnnouncedAndACropFillsTheFrame() throws {
+    @Test func aWideVideoHasBarsOnlyOnRequest() throws {
         let still = "generate --generator still --image set/light.png --width 32 --height 16 --frames 2 -o"
-        #expect(try project.run(line: still + " bars").errors.contains("black bars over 50 %"))
-        #expect(try !project.run(line: still + " filled --image-fit crop").errors.contains("warning"))
+        try project.run(line: still + " bars --image-fit short-side")
+        #expect(try !project.run(line: still + " filled").errors.contains("warning"))
         #expect(try MediaDecoder().image(at: project.path("bars")).pixels[0] == 0)
         #expect(try Set(MediaDecoder().image(at: project.path("filled")).pixels) == [200])
         try project.putImage("tall/a.png", shade: 9, width: 80, height: 144)
-        let plan = "run tall --generator still --metrics flicker --width 40 --height 72"
+        let plan =
+            "run tall --generator still --metrics flicker --width 40 --height 72 --image-fit short-side"
         try expectWarning(plan, "only the middle 31 %")
     }
 

@@ -41,25 +41,12 @@ package struct FirstFramePreparation: Sendable, Hashable {
         return unitRange(image, Size(width: size.width, height: size.height)).mapped { ($0 - 0.5) / 0.5 }
     }
 
-    /// What the authors' rule does to an image of this size, and what helps; nil if little is lost, or a crop was asked for.
+    /// Says so if most of an image of this size is cut off.
     package func warning(forWidth imageWidth: Int, height imageHeight: Int) -> String? {
-        guard fit == .shortSide else { return nil }
-        func keptShare(_ fit: ImageFit) -> Double {
-            let resized = size(ofWidth: imageWidth, height: imageHeight, by: fit)
-            return Double(min(resized.width, width) * height) / Double(resized.width * resized.height)
-        }
-        func percent(_ share: Double) -> String { "\(Int((100 * share).rounded())) %" }
-        let bars = 1 - Double(size(ofWidth: imageWidth, height: imageHeight, by: fit).width) / Double(width)
-        let subject = "an image of \(imageWidth)×\(imageHeight) in a video of \(width)×\(height)"
-        let crop = "--\(ImageFit.option) crop"
-        if bars > 0.02 {
-            return "\(subject) gets black bars over \(percent(bars)) of the frame; \(crop) fills it"
-        }
-        let loss = "only the middle \(percent(keptShare(fit))) of \(subject) is used"
-        if keptShare(fit) < 0.8 * keptShare(.crop) {
-            return "\(loss); \(crop) keeps \(percent(keptShare(.crop)))"
-        }
-        return keptShare(fit) < 0.5 ? "only the middle \(percent(keptShare(fit))) of the image is used" : nil
+        let resized = size(ofWidth: imageWidth, height: imageHeight, by: fit)
+        let keptShare = Double(min(resized.width, width) * height) / Double(resized.width * resized.height)
+        guard keptShare < 0.5 else { return nil }
+        return "only the middle \(Int((100 * keptShare).rounded())) % of the image is used"
     }
 
     private struct Size {
@@ -87,9 +74,21 @@ package struct FirstFramePreparation: Sendable, Hashable {
 protocol FittingSettings: GeneratorSettings {
     /// nil for the authors' rule, so that videos made with it keep their identity.
     var imageFit: ImageFit? { get set }
+    /// Whether `ImageFit.crop` can be combined with the other settings.
+    var canCrop: Bool { get }
 }
 
 extension FittingSettings {
+    var canCrop: Bool { true }
+
+    /// The settings for a user who has not chosen a fit. The authors' rule is made for square videos: it adds black bars to wide
+    /// ones, and enlarges the image of tall ones.
+    var withStandardFit: Self {
+        var settings = self
+        if width != height, canCrop { settings.imageFit = .crop }
+        return settings
+    }
+
     var firstFrame: FirstFramePreparation {
         FirstFramePreparation(height: height, width: width, fit: imageFit ?? .shortSide)
     }
@@ -98,7 +97,7 @@ extension FittingSettings {
         SettingOption(
             ImageFit.option, .choice(ImageFit.allCases.map(\.rawValue)),
             "How the image gets the video's size: short-side (the authors' rule, which can add bars) or crop (fills "
-                + "the frame).", default: ImageFit.shortSide.rawValue
+                + "the frame). Default: short-side for square videos, otherwise crop."
         ) { settings, value in settings.imageFit = value.text == ImageFit.crop.rawValue ? .crop : nil }
     }
 }

@@ -205,7 +205,11 @@ public struct GeneratorSetup: Sendable {
         if let format, !isDemoSize || format.width <= Self.demoWidth { settings.format = format }
         settings.apply(prescribed)
         settings.apply(options)
-        return settings
+        // The authors' code has only its own rule.
+        guard options[ImageFit.option] == nil, !runsAuthorsCode,
+            let fitting = settings as? any FittingSettings
+        else { return settings }
+        return fitting.withStandardFit as? Settings ?? settings
     }
 }
 

@@ -64,6 +64,8 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
         self = settings
     }
 
+    var canCrop: Bool { layout == .still }
+
     package var guidance: Guidance {
         Guidance(text: textGuidance, image: imageGuidance, rescale: guidanceRescale)
     }
