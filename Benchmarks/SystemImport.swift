@@ -85,7 +85,7 @@ package struct SystemImport: Sendable {
 
     private func take(_ row: VideoTable.Row, below folder: String) throws -> ImportedSystem.Video {
         let original = row.video.standardizedPath
-        let hash = try SHA256.hex(ofFile: original)
+        let hash = try FileHash.of(original)
         guard let comparison else {
             // A file that cannot be opened is no video of a sample.
             _ = try MediaDecoder().image(at: original)

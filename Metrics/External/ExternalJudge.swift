@@ -188,7 +188,7 @@ package final class ExternalJudge: Metric {
         }
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         let scratch = try PartialFile(for: "\(folder)/judge", isFolder: true)
-        var line = Line(video: video, prompt: prompt, options: worker.options)
+        var line = Line(video: MediaPath(video).path(withRange: nil), prompt: prompt, options: worker.options)
         if let image {
             let path = "\(scratch.path)/image.png"
             try PNGWriter.write(image, to: path)

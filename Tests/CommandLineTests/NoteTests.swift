@@ -13,24 +13,6 @@ struct NoteTests {
         return try #require(JSONSerialization.jsonObject(with: Data(output.utf8)) as? [String: Any])
     }
 
-    /// The first array has no negative value, and so is read as 0…1.
-    @Test func mixedRangesReachTheTerminalThePageAndATable() throws {
-        var header = Project.arrayHeader(shape: "4, 16, 16, 3")
-        header.replace(Data("|u1".utf8), with: Data("<f4".utf8))
-        for (index, lowest) in [Float(0.1), -0.9].enumerated() {
-            try project.put("bytes/\(index).npy", index)
-            let values = (0..<4 * 16 * 16 * 3).map { lowest + Float($0 % 97) / 120 }
-            try project.write(header + values.withUnsafeBytes { Data($0) }, to: "signed/\(index).npy")
-        }
-        let result = try project.run(["score", "bytes", "signed", "--metrics", "flicker", "--out", "out"])
-        let table = try project.run(["report", "out", "--table", "main", "--style", "plain"])
-        for text in [result.output, table.output, try project.text("out/report.md")] {
-            #expect(text.contains("others as −1…1"))
-            #expect(!text.contains("array read as"))
-        }
-        #expect(try project.text("out/details.md").contains("array read as"))
-    }
-
     @Test func aFrameOptionNamesTheMetricsThatItChanges() throws {
         for index in 0..<2 {
             try project.put("made/\(index).npy", index)

@@ -304,6 +304,9 @@ package enum FileHash {
         if let moment = media.moment {
             return SHA256.hex(of: "\(try of(media.wholeVideo)) #\(moment.fragment)\(media.timeOrigin)".utf8)
         }
+        if let range = media.range {
+            return SHA256.hex(of: "\(try of(media.path(withRange: nil))) #\(range.rawValue)".utf8)
+        }
         if let video = media.video { return SHA256.hex(of: "\(try of(media.file)) #\(video)".utf8) }
         guard let kind = PathKind(at: path) else { throw MediaError.missing(path: path) }
         if kind == .file { return try SHA256.hex(ofFile: path, willBeDecoded: true) }
@@ -317,8 +320,10 @@ package enum FileHash {
 
     /// Frees the bytes that hashing kept so that decoding does not read the file, or the files of the folder, again.
     /// Those of an array file or a longer video are kept for its next part.
-    package static func release(_ path: String) {
-        guard MediaPath(path).isWholeFile else { return }
+    package static func release(_ given: String) {
+        let media = MediaPath(given)
+        guard media.isWholeFile else { return }
+        let path = media.file
         FileDigests.current.release(path)
         for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
             FileDigests.current.release(path + "/" + name)

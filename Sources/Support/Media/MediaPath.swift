@@ -2,12 +2,14 @@ import Files
 import Foundation
 
 /// A path to media: a file, a folder of images, one video in an array file (`batch.npy#3`, counted from 0), or a moment of any of
-/// these (`film.mp4#frames=100-149`).
+/// these (`film.mp4#frames=100-149`). The path of an array may state the range of its floats (`clip.npy#signed`).
 package struct MediaPath: Sendable, Hashable {
     /// The file or folder.
     package let file: String
     /// Index of a video in an array file; nil for the whole file.
     package let video: Int?
+    /// nil if the array's own values decide.
+    package let range: FloatRange?
     /// nil for the whole video.
     package let moment: Moment?
     /// The path without its moment.
@@ -19,14 +21,18 @@ package struct MediaPath: Sendable, Hashable {
         moment = momentPart?.fragment
         wholeVideo = momentPart?.rest ?? path
 
-        let videoPart = Self.split(wholeVideo) { number in
+        let rangePart = Self.split(wholeVideo) { FloatRange(rawValue: String($0)) }
+        range = rangePart?.fragment
+        let array = rangePart?.rest ?? wholeVideo
+
+        let videoPart = Self.split(array) { number in
             number.allSatisfy(\.isNumber) ? Int(number) : nil
         }
         if let videoPart, FileManager.default.fileExists(atPath: videoPart.rest) {
             file = videoPart.rest
             video = videoPart.fragment
         } else {
-            file = wholeVideo
+            file = array
             video = nil
         }
     }
@@ -65,6 +71,12 @@ package struct MediaPath: Sendable, Hashable {
 
     /// The path of one video of an array file.
     package static func of(video: Int, in file: String) -> String { "\(file)#\(video)" }
+
+    /// The same path with another range, or with none.
+    package func path(withRange range: FloatRange?) -> String {
+        let fragments = [video.map(String.init), range?.rawValue, moment?.fragment].compactMap(\.self)
+        return ([file] + fragments).joined(separator: "#")
+    }
 
     package static func of(_ moment: Moment, in video: String) -> String { "\(video)#\(moment.fragment)" }
 }

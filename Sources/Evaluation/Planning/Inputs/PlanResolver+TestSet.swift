@@ -202,7 +202,7 @@ extension PlanResolver {
                     system: system.name, suite: suite.id, expected: hash, found: system.suiteHash)
             }
             let odd = try system.videos.compactMap { video -> DatasetFinding? in
-                guard FileManager.default.fileExists(atPath: video.file) else {
+                guard MediaPath(video.file).exists else {
                     return DatasetFinding(.missing, video.file)
                 }
                 return try FileHash.of(video.file) == video.sha256

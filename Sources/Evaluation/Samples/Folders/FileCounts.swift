@@ -241,8 +241,18 @@ extension ImageGuess {
 
 extension Sample {
     /// Its own file; nil for one with a real clip alone.
-    var file: String? { video.map { MediaPath($0).wholeVideo } ?? image }
+    var file: String? { video.map { MediaPath($0).wholeVideo.withoutRange } ?? image }
 
     /// All files that it names, without their moments.
-    var files: [String] { [video, image, reference].compactMap(\.self).map { MediaPath($0).wholeVideo } }
+    var files: [String] {
+        [video, image, reference].compactMap(\.self).map { MediaPath($0).wholeVideo.withoutRange }
+    }
+}
+
+extension String {
+    /// `clip.npy` for `clip.npy#signed`.
+    var withoutRange: String {
+        let media = MediaPath(self)
+        return media.range == nil ? self : media.path(withRange: nil)
+    }
 }

@@ -155,6 +155,9 @@ extension VideoSet {
         }
         PresumedGroup.removeSingles(from: &samples)
         divideByDimensions()
+        samples.settleArrayRanges(of: \.video)
+        samples.settleArrayRanges(of: \.reference)
+        table.settleArrayRanges()
         table = table.completed(by: samples)
         systems = table.systems
     }

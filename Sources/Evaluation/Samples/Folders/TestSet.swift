@@ -41,6 +41,8 @@ package struct TestSet: Sendable {
         }
         for note in (remarks.notes + warnings).map(Note.routine) + remarks.doubts { counts.note(note) }
         warnings += remarks.doubts.texts
+        samples.settleArrayRanges(of: \.video)
+        samples.settleArrayRanges(of: \.reference)
     }
 
     /// - Parameter options: a table that does not have the exact names of the files becomes their `prompts`.

@@ -90,6 +90,7 @@ public struct VideoSet: Sendable {
         if plain.isEmpty { self.init() } else { try self.init(plain, for: .references) }
         for pattern in paths.compactMap(FieldPattern.init) { try add(references: pattern) }
         try requireUniqueIDs()
+        samples.settleArrayRanges(of: \.video)
     }
 
     init(_ paths: [String], for purpose: FolderScan.Purpose, given: InputSamples = InputSamples()) throws {

@@ -209,7 +209,7 @@ package struct PromptName: Sendable {
 extension Sample {
     /// What files that belong to a video may call it: its id, and the path of its file.
     package var matchingNames: [SampleMatching.Name] {
-        let file = file ?? reference ?? id
+        let file = file ?? reference?.withoutRange ?? id
         // Names in two Unicode forms were told apart by a number behind the path.
         if id.hasPrefix(file) { return [.init(file), .init(file)] }
         let name = file.fileName

@@ -65,6 +65,7 @@ package struct VideoMatch: Sendable {
             files.note(.routine("\(model.name): \(count) no sample in this test set, such as \(example)"))
         }
         for case let note? in [seedNote, table.numberSeeds()] { files.note(.routine(note)) }
+        table.settleArrayRanges()
     }
 
     /// Videos that need not exist.
@@ -96,6 +97,7 @@ package struct VideoMatch: Sendable {
         for row in table.rows {
             if row.hasSample { files.samples += 1 } else { files.leaveOut(shownName(of: row), .unmatched) }
         }
+        table.settleArrayRanges()
         guard let twins = matched.twins(by: { "\($0.sample.id)\n\($0.seed)" }).first else { return }
         failure = .definition(
             file: path,

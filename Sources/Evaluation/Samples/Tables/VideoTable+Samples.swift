@@ -160,3 +160,26 @@ extension Sample {
         if motion.isEmpty { motion = other.motion }
     }
 }
+
+extension VideoTable {
+    /// Gives the float arrays of each model one range; see `ArrayRanges`.
+    mutating func settleArrayRanges() {
+        for own in models {
+            let ranges = ArrayRanges(of: own.map { rows[$0].video })
+            for index in own {
+                rows[index].sample.video = rows[index].sample.video.map(ranges.applied)
+                rows[index].found.video = rows[index].found.video.map(ranges.applied)
+            }
+        }
+    }
+}
+
+extension [Sample] {
+    /// Gives the float arrays of one column one range; see `ArrayRanges`.
+    mutating func settleArrayRanges(of column: WritableKeyPath<Sample, String?>) {
+        let ranges = ArrayRanges(of: compactMap { $0[keyPath: column] })
+        for index in indices {
+            self[index][keyPath: column] = self[index][keyPath: column].map(ranges.applied)
+        }
+    }
+}

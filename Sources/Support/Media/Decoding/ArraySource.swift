@@ -37,7 +37,8 @@ final class ArraySource: FrameSource {
                 path: MediaPath.of(video: video, in: path.file),
                 found: "\(videos) in the file, counted from 0")
         }
-        let values = try known == nil ? file.values() : .bytes
+        var values = try known == nil ? file.values() : .bytes
+        if let stated = path.range, file.element.isFloat { values.state(PixelRange(stated)) }
         let name = videos == 1 ? path.file : MediaPath.of(video: video, in: path.file)
         range = try known ?? values.range(ofVideo: video, path: name)
         frames = layout.extent("T")

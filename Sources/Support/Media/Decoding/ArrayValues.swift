@@ -79,6 +79,27 @@ struct ArrayValues {
         }
     }
 
+    /// Replaces the guess with a range that is known from elsewhere.
+    mutating func state(_ known: PixelRange) {
+        range = known
+        doubts = []
+    }
+
+    /// What the floats of this array say about the range of the model that made them.
+    var evidence: ArrayRanges.Evidence {
+        let small = videos.filter { $0.isFinite && $0.isSmall }
+        switch range {
+        case .unit?: return .fitsUnit
+        case .signed?:
+            let isProven = small.contains { video in
+                Double(video.negative) >= Self.convincingShare * Double(video.count) || video.lowest <= -0.5
+            }
+            return isProven ? .provesSigned : .suggestsSigned
+        case nil: return small.isEmpty ? .other : .unclear
+        case .bytes?, .words?: return .other
+        }
+    }
+
     private static func range(ofLarge videos: [Tally], isFloat: Bool) -> PixelRange? {
         let fitting = videos.filter { fitsBytes($0, isFloat: isFloat) }
         if isFloat { return fitting.contains { $0.highest > 2 } ? .bytes : nil }
