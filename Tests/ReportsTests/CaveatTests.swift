@@ -33,7 +33,6 @@ struct CaveatTests {
         case notInSubset = "only for the whole test set"
         case inferenceOnly = "switched off at inference"
         case condition = "transparency was ignored"
-        case mixedRanges = "others as −1…1"
         case shortReferences = "too short for the reference clips"
         case toyNetworks = "know only toy scenes"
         case smallModel = "only moves the camera"
@@ -57,7 +56,6 @@ struct CaveatTests {
                 case .found(.wrongStart): .wrongStart
                 case .found(.subset): .subset
                 case .found(.condition): .condition
-                case .found(.mixedRanges): .mixedRanges
                 case .found(.shortReferences): .shortReferences
                 case .found(.toyNetworks): .toyNetworks
                 case .found(.standIn(.small)): .smallModel
@@ -130,7 +128,6 @@ struct CaveatTests {
             content.add([
                 .routine("array read as T×H×W×C"), .changing(nil, of: [faulty], "transparency was ignored"),
             ])
-        case .mixedRanges: content.add([.fact(ScoreFact(.mixedRanges, variants: [faulty]))])
         case .shortReferences: content.add([.fact(ScoreFact(.shortReferences(videos: 2, total: 12)))])
         case .toyNetworks:
             content.suite.id = "folder"

@@ -18,9 +18,6 @@ extension ScoreFact.Kind {
         case .emptyAblation:
             return
                 "the small model is built not to depend on its components, so this ablation says nothing about them"
-        case .mixedRanges:
-            return
-                "some arrays\(owners) were read as 0…1, others as −1…1; if all are −1…1, the former are wrong"
         case .shortReferences(let videos, let total):
             return
                 "\(videos) of \(CountText.text(total, "real video")) \(videos == 1 ? "is" : "are") too short for the reference clips\(owners)"

@@ -18,8 +18,6 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         case emptyAblation
 
         // The videos.
-        /// Arrays of floats were read as 0…1, although others of the run are −1…1.
-        case mixedRanges
         case wrongStart
         case assumedRate(Double)
         case repeatedFrames, blankFrames, bars, panels

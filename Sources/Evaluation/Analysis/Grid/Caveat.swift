@@ -77,7 +77,7 @@ extension ScoreFact.Kind {
     /// Whether the scores may be of something else than the model's videos beside their own inputs and references.
     package var makesScoresDoubtful: Bool {
         switch self {
-        case .wrongStart, .mixedRanges, .otherWindow, .otherStride: true
+        case .wrongStart, .otherWindow, .otherStride: true
         default: false
         }
     }

@@ -16,7 +16,7 @@ extension StoredRun {
 
         var notes = [Note](texts: ofPlan, facts: planned)
         notes += (referenceClips?.notes ?? []).map(renamed)
-        notes += unverifiedWeights + fileTraits + mixedRanges + notesOfSets + unevenSeeds + carriedNotes
+        notes += unverifiedWeights + fileTraits + notesOfSets + unevenSeeds + carriedNotes
         notes += metricAdvice.map(Note.routine) + programNotes + repeatedVideos + (try packageNotes)
         notes +=
             FrameOptionEffects(plan).notes + [Note](texts: plan.findings.frameNotes ?? [], facts: planned)
@@ -94,14 +94,6 @@ extension StoredRun {
         let ids = Set(plan.metrics.map(\.id))
         let descriptors = (MetricRegistry.all + MetricRegistry.standIns).map(\.descriptor)
         return descriptors.filter { ids.contains($0.id) && $0.features.contains(where: \.isTimed) }.map(\.id)
-    }
-
-    /// An array of −1…1 that happens to have no negative value is read as 0…1.
-    private var mixedRanges: [Note] {
-        let doubtful = videos(with: .unitRange)
-        guard !doubtful.isEmpty, !videos(with: .signedRange).isEmpty else { return [] }
-        let kind = ScoreFact.Kind.mixedRanges
-        return [.fact(ScoreFact(kind, variants: variants(of: doubtful), note: kind.text()))]
     }
 
     /// What was found while the reference videos of distribution metrics were read.
