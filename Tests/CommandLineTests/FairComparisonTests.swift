@@ -1,5 +1,6 @@
 import Foundation
 import Media
+import Statistics
 import TestSupport
 import Testing
 
@@ -86,6 +87,30 @@ struct FairComparisonTests {
         #expect(try verdict(" --allow size") == "equivalent")
         try project.run(words("score large small --metrics flicker --out out --allow size"))
         try project.run(gate)
+    }
+
+    @Test(arguments: [(18.0, false), (35, true)]) func muchStrongerCompressionCostsTheVerdict(
+        quality: Double, isWithheld: Bool
+    ) throws {
+        let project = try Project()
+        var random = SplitMix64(seed: 0)
+        for sample in 0..<8 {
+            let frames = (0..<4).map { _ in
+                let pixels = (0..<32 * 32 * 3).map {
+                    UInt8(40 + $0 / 3 % 32 * 4 * (sample + 1) % 128 + random.index(below: 16))
+                }
+                return RGBImage(width: 32, height: 32, pixels: pixels)
+            }
+            for (model, quality) in [("fine", 10), ("coarse", quality)] {
+                try FileManager.default.createDirectory(
+                    atPath: project.path(model), withIntermediateDirectories: true)
+                try VideoWriter.write(
+                    frames, to: project.path("\(model)/clip\(sample).mp4"), frameRate: FrameRate(8),
+                    encoding: .h264(quality: quality))
+            }
+        }
+        let scored = try project.run(words("score fine coarse --metrics flicker --out out --json"))
+        #expect(scored.output.contains("\"confounded\"") == isWithheld)
     }
 
     @Test func skipSelectsWhatLimitLeftOut() throws {

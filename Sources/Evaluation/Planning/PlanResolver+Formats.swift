@@ -9,7 +9,6 @@ extension PlanResolver {
     func addStorage(to plan: inout RunPlan, _ planner: FramePlanner) throws {
         var reader = VideoHeader.Reader(planner.makeDecoder)
         var storage: [Int: PixelStorage] = [:]
-        var rateFactors: [Int: Double] = [:]
         for video in planner.videos where storage[video.address.system] == nil {
             guard let path = video.path else { continue }
             let system = video.address.system
@@ -18,21 +17,8 @@ extension PlanResolver {
                 ?? reader.fact("storage", of: path) {
                     PixelStorage(try MediaDecoder().head(of: path).properties)
                 }
-            if storage[system] == .compressed { rateFactors[system] = Self.rateFactor(of: path) }
         }
         plan.findings.pixelStorage = storage.unlessEmpty
-        plan.findings.rateFactors = rateFactors.unlessEmpty
-    }
-
-    /// x264, which nearly all programs use for MP4, writes its settings in front of the first frame. nil for other encoders.
-    private static func rateFactor(of path: String) -> Double? {
-        let headBytes = 1 << 18
-        guard let head = try? FileHandle(forReadingAtPath: path)?.read(upToCount: headBytes),
-            let settings = head.range(of: Data("x264 - core".utf8)),
-            let key = head.range(of: Data(" crf=".utf8), in: settings.upperBound..<head.endIndex)
-        else { return nil }
-        return Double(
-            String(decoding: head[key.upperBound...].prefix { $0 != UInt8(ascii: " ") }, as: UTF8.self))
     }
 
     /// Says which verdicts the formats will cost, while other options can still save days of generating.
@@ -66,7 +52,10 @@ extension PlanResolver {
                 format.values[.length] = header.frames.map(String.init)
                 format.values[.rate] = (selection?.rate ?? header.rate).map(ScoreBasis.text(ofRate:))
             }
-            format.values[.compression] = plan.compression(ofSystem: position)
+            let rateFactor =
+                first?.path.map(RateFactor.of) ?? Double(plan.encoding.trimmingPrefix("h264-crf"))
+            format.values[.compression] = plan.compression(
+                ofSystem: position, file: first?.path, rateFactor: rateFactor)
             formats[system.id] = format
         }
         return Doubt.foreseen(
@@ -99,16 +88,10 @@ extension RunPlan {
     /// How a model's videos keep their pixels, in the words of `PixelEncoding`; nil if that is unknown.
     ///
     /// - Parameter file: one of its videos. A script may return files of its own, which are kept as they are.
-    package func compression(ofSystem position: Int, file: String? = nil) -> String? {
-        let named = file.flatMap(PixelStorage.init(nameOf:))
-        let system = systems[position]
-        guard system.kind == .generated else {
-            let storage = named ?? findings.pixelStorage?[position]
-            return storage.map { PixelEncoding.text($0, rateFactor: findings.rateFactors?[position]) }
-        }
-        let isScript = system.generator?.id == GeneratorIdentity.customID
-        let rateFactor = isScript ? nil : Double(encoding.trimmingPrefix("h264-crf"))
-        return PixelEncoding.text(
-            named ?? (encodesLosslessly ? .lossless : .compressed), rateFactor: rateFactor)
+    package func compression(ofSystem position: Int, file: String?, rateFactor: Double?) -> String? {
+        if let rateFactor { return PixelEncoding.text(ofRateFactor: rateFactor) }
+        let ofGenerated = encodesLosslessly ? PixelStorage.lossless : .compressed
+        let usual = systems[position].kind == .generated ? ofGenerated : findings.pixelStorage?[position]
+        return (file.flatMap(PixelStorage.init(nameOf:)) ?? usual)?.rawValue
     }
 }

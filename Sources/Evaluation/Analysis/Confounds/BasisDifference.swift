@@ -83,16 +83,12 @@ package struct BasisDifference: Sendable, Hashable, Codable {
     }
 }
 
-/// The values of a difference in compression.
+/// The values of a difference in compression: those of `PixelStorage`, or `CRF 23` if the rate factor is known.
 package enum PixelEncoding {
     /// H.264 files whose constant rate factors are at least so far apart count as differently compressed.
     private static let notableGap = 10.0
 
-    /// `lossless`, `palette`, `compressed`, or `CRF 23` if the rate factor is known.
-    package static func text(_ storage: PixelStorage, rateFactor: Double?) -> String {
-        guard storage == .compressed, let rateFactor else { return storage.rawValue }
-        return "CRF \(NumberFormat.short(rateFactor))"
-    }
+    package static func text(ofRateFactor factor: Double) -> String { "CRF \(NumberFormat.short(factor))" }
 
     static func areDifferent(_ text: String, _ other: String) -> Bool {
         let factors = [text, other].flatMap(BasisDifference.numbers)

@@ -3,7 +3,7 @@ import Media
 import Store
 
 /// What was found in a video's pixels while it was decoded. It is kept by content, next to the traits of files, so a report
-/// has the same notes when its scores are reused. Ordinary videos have only their timeline.
+/// has the same notes when its scores are reused.
 package struct StoredFindings {
     package let store: Store
 

@@ -83,8 +83,6 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var misnamedSamples: [Int: [String]]?
         /// How finished videos keep their pixels, by the position of their system.
         package var pixelStorage: [Int: PixelStorage]?
-        /// The constant rate factors of those that x264 has compressed.
-        package var rateFactors: [Int: Double]?
         /// The texts of notes about frame rates and sizes. Those that change numbers are among `facts` too.
         package var frameNotes: [String]?
         /// True if some videos of the reference set state no frame rate.
@@ -101,8 +99,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var notices: [String] = []
 
         private enum CodingKeys: String, CodingKey {
-            case prescribed, facts, datasetWarnings, wrongStarts, misnamedSamples, pixelStorage, rateFactors,
-                frameNotes,
+            case prescribed, facts, datasetWarnings, wrongStarts, misnamedSamples, pixelStorage, frameNotes,
                 isReferenceRateUnknown, designNotes, defaultMetrics, omittedMetrics, omittedSetMetrics
         }
 

@@ -67,7 +67,8 @@ extension StoredRun {
         let width = window?.width ?? file.width
         let height = window?.height ?? file.height
         var basis = ScoreBasis([.size: "\(width)×\(height)", .length: "\(file.frames)"])
-        basis.values[.compression] = plan.compression(ofSystem: unit.system, file: file.path)
+        basis.values[.compression] = plan.compression(
+            ofSystem: unit.system, file: file.path, rateFactor: findings(of: unit)?.rateFactor)
         basis.values[.bars] = percentOfBars(in: unit, amongPixels: width * height).map(String.init)
         if !videosWithAssumedRate.contains(unit.video) {
             basis.values[.rate] = ScoreBasis.text(ofRate: file.framesPerSecond)

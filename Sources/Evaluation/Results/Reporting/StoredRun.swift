@@ -43,7 +43,7 @@ package struct StoredRun {
     private(set) var ownNames: [String: String] = [:]
     /// The imported arrays and folders of frames whose frame rate nobody has stated.
     private(set) var videosWithAssumedRate: Set<Int64> = []
-    /// What was found in videos and input images, by their content. Ordinary ones have no entry.
+    /// What was found in videos and input images, by their content. Those without any finding have no entry.
     let pictureFindings: [String: PictureFindings]
     /// The SHA-256 of the files in which anything was looked for.
     let inspectedFiles: Set<String>

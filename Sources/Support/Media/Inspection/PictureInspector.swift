@@ -12,6 +12,8 @@ package struct PictureFindings: Sendable, Hashable, Codable {
     package var panel: FrameCrop.Window?
     /// True if frames are repeated throughout, as after a conversion to a higher frame rate.
     package var repeatsFrames: Bool?
+    /// How strongly the file was compressed, if it says so.
+    package var rateFactor: Double?
 
     package init() {}
 
