@@ -103,6 +103,19 @@ public final class Store: Sendable {
         unsavedSubsets = store.unsavedSubsets
     }
 
+    /// A copy of a store that stands in for it, and can only be read.
+    init(_ store: Store, reading copy: DatabaseQueue) {
+        path = store.path
+        folder = store.folder
+        formerFolders = store.formerFolders
+        database = copy
+        claims = nil
+        busySeconds = store.busySeconds
+        clock = store.clock
+        shownExperiment = store.shownExperiment
+        unsavedSubsets = store.unsavedSubsets
+    }
+
     /// SQLite's limit, less the ending of the journal's name.
     private static let longestPath = 500
 

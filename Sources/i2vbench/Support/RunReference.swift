@@ -109,7 +109,8 @@ struct RunReference: ExpressibleByArgument, Hashable {
         return merged
     }
 
-    private func results(in store: Store, at location: StoreLocation) throws -> ExperimentResults {
+    private func results(in stored: Store, at location: StoreLocation) throws -> ExperimentResults {
+        let store = try stored.withoutSecrets()
         // The database of a report may also have the experiments of that report's folder.
         let own = try location.reportFolder.flatMap { try store.lastExperiment(in: $0) }
         let isResultsFolder = own?.suites.contains { $0.run == location.reportedRun } == true

@@ -41,6 +41,7 @@ extension EvaluationDriver {
     package func preview() throws -> [PlanPreview] {
         if part != .whole { try requests[0].configuration.checkSharding() }
         try SQLiteLibrary.require(for: context.storePath)
+        try rejectSecrets()
         try checkFolders()
         return try withStoreForReading { store in
             var earlier = PlannedVideos()

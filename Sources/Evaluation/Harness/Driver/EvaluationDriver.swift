@@ -98,6 +98,7 @@ package struct EvaluationDriver: Sendable {
         }
         if part != .whole { try requests[0].configuration.checkSharding() }
         try SQLiteLibrary.require(for: context.storePath)
+        try rejectSecrets()
         try checkFolders()
         if context.retriesCrashed { try Store.forgetCrashes(at: context.storePath) }
         // Merging computes no features, so it needs no GPU.
@@ -138,6 +139,12 @@ package struct EvaluationDriver: Sendable {
             try storage?.finish(store)
             return results
         }
+    }
+
+    /// The whole plan is recorded, also with the test sets that the command does not select.
+    func rejectSecrets() throws {
+        let ofSweep = sweep?.suites.compactMap(\.requests.first) ?? []
+        for request in requests + ofSweep { try request.configuration.rejectSecrets() }
     }
 
     /// The test sets of a sweep share their frame options, so a model's name is wrong only if none of them has it.

@@ -147,6 +147,10 @@ extension WorkerDescription {
         let given = shared.merging(resolvingAliases(in: program.options)) { $1 }
         var values: [String: OptionValue] = [:]
         for name in known.keys { values[name] = defaultValue(of: name) }
+        // A default may be a credential too, as with `os.environ["API_KEY"]`.
+        for (name, value) in values.merging(given, uniquingKeysWith: { $1 }).sorted(by: { $0.key < $1.key }) {
+            try WorkerError.rejectSecret(inOption: name, value: value.text)
+        }
         for (name, value) in given.sorted(by: { $0.key < $1.key }) {
             guard let option = known[name] else {
                 throw WorkerError.option(

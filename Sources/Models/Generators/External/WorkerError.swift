@@ -1,10 +1,13 @@
 import Files
+import Records
 import Tensor
 
 package enum WorkerError: Error, Sendable, Equatable {
     /// The program does not start or does not describe itself.
     case unusable(path: String, expected: String, found: String, advice: String)
     case option(_ name: String, worker: String, expected: String, found: String)
+    /// The value of this option is a credential, or has one.
+    case secret(option: String)
     /// The program says that it cannot run with its options, or on this machine.
     case rejected(path: String, reason: String)
     case refused(worker: String, reason: String)
@@ -30,6 +33,13 @@ package enum WorkerError: Error, Sendable, Equatable {
         }
     }
 
+    /// - Throws: `WorkerError.secret`, which does not repeat the value.
+    package static func rejectSecret(inOption name: String, value: String) throws {
+        guard Secrets.found(inOption: name, value: value).isEmpty else {
+            throw WorkerError.secret(option: name)
+        }
+    }
+
     /// The same with the program's last words.
     func adding(_ line: String?) -> WorkerError {
         guard case .unusable(let path, let expected, let found, let advice) = self, let line else {
@@ -43,7 +53,7 @@ package enum WorkerError: Error, Sendable, Equatable {
 extension WorkerError: UserFacingError {
     package var exitCode: Int32 {
         switch self {
-        case .unusable, .option, .rejected: 64
+        case .unusable, .option, .secret, .rejected: 64
         default: 1
         }
     }
@@ -54,6 +64,10 @@ extension WorkerError: UserFacingError {
             "\(path): expected \(expected), found \(found)." + (advice.isEmpty ? "" : " \(advice)")
         case .option(let name, let worker, let expected, let found):
             "option \(name) of \(worker): expected \(expected), found \(found)."
+        case .secret(let option):
+            "the option “\(option)” holds a key or password, and options are stored and published with the results. "
+                + "Remove it, and pass it in an environment variable: `export MY_API_KEY=…`, then "
+                + "os.environ[\"MY_API_KEY\"] in a script, or `key_variable: MY_API_KEY` for vlm_judge."
         case .rejected(let path, let reason): "\(path.fileName): \(reason)"
         case .refused(let worker, let reason): "\(worker): \(reason)"
         case .ended(let worker, let how, let log):

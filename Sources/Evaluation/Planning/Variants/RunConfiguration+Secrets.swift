@@ -1,0 +1,23 @@
+import Records
+import Workers
+
+extension RunConfiguration {
+    /// Looks at everything that is recorded: also at values that no model takes, and at the comments of the plan.
+    ///
+    /// - Throws: `WorkerError.secret`, `RunnerError.option`.
+    package func rejectSecrets() throws {
+        let ofModels = generators.flatMap(SettingResolver(self).all)
+        for setting in settings + ofModels {
+            for value in setting.values {
+                try WorkerError.rejectSecret(inOption: setting.name, value: value.text)
+            }
+        }
+        let lines = planText?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+        guard let line = lines.firstIndex(where: { !Secrets.found(inText: String($0)).isEmpty }) else {
+            return
+        }
+        throw RunnerError.option(
+            "the plan", expected: "no key or password, because it is stored and published with the results",
+            found: "one in line \(line + 1)", advice: "Remove it, and pass it in an environment variable.")
+    }
+}
