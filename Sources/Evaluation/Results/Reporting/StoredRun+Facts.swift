@@ -186,7 +186,9 @@ extension StoredRun {
         provenance.suiteCount = suiteCount > 1 ? suiteCount : nil
         provenance.weightChecks = machine.weightChecks
         provenance.deviceChecks = machine.deviceChecks
-        if !earlierRuns.isEmpty { provenance.earlierCommands = earlierRuns.map(\.command) }
+        // A command of an earlier version may have a credential.
+        let earlier = earlierRuns.map { Secrets.masking(Secrets.found(inText: $0.command), in: $0.command) }
+        if !earlier.isEmpty { provenance.earlierCommands = earlier }
         return provenance
     }
 
