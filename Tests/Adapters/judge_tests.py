@@ -6,6 +6,7 @@ Usage: python3 Tests/Adapters/judge_tests.py PROGRAM
 import csv
 import json
 import math
+import os
 import subprocess
 import sys
 import tempfile
@@ -42,12 +43,14 @@ REPLIES = {
 }
 #: The kinds of the parts of each request.
 PARTS: list[list[str]] = []
+KEYS: list[str] = []
 
 
 class Chat(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         PARTS.append([part["type"] for part in request["messages"][0]["content"]])
+        KEYS.append(self.headers["Authorization"])
         field = request["model"].partition("refuses-")[2]
         status = 200 if field not in request else 403 if field == "logprobs" else 400
         refusal = {"error": {"message": f"'{field}' is not supported with this model"}}
@@ -83,6 +86,24 @@ class JudgeTests(unittest.TestCase):
                     rows = csv.DictReader(Path(folder, model, "scores.csv").read_text().splitlines())
                     self.assertAlmostEqual(float(next(rows)["value"]), score)
                     self.assertEqual(PARTS[-1], ["image_url", "text"])
+
+    def test_a_key_goes_only_to_its_server(self) -> None:
+        server = HTTPServer(("127.0.0.1", 0), Chat)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        address = f"http://127.0.0.1:{server.server_port}/v1"
+        judge = f"program: vlm_judge\nserver: {address}\nmodel: plain\nquestion: Q\nchoices: {{yes: 1, no: 0}}\nframes: 1\n"
+        cases = [("", "", "none"), ("", address, "of-openai"), ("key_variable: OWN_KEY", "", "own")]
+        with tempfile.TemporaryDirectory() as folder:
+            render = [PROGRAM, "demo", "render", "--count", "1", "--category", "balls", "--out", "clips"]
+            subprocess.run(render, cwd=folder, check=True, stdout=subprocess.DEVNULL)
+            for line, base, key in cases:
+                Path(folder, "judge.yaml").write_text(judge + line)
+                variables = {**os.environ, "OPENAI_API_KEY": "of-openai", "OWN_KEY": "own", "OPENAI_BASE_URL": base}
+                score = [PROGRAM, "score", "clips", "--metrics", "judge.yaml", "--out", f"{key}/out", "--quiet"]
+                subprocess.run(score, cwd=folder, env=variables, check=True, stdout=subprocess.DEVNULL)
+                self.assertEqual(KEYS[-1], f"Bearer {key}")
 
 
 if __name__ == "__main__":

@@ -21,7 +21,9 @@ package struct WorkerProgram: Sendable, Hashable {
         "3f5fe0f67df57e5efb9c12d906894a12d07711e6e6db5573502d7c062e0d8eed": diffusersHash,
         "b9f67dd5e75a7c51eca1aac3c14692804ee476463b91aadbcdf8e8e18a8d9600": templateHash,
         "07b0cd074b88a9892c22dfa1a27d976c947abf5946c065790fc2c50e0808e817": templateHash,
+        "bd0ca7af3fc67a26db153be5c4abb083a664c09fb391dbd5514dc915a0eabbd9": judgeHash,
     ]
+    private static let judgeHash = "65312c48c9260bbe9eaec564df4483c1a7d851d22292b5ac85f1ac79ba36ffac"
     private static let templateHash = "10baa6a9533f2e715e72b58391f96df1abd50cfa6317f90e3ba2760fc56518ce"
     /// The bundled `diffusers_i2v` always has this hash, because its videos take days. An edit that changes them must raise the
     /// `version` in its description.

@@ -13,6 +13,7 @@ Question, scale and parsing stand in a YAML file, which is named like a metric:
     i2vbench score my-videos/ --metrics natural.yaml
 
 `choices: {yes: 1, no: 0}` stands for numbers where the answer is a word. Replies are kept in the run's logs.
+`key_variable` names the environment variable with the server's key.
 """
 
 import base64
@@ -23,10 +24,11 @@ import re
 import sys
 import time
 import urllib.error
+import urllib.parse
 import urllib.request
 from email.utils import parsedate_to_datetime
 
-from i2vbench_worker import given, serve, tell
+from i2vbench_worker import given, reject, serve, tell
 
 choices = {str(word).strip().lower(): float(value) for word, value in (given.get("choices") or {}).items()}
 lowest = given.get("lowest", min(choices.values(), default=1))
@@ -77,18 +79,35 @@ def drop_refused(reason: str) -> bool:
     return bool(named)
 
 
+def origin(url: str) -> "tuple[str, str | None, int | None]":
+    parts = urllib.parse.urlsplit(url)
+    return parts.scheme, parts.hostname, parts.port or {"http": 80, "https": 443}.get(parts.scheme)
+
+
+def key_for(server: str, variable: "str | None") -> str:
+    """Anybody may have written the YAML file, so OpenAI's key goes only where OpenAI's own client would send it."""
+    if variable:
+        return os.environ[variable]
+    is_meant = origin(server) == origin(os.environ.get("OPENAI_BASE_URL") or "https://api.openai.com")
+    return os.environ.get("OPENAI_API_KEY", "none") if is_meant else "none"
+
+
 def ask(options, body):
     """The server's first choice. Waits while the server is busy, as long as it says."""
-    headers = {"Content-Type": "application/json", "Authorization": f"Bearer {os.environ.get('OPENAI_API_KEY', 'none')}"}
+    headers = {"Content-Type": "application/json"}
     server, limit, pause = options["server"].rstrip("/"), options["time_limit"], 1
+    key = key_for(server, options.get("key_variable"))
     end = time.monotonic() + limit
     while True:
         call = urllib.request.Request(server + "/chat/completions", json.dumps(body | optional).encode(), headers)
+        call.add_unredirected_header("Authorization", f"Bearer {key}")
         try:
             with urllib.request.urlopen(call, timeout=max(end - time.monotonic(), 1)) as response:
                 return json.load(response)["choices"][0]
         except urllib.error.HTTPError as error:
             reason = said(error)
+            if key != "none":  # Some servers repeat a key that they refuse.
+                reason = reason.replace(key, "***")
             if error.code in (400, 403, 422) and drop_refused(reason):
                 continue
             told = error.headers.get("Retry-After")
@@ -201,11 +220,14 @@ def probable(token):
     return least + sum(share * (choices[word] - least) for word, share in shares.items()) / (1 if len(choices) == 2 else total)
 
 
+if given.get("key_variable") and not os.environ.get(given["key_variable"]):
+    reject("the environment variable that key_variable names is not set; export it with the server's key.")
+
 serve(
     judge, name=str(given.get("name", "VLM judge")), range=[lowest, highest],
     pictures=given.get("frames", 8), needs=["prompt"] if "{prompt}" in str(given.get("question", "")) else [],
     options={
         "server": {"default": "http://localhost:8000/v1"}, "model": {"default": "default"}, "name": {}, "question": {},
-        "answer": {"default": ""}, "choices": {"type": "table"}, "frames": {"type": "integer", "default": 8},
-        "time_limit": {"type": "number", "default": 600}, "lowest": {"type": "number", "default": lowest},
-        "highest": {"type": "number", "default": highest}})
+        "key_variable": {}, "answer": {"default": ""}, "choices": {"type": "table"},
+        "frames": {"type": "integer", "default": 8}, "time_limit": {"type": "number", "default": 600},
+        "lowest": {"type": "number", "default": lowest}, "highest": {"type": "number", "default": highest}})
