@@ -16,8 +16,8 @@ public final class LiveView: Sendable {
     private let folder: String
     /// In the order in which they were found: their numbers stand in links.
     private let known = Mutex<[String]>([])
-    /// Stands before every path where others can reach the server.
-    private let secret: String?
+    /// Stands before every path. Even on 127.0.0.1, the other users of a machine can reach the server.
+    private let secret = StudyMaker.secret()
     private let pages = Mutex<[String: Kept]>([:])
     /// By the path of the store that they will be merged into.
     private let overviews = Mutex<[String: Results]>([:])
@@ -41,19 +41,19 @@ public final class LiveView: Sendable {
         playable[(path as NSString).pathExtension.lowercased()]
     }
 
-    /// - Parameters:
-    ///   - folder: a results folder, a folder of such, or a store.
-    ///   - isPublic: whether links need a secret.
+    /// - Parameter folder: a results folder, a folder of such, or a store.
     /// - Throws: `RunnerError.option` where there is no store.
-    public init(folder: String, isPublic: Bool) throws {
+    public init(folder: String) throws {
         self.folder = folder
-        secret = isPublic ? StudyMaker.secret() : nil
         guard !stores.isEmpty else {
             throw RunnerError.option(
                 "folder", expected: "results of `i2vbench sweep` or `score`", found: folder,
                 advice: "Give the folder that was passed as --out.")
         }
     }
+
+    @available(*, deprecated, message: "Links always have a secret; use init(folder:).")
+    public convenience init(folder: String, isPublic: Bool) throws { try self.init(folder: folder) }
 
     private var stores: [String] {
         known.withLock { known in
@@ -92,15 +92,13 @@ public final class LiveView: Sendable {
     /// - Throws: `ServerError`.
     public func run(_ server: WebServer, started: @escaping @Sendable (String) -> Void) async throws {
         try await server.run(
-            started: { started($0 + "/" + (self.secret.map { $0 + "/" } ?? "")) }, answer: answer)
+            started: { started("\($0)/\(self.secret)/") }, answer: answer)
     }
 
     func answer(_ request: WebRequest) throws -> WebResponse {
         var parts = request.path.split(separator: "/").map(String.init)
-        if let secret {
-            guard parts.first == secret else { return .notFound }
-            parts.removeFirst()
-        }
+        guard parts.first == secret else { return .notFound }
+        parts.removeFirst()
         guard parts.count < 2 else { return .notFound }
         let page = parts.first ?? ""
         if page == "live.js" { return .text(Bundle.module.text("Pages/live.js"), type: "text/javascript") }

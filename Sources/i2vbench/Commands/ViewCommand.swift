@@ -7,7 +7,8 @@ struct ViewCommand: ExampleCommand, AsyncParsableCommand {
         commandName: "view", abstract: "Watch running experiments in a browser.",
         discussion: """
             Shows the progress and remaining time, the newest videos, the scores so far, failures, \
-            comparisons of any two runs, and the reports. It does not change any results. For a sweep on \
+            comparisons of any two runs, and the reports. It does not change any results. Only the link that it \
+            prints, which has a secret, opens the pages. For a sweep on \
             another machine, start `i2vbench view` there and forward the port: ssh -L 8420:localhost:8420 \
             HOST.
             """)
@@ -25,7 +26,7 @@ struct ViewCommand: ExampleCommand, AsyncParsableCommand {
     @OptionGroup var server: ServerOptions
 
     func run() async throws {
-        let view = try LiveView(folder: folder, isPublic: !server.server.isLocal)
+        let view = try LiveView(folder: folder)
         try await view.run(server.server) { printNow("open \($0)") }
     }
 }

@@ -73,7 +73,7 @@ print(rows)
 precondition(rows.contains("ConsistI2V w/o FrameInit"))
 
 // Server: show the runs in a browser; the page closes by itself.
-let view = try LiveView(folder: "runs", isPublic: false)
+let view = try LiveView(folder: "runs")
 var server = WebServer()
 (server.port, server.lifetime) = (0, 0.5)
 try await view.run(server) { address in print(address) }
