@@ -113,8 +113,8 @@ struct RunTables {
     private var failures: [String] {
         let groups = FailureGroup.all(of: content.allFailures)
         let listed = groups.prefix(listsFailures ? .max : Self.mostFailureLines)
-        // With several reasons, a reader could not tell which one is meant.
-        let hasOneReason = Set(groups.map(\.cause)).count == 1
+        // With several reasons, a reader could not tell which one is meant. Unfinished work is only a consequence.
+        let hasOneReason = Set(groups.map(\.cause)).subtracting([.plain(.unfinished)]).count == 1
 
         var lines = listed.map { group in
             let isKnown = hasOneReason && ConsoleObserver.hasAnnounced(.failure(group.cause))

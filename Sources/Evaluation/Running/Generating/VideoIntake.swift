@@ -98,7 +98,7 @@ package final class VideoIntake {
             try body()
         } catch {
             try fail(unit, error)
-            return try countFailure(of: unit, error)
+            return try countFailure(of: unit)
         }
         streaks.recordSuccess(of: unit)
         settle(unit)
@@ -117,7 +117,7 @@ package final class VideoIntake {
         try fail(unit, error)
         // Earlier videos that turn out well end a streak, so they have to be counted first.
         queue.waitForEarlierJobs()
-        try countFailure(of: unit, error)
+        try countFailure(of: unit)
     }
 
     /// Records the failure of a sample; other errors end the run.
@@ -130,7 +130,7 @@ package final class VideoIntake {
         settle(unit)
     }
 
-    private func countFailure(of unit: RunUnit, _ error: any Error) throws {
+    private func countFailure(of unit: RunUnit) throws {
         guard let count = streaks.recordFailure(of: unit),
             try missing().contains(where: { $0.status == .planned && hasStopped($0.system) })
         else { return }
@@ -138,7 +138,7 @@ package final class VideoIntake {
         share.tell {
             $0.note(
                 "stopped: \(count) videos of \(title) failed in a row, so its other videos are not tried. "
-                    + "The last reason: \(Reason(error))\nFix the cause, then run the same command again.")
+                    + "Fix the cause, then run the same command again.")
         }
     }
 }

@@ -25,7 +25,7 @@ package struct OptionFiles: Sendable {
     init(_ options: [String: OptionValue], of program: WorkerProgram, _ description: WorkerDescription) throws
     {
         for (name, value) in options {
-            settings[name] = value.text
+            settings[name] = description.options?[name]?.keyText(of: value) ?? value.text
             guard case .text(let text) = value, !text.isEmpty else { continue }
             if description.options?[name]?.output == true {
                 outputs.append(Self.full(text))

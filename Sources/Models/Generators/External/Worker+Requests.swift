@@ -62,6 +62,8 @@ extension Worker {
         var progress: Double?
         var log: String?
         var error: String?
+        /// Where in the script the error was raised, such as `model.py, line 12`. Its traceback is in the log.
+        var location: String?
         /// Where the video is; what lies at the requested place if there is none.
         var video: String?
         var copiedFrom: String?
@@ -260,7 +262,9 @@ private struct Exchange {
         if let file = worker.code?.add(session.usage, hasResult: message.error == nil) {
             throw worker.changed(file)
         }
-        if let reason = message.error { return takeError(reason, of: position, from: session) }
+        if let error = message.error {
+            return takeError(reason(for: error, at: message.location), of: position, from: session)
+        }
 
         reply.working += lap()
         session.hasLoaded = true
@@ -271,6 +275,13 @@ private struct Exchange {
                 video: message.video, copiedFrom: message.copiedFrom, fps: message.fps, value: message.value,
                 parts: message.parts ?? [:], usage: session.usage))
         return true
+    }
+
+    private func reason(for error: String, at location: String?) -> String {
+        guard let location else { return error }
+        let here = FileManager.default.currentDirectoryPath + "/"
+        let log = worker.log == "/dev/null" ? "" : "; traceback in \(worker.log.trimmingPrefix(here))"
+        return "\(error) (\(location)\(log))"
     }
 
     /// After a CUDA error, a process fails on every request. So a second error in a row counts only if a new process has it too.

@@ -120,7 +120,10 @@ package final class Worker: @unchecked Sendable {
         do {
             return try description(of: process, program, within: seconds) {}
         } catch let failure as WorkerError {
-            throw failure.adding(errors.lastLine)
+            if case .unusable = failure, let exception = errors.exception {
+                throw WorkerError.rejected(path: program.path, reason: exception)
+            }
+            throw failure.adding(errors.lines.last)
         }
     }
 
@@ -289,9 +292,19 @@ private struct Scratch: ~Copyable {
 
     deinit { unlink(file) }
 
-    /// What a program that fails says last, such as a Python exception.
-    var lastLine: String? {
+    var lines: [String] {
         let text = (try? String(contentsOfFile: file, encoding: .utf8)) ?? ""
-        return text.split(separator: "\n").last.map(String.init)
+        return text.split(separator: "\n").map(String.init)
+    }
+
+    /// The Python exception that has ended the program, with the last line outside of installed packages; nil if there is none.
+    var exception: String? {
+        let lines = lines
+        guard let lastFrame = lines.lastIndex(where: { $0.hasPrefix("  File \"") }),
+            let message = lines[lastFrame...].first(where: { !$0.hasPrefix(" ") })
+        else { return nil }
+        let frames = lines[...lastFrame].compactMap { $0.prefixMatch(of: #/  File "(/.+)", line (\d+)/#) }
+        let own = frames.last { !$0.1.contains("/lib/python") && !$0.1.contains("-packages/") }
+        return message.prefix(500) + (own.map { " (\(String($0.1).fileName), line \($0.2))" } ?? "")
     }
 }

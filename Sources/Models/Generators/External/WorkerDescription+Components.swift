@@ -9,7 +9,8 @@ extension WorkerDescription {
     /// - Throws: `WorkerError.unusable` for a declaration that no ablation could follow.
     package func modelComponents(of path: String) throws -> [ModelComponent] {
         guard let components else { return paperComponents }
-        let advice = "For example: components={\"Memory\": \"use_memory\"}, with the option use_memory: True."
+        let advice =
+            "For example: components={\"Memory\": \"use_memory\"}, with options={\"use_memory\": True}."
         var names = Set(Self.reservedNames)
         var flags: Set<String> = []
         return try components.map { component in
@@ -22,7 +23,7 @@ extension WorkerDescription {
                         "different names for its components, without + , & and other than full, paper and factorial",
                     found: component.name, advice: advice)
             }
-            guard options?[component.option]?.type == .flag, flags.insert(component.option).inserted else {
+            guard options?[component.option]?.kind == .flag, flags.insert(component.option).inserted else {
                 throw WorkerError.unusable(
                     path: path,
                     expected: "a flag of its own among the options for the component \(component.name)",
@@ -38,7 +39,7 @@ extension WorkerDescription {
             component -> ModelComponent? in
             guard
                 let name = options?.keys.spelt(like: component.option) ?? option(withAlias: component.option),
-                options?[name]?.type == .flag
+                options?[name]?.kind == .flag
             else { return nil }
             return ModelComponent(component.name, option: name)
         }

@@ -5,8 +5,8 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     package struct Option: Sendable, Hashable, Codable {
         package enum Kind: String, Sendable, Codable { case integer, number, text, flag, table }
 
-        /// nil for text.
-        package var type: Kind?
+        /// As it was declared; `kind` is the one that applies.
+        private var type: Kind?
         package var `default`: OptionValue?
         /// What the value may be; nil for anything of its type.
         package var values: [OptionValue]?
@@ -16,10 +16,29 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
         /// Options of i2vbench that mean this one, such as `steps` for `num_inference_steps`.
         package var aliases: [String]?
 
+        /// Without a declaration, an option has the type of its default.
+        var kind: Kind {
+            if let type { return type }
+            switch self.default {
+            case .integer?: return .integer
+            case .number?: return .number
+            case .flag?: return .flag
+            case .table?: return .table
+            case .text?, nil: return .text
+            }
+        }
+
+        /// The value as keys have it.
+        func keyText(of value: OptionValue) -> String {
+            // Results under the keys `true` and `false` are those of a script that was given these words, which are both true.
+            guard type == nil, case .flag(let isOn) = value else { return value.text }
+            return isOn ? "True" : "False"
+        }
+
         /// The value in the option's type; nil if it has another one.
         func accepted(_ value: OptionValue) -> OptionValue? {
             let typed: OptionValue? =
-                switch (type ?? .text, value) {
+                switch (kind, value) {
                 case (.integer, .integer), (.number, .number), (.flag, .flag), (.table, .table): value
                 case (.number, .integer(let number)): .number(Double(number))
                 case (.flag, .text(let text)): OptionValue.truthValue(of: text).map(OptionValue.flag)
@@ -34,7 +53,7 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
                 ?? [
                     .integer: "a whole number", .number: "a number", .flag: "true or false",
                     .table: "values by name, such as {yes: 1, no: 0}",
-                ][type ?? .text]
+                ][kind]
                 ?? "text"
         }
     }
@@ -107,6 +126,24 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     package var family: String?
 
     static let current = 1
+}
+
+extension WorkerDescription.Option {
+    private enum CodingKeys: String, CodingKey { case type, `default`, values, help, output, aliases }
+
+    /// Reads the fields, or a bare default such as `25`.
+    package init(from decoder: any Decoder) throws {
+        guard let fields = try? decoder.container(keyedBy: CodingKeys.self) else {
+            self.default = try OptionValue?(from: decoder)
+            return
+        }
+        type = try fields.decodeIfPresent(Kind.self, forKey: .type)
+        self.default = try fields.decodeIfPresent(OptionValue.self, forKey: .default)
+        values = try fields.decodeIfPresent([OptionValue].self, forKey: .values)
+        help = try fields.decodeIfPresent(String.self, forKey: .help)
+        output = try fields.decodeIfPresent(Bool.self, forKey: .output)
+        aliases = try fields.decodeIfPresent([String].self, forKey: .aliases)
+    }
 }
 
 extension WorkerDescription {

@@ -69,7 +69,7 @@ package struct WorkerProgram: Sendable, Hashable {
     func withSpellings(for description: WorkerDescription) -> WorkerProgram {
         var program = self
         for (name, text) in spellings {
-            guard let option = description.options?[name], option.type ?? .text == .text else { continue }
+            guard let option = description.options?[name], option.kind == .text else { continue }
             if let value = options[name], value.text != text { program.options[name] = .text(text) }
             if let value = shared[name], value.text != text { program.shared[name] = .text(text) }
         }

@@ -8,7 +8,7 @@
     def make(request):
         return frames  # PIL images, an array or tensor, a pipeline's output, or the path of a video
 
-    serve(make, load=load, name="My model", fps=8, options={"checkpoint": {}, "steps": {}}, restart=["checkpoint"])
+    serve(make, load=load, name="My model", fps=8, options={"checkpoint": "a.pt", "steps": 25}, restart=["checkpoint"])
 
 Any Python that i2vbench starts finds this module. For a container, copy it with `i2vbench_reads` and `sitecustomize`.
 """
@@ -60,17 +60,20 @@ def serve(answer: "Callable[[Fields], Any]", load: "Callable[[Fields], Any] | No
     `load` is called with the options of the first request, before `answer`. Its time does not count as generating.
     With `restart` in the description, variants share a process if they agree in the options that it lists or `load` reads.
     The files that the process reads identify the model. `files` adds to them, and `ignored_files` excludes files or folders.
+    `options` maps each name to its default, which gives the option its type, or to a dictionary of fields.
     `components` maps the names of the parts that an ablation removes to their flags, such as {"Memory": "use_memory"}.
     """
     with i2vbench_reads.unwatched():
         _describe(description)
     # Old versions of Lightning only warn of a 64-bit seed, and go on with a random one.
     warnings.filterwarnings("error", message=r"\d{11,} is not in bounds, numpy accepts")
+    floats = [name for name, option in description["options"].items() if isinstance(option.get("default"), float)]
     takes_batches = (description.get("batch") or 1) > 1
     for line in _take_input():
         requests = json.loads(line)
         for request in requests if isinstance(requests, list) else [requests]:
             try:
+                _restore_floats(request["options"], floats)
                 if load:
                     with _usage.reporting(request, is_loading=True):
                         load(_StartOptions(request["options"]))
@@ -87,7 +90,14 @@ def serve(answer: "Callable[[Fields], Any]", load: "Callable[[Fields], Any] | No
             except Exception as error:  # noqa: BLE001 (this sample fails, the next one may work)
                 with i2vbench_reads.unwatched():
                     traceback.print_exc()
-                    tell(id=request["id"], error=_reason(error))
+                    tell(id=request["id"], error=_reason(error), location=_location(error))
+
+
+def _restore_floats(options: Fields, names: "list[str]") -> None:
+    """JSON does not tell 2.0 from 2."""
+    for name in names:
+        if type(options.get(name)) is int:
+            options[name] = float(options[name])
 
 
 def _take_input() -> "Iterator[str]":
@@ -102,13 +112,14 @@ def _describe(description: Fields) -> None:
     _reads.ignored = [os.path.abspath(path) for path in description.pop("ignored_files", [])]
     _reads.begin({"options": _given}, is_loading=True)
     _reads.update()
+    description["options"] = {name: _option(name, value) for name, value in (description.get("options") or {}).items()}
     description["sees_reads"] = hasattr(sys, "addaudithook")
     modules = _own_modules()
     later = _later_modules(modules)
     for path in [*modules.values(), *later.values()]:
         _discard_stale_bytecode(path)
     if description.get("restart") is not None:
-        declared = set(description.get("options") or {})
+        declared = set(description["options"])
         read = declared if _ALL_OPTIONS in _usage.options else declared & _usage.options
         description["restart"] = sorted(read.union(description["restart"]))
     if isinstance(description.get("components"), dict):
@@ -119,6 +130,26 @@ def _describe(description: Fields) -> None:
     # Earlier processes have imported these while they worked. By now, they may come from another checkout.
     located = {name: _locate(name) for name in os.environ.get("I2VBENCH_PACKAGES", "").split()}
     tell(protocol=1, modules=modules, later_modules=later, locations=located, **description)
+
+
+def _option(name: str, declared: Any) -> Fields:
+    """The fields of an option, also of one that is declared by its default alone."""
+    option = dict(declared) if isinstance(declared, dict) else {"default": declared}
+    default = option.get("default")
+    if isinstance(default, os.PathLike):
+        option["default"] = os.fspath(default)
+    elif isinstance(default, float):
+        option.setdefault("type", "number")
+    elif isinstance(default, (list, tuple, set)):
+        reject(f"the default of the option “{name}” is a list. Use a number, True or False, or a text that the script splits.")
+    return option
+
+
+def _location(error: BaseException) -> "str | None":
+    """The last line of the user's code that an exception has passed."""
+    frames = traceback.extract_tb(error.__traceback__)
+    own = [frame for frame in frames if _reads.is_own_code(os.path.abspath(frame.filename))]
+    return f"{os.path.basename(own[-1].filename)}, line {own[-1].lineno}" if own else None
 
 
 def _reason(error: Exception) -> str:
