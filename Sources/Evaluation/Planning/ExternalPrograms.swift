@@ -35,6 +35,8 @@ public final class ExternalPrograms: Sendable {
         /// Paths. The first is the command's own. Others are passed over if they are damaged, and so are their results.
         package var stores: [String]
         package var declaresEdits = false
+        /// Whether the user has said which results are of the present models, as with the shards of a merge.
+        package var acceptsOtherPaths = false
         /// Reads the records of other results folders whose videos the command may take.
         package var neighbours: @Sendable () -> [ProgramRecord] = { [] }
 
@@ -60,7 +62,7 @@ public final class ExternalPrograms: Sendable {
             }
             return ProgramHistory(
                 records, edits: edits, keepingVideos: declaresEdits ? StoredEvidence(stores: readable) : nil,
-                neighbours: neighbours)
+                acceptsOtherPaths: acceptsOtherPaths || declaresEdits, neighbours: neighbours)
         }
     }
 

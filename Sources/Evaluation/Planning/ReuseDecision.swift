@@ -82,7 +82,13 @@ package struct ReuseDecision {
         let changed = variants.filter { !$0.changes.isEmpty }
         var warnings = changed.grouped { [$0.program.name, "\($0.code.hasResults)"] + $0.changes }.map(
             warning)
-        if keepsVideos, variants.allSatisfy(\.code.keptEdits.isEmpty) {
+        let twins = variants.filter { $0.code.decision.hasTwin && $0.changes.isEmpty }.map(\.program)
+        warnings += twins.uniqued(by: \.name).map { program in
+            "\(program.name) has results under another path of its script or options, so it gets new \(program.results); "
+                + "if it is the same model, stop and add --keep-videos"
+        }
+        let keepsAny = variants.contains { !$0.code.keptEdits.isEmpty || $0.code.decision.keepsOtherPaths }
+        if keepsVideos, !keepsAny {
             let objection = variants.compactMap(\.code.decision.objection).first
             warnings.append(
                 "--keep-videos has no effect: \(objection ?? "it covers only edits since the last results in this folder")"

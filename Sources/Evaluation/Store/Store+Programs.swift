@@ -1,3 +1,4 @@
+internal import Files
 internal import Foundation
 internal import GRDB
 
@@ -19,10 +20,19 @@ extension Store {
             {
                 $0.copy()
             }
+            let formerFolders = try fetch(
+                "SELECT folder FROM location WHERE folder <> ?", arguments: [folder]
+            ) {
+                $0[0] as String
+            }
             return try rows.map { row in
                 var record = ProgramRecord(
                     settings: try CanonicalJSON.value([String: String].self, row["settings"]),
                     revision: row["revision"], script: row["script"])
+                if let script = record.script {
+                    record.movedScripts = Set(
+                        formerFolders.compactMap { RelativePath.moved(script, with: $0, to: folder) })
+                }
                 record.floatRange = (row["float_range"] as String?).flatMap(FloatRange.init)
                 record.hasEnded = row["has_ended"]
                 record.used = row["used"]

@@ -56,6 +56,8 @@ package struct ProgramRecord: Sendable, Hashable {
     package var revision: String
     /// Full path; nil for results of earlier versions, which recorded no imported files either.
     package var script: String?
+    /// Where that path leads if the project has been moved or copied together with its results. It is not stored.
+    package var movedScripts: Set<String> = []
     /// A name occurs with several hashes after a harmless edit.
     package var files: Set<SourceFile> = []
     /// nil until it has returned floats.
@@ -80,6 +82,8 @@ package struct ProgramRecord: Sendable, Hashable {
     /// Adds what another database knows of the same settings and revision.
     package mutating func add(_ other: ProgramRecord) {
         script = script ?? other.script
+        // Shards may have run the same script from different folders.
+        movedScripts.formUnion(other.movedScripts.union([other.script].compactMap(\.self)))
         files.formUnion(other.files)
         // Negative values prove the range, whereas 0…1 is only assumed.
         floatRange = other.floatRange == .signed ? .signed : floatRange ?? other.floatRange

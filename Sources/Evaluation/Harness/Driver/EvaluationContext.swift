@@ -83,6 +83,7 @@ package struct EvaluationContext: Sendable {
             suites: suites, locator: locator, programs: programs, store: mayWrite ? storePath : nil)
         resolver.networks = networks
         resolver.programSources = .init(stores: stores, declaresEdits: keepsVideos)
+        resolver.programSources.acceptsOtherPaths = !otherStores.isEmpty || originalStore != nil
         resolver.programSources.neighbours = { [self] in survey.programRecords(in: neighbours) }
         resolver.folder = store == nil ? folder : nil
         return resolver

@@ -33,6 +33,8 @@ enum Remark: String {
     case written = "(written) "
     /// The program also runs without the file of this name.
     case optional = "(optional) "
+    /// The program has listed the folder of the file of this name.
+    case listed = "(listed) "
     /// This value of the description's `weights` means the same as the one in the key.
     case weights = "(weights) "
     /// These values of the options that choose `weights` have led to the same files as those in the key.

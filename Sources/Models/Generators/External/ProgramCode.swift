@@ -1,3 +1,4 @@
+import Files
 import Records
 import Synchronization
 
@@ -20,6 +21,10 @@ package final class ProgramCode: Sendable {
         package var editedFiles: [SourceFile] = []
         /// What its description has changed in, such as the version.
         package var otherChanges: [String] = []
+        /// Whether it has no results, but a model with the same files at other paths has.
+        package var hasTwin = false
+        /// Whether it goes on with those results, by the user's word.
+        package var keepsOtherPaths = false
         /// Why `--keep-videos` cannot be right.
         package var objection: String?
     }
@@ -119,7 +124,8 @@ package final class ProgramCode: Sendable {
             if !state.handledWrites.isEmpty { history.addWriter(state.facts.record) }
             state.facts.packages.merge(usage.packages) { $1 }
             guard hasResult else { return nil }
-            if let file = missingFile(thatIsOptionalIn: usage, state) {
+            // A program that gives a result without a deleted file is not known to be the model that it was with it.
+            if let file = missing.first(where: { !OptionFiles.isRegular($0.fullPath) }) {
                 let names = [file.name, file.option.map(FileRole.option.name)].compactMap(\.self)
                 state.facts.record.files.formUnion(names.map(Remark.optional.about))
                 return file.path
@@ -164,6 +170,9 @@ package final class ProgramCode: Sendable {
             if usage.reads?.optional.contains(file.fullPath) == true {
                 state.facts.record.files.insert(Remark.optional.about(file.name))
             }
+            if !file.isCode, usage.reads?.listed.contains(file.fullPath.parentFolder) == true {
+                state.facts.record.files.insert(Remark.listed.about(file.name))
+            }
         }
         state.handled.formUnion(usage.files.keys)
         state.facts.record.files.formUnion(new)
@@ -183,15 +192,6 @@ package final class ProgramCode: Sendable {
         let isOnlyRead = state.written.insert(path).inserted
         let hasSources = isKnown && decision.hasResults
         return isOnlyRead && isFilled && !hasSources ? history.sources(ofCache: name, tree) : []
-    }
-
-    /// A program that gives a result without a deleted file is another model than it was with it.
-    private func missingFile(thatIsOptionalIn usage: WorkerUsage, _ state: State) -> SourceFile? {
-        missing.first { file in
-            let isOfDeletedValue = file.option.map { tree.options.paths[$0] == nil } ?? false
-            let isWanted = isOfDeletedValue || usage.files[file.fullPath] == SourceFile.absent
-            return isWanted && !OptionFiles.isRegular(file.fullPath)
-        }
     }
 
     /// A folder that an option names counts as a whole if it was given to another program. So does one that seems unused, which
@@ -233,7 +233,7 @@ package final class ProgramCode: Sendable {
     /// Whether the results of another database with the same keys were made by this code. If so, their files count here too.
     package func adopt(_ records: [ProgramRecord]) -> Bool {
         guard let other = records.first(where: { $0.key == key }) else { return true }
-        guard comparison.changes(since: other).isEmpty else { return false }
+        guard comparison.confirms(neighbour: other) else { return false }
         addFiles(of: other)
         return true
     }

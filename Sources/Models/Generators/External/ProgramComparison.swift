@@ -1,4 +1,6 @@
 import Files
+import Foundation
+import Hashing
 import Records
 
 /// Compares the files of records with those on the disk.
@@ -27,7 +29,10 @@ struct ProgramComparison {
                 if isGone, present.isRemote, tree.remote.areAccepted(by: record), let hash = hashes.min() {
                     return Entry(versions: hashes, present: present.with(sha256: hash), isMissing: false)
                 }
-                return Entry(versions: hashes, present: present, isMissing: isGone && needs(present, record))
+                // A copy of a project that lacks the original's file has not lost it.
+                let isDeleted = isGone && !versions.contains { OptionFiles.isRegular($0.fullPath) }
+                return Entry(
+                    versions: hashes, present: present, isMissing: isDeleted && needs(present, record))
             }
         }
         return entries.sorted { $0.present.path < $1.present.path }
@@ -42,6 +47,25 @@ struct ProgramComparison {
             if !tree.seesReads { return false }
         }
         return !file.isCode && !file.isRemote && !record.has(.optional, about: file.name)
+            && !hasSuccessor(file, record)
+    }
+
+    /// Whether a program that has found a deleted file by listing its folder may now find another one there.
+    private func hasSuccessor(_ file: SourceFile, _ record: ProgramRecord) -> Bool {
+        guard record.has(.listed, about: file.name) else { return false }
+        let folder = file.fullPath.parentFolder
+        FileDigests.current.see(folder)
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+        let known = record.inputs.map(\.fullPath.fileName)
+        let ending = (file.fullPath as NSString).pathExtension
+        return names.contains { ($0 as NSString).pathExtension == ending && !known.contains($0) }
+    }
+
+    /// Whether the record of another results folder is of this model. Nobody has said so, so it takes the same paths, and every
+    /// file with its hash.
+    func confirms(neighbour record: ProgramRecord) -> Bool {
+        tree.placement(of: record) == .same && changes(since: record).isEmpty
+            && !entries(of: record).contains(where: \.isMissing)
     }
 
     /// The files that the program is known to read now and the record lacks, as the record would have them.

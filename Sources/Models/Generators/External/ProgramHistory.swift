@@ -6,8 +6,8 @@ import Synchronization
 
 /// Decides which stored results the present files of a custom model or metric have made.
 ///
-/// A record applies if every file in it is unchanged, or has had only harmless edits. Otherwise the code gets a new revision,
-/// and with it other keys.
+/// A record applies if its paths are the present ones or have moved there, and every file in it is unchanged or has had only
+/// harmless edits. Otherwise the code gets a new revision, and with it other keys.
 package final class ProgramHistory: Sendable {
     /// What decides a program's results, apart from its code.
     package struct Settings: Sendable {
@@ -25,6 +25,9 @@ package final class ProgramHistory: Sendable {
     private let records: [ProgramRecord]
     /// The records of this command's variants that write files, by their keys.
     private let runningWriters = Mutex<[String: ProgramRecord]>([:])
+    /// `SourceTree.paths` of this command's variants, by their keys. Variants with other paths must not share a key.
+    private let owners = Mutex<[String: [String]]>([:])
+    private let acceptsOtherPaths: Bool
     private let edits: Mutex<Set<HarmlessEdit>>
     private let storedEdits: Set<HarmlessEdit>
     private let evidence: (any VideoEvidence)?
@@ -36,14 +39,16 @@ package final class ProgramHistory: Sendable {
     /// - Parameters:
     ///   - records: of all databases whose results may be mixed.
     ///   - evidence: only if the user says that the edits since the last results are harmless.
+    ///   - acceptsOtherPaths: whether the user says that the records are of the present models, wherever those were.
     ///   - neighbours: reads the records of other results folders. These are never united with the others, because two folders
     ///     may have given the same revision to different files.
     package init(
         _ records: [ProgramRecord] = [], edits: [HarmlessEdit] = [],
-        keepingVideos evidence: (any VideoEvidence)? = nil,
+        keepingVideos evidence: (any VideoEvidence)? = nil, acceptsOtherPaths: Bool = false,
         neighbours: @escaping @Sendable () -> [ProgramRecord] = { [] }
     ) {
         readNeighbours = neighbours
+        self.acceptsOtherPaths = acceptsOtherPaths
         let united = records.grouped(by: \.key).map { alike in
             alike.dropFirst().reduce(into: alike[0]) { $0.add($1) }
         }
@@ -96,8 +101,9 @@ package final class ProgramHistory: Sendable {
         // Edits that this command declares for other variants are left out, so the order of variants does not matter.
         var comparison = ProgramComparison(tree: tree, edits: storedEdits)
         let ofScript = records(ofScript: tree, named: settings.values["name"])
-        let candidates = variant.candidates(among: records, comparison).map(withKnownImports)
-            .map(tree.remote.completing)
+        let alike = variant.candidates(among: records, comparison).map(withKnownImports)
+            .map(tree.remote.completing).filter { isFree($0.key, for: tree) }
+        let candidates = atAcceptedPaths(alike, tree)
         let keysOfScript = Set(ofScript.map(\.key))
         let versions = candidates.filter {
             ($0.script == nil || keysOfScript.contains($0.key)) && variant.hasSamePlaces(as: $0)
@@ -116,12 +122,19 @@ package final class ProgramHistory: Sendable {
             edits.withLock { $0.formUnion(comparison.edits) }
         }
 
+        if let found {
+            decision.keepsOtherPaths = tree.placement(of: found) == .other
+        } else if let twin = comparison.match(among: alike.filter { tree.placement(of: $0) == .other }) {
+            decision.hasTwin = comparison.entries(of: twin).allSatisfy(\.isUnchanged)
+        }
+
         var record = found ?? newRecord(for: settings, tree, ofScript: ofScript)
         if found == nil, let known = neighbourRecord(of: variant, comparison) {
             // With the same key, the videos that the neighbour has made with these files can be taken.
             record.settings = known.settings
             record.revision = known.revision
         }
+        owners.withLock { $0[record.key] = tree.paths }
         // The database is left alone if the order stays the same.
         let overtakesOthers = ofScript.prefix { $0.key != found?.key }.contains {
             !comparison.sharedChanges(since: $0).isEmpty
@@ -145,7 +158,20 @@ package final class ProgramHistory: Sendable {
         return ProgramCode(record, decision, variant, comparison, history: self)
     }
 
-    /// The latest record of a neighbour that the present files go on with, unless its key stands for other files here.
+    private func isFree(_ key: String, for tree: SourceTree) -> Bool {
+        owners.withLock { $0[key, default: tree.paths] == tree.paths }
+    }
+
+    /// A model that has records under its present paths is not one that has moved there.
+    private func atAcceptedPaths(_ candidates: [ProgramRecord], _ tree: SourceTree) -> [ProgramRecord] {
+        let placements = candidates.map(tree.placement(of:))
+        let isKnownHere = zip(candidates, placements).contains { $0.script != nil && $1 == .same }
+        let ofNewModel: Placement = acceptsOtherPaths ? .other : .moved
+        let limit = isKnownHere ? .fileMoved : ofNewModel
+        return zip(candidates, placements).filter { $1 <= limit }.map(\.0)
+    }
+
+    /// The latest record of a neighbour that has the present paths and files, unless its key stands for other files here.
     private func neighbourRecord(of variant: ProgramVariant, _ comparison: ProgramComparison)
         -> ProgramRecord?
     {
@@ -160,8 +186,8 @@ package final class ProgramHistory: Sendable {
         return all.first { record in
             guard record.script != nil, variant.isCandidate(record, comparison), variant.hasRange(of: record)
             else { return false }
-            return !usedKeys.contains(record.key)
-                && comparison.changes(since: variant.tree.remote.completing(record)).isEmpty
+            return !usedKeys.contains(record.key) && isFree(record.key, for: variant.tree)
+                && comparison.confirms(neighbour: variant.tree.remote.completing(record))
         }
     }
 
@@ -243,7 +269,7 @@ package final class ProgramHistory: Sendable {
 
     /// The records of all variants of a script. After a move, it is recognised by the names of its file and model.
     private func records(ofScript tree: SourceTree, named name: String?) -> [ProgramRecord] {
-        let atSamePlace = records.filter { $0.script == tree.script.fullPath }
+        let atSamePlace = records.filter { $0.script != nil && tree.placement(ofScriptIn: $0) == .same }
         guard atSamePlace.isEmpty else { return atSamePlace }
         return records.filter { $0.script?.fileName == tree.script.path && $0.settings["name"] == name }
     }
@@ -259,6 +285,9 @@ package final class ProgramHistory: Sendable {
         }
         var record = ProgramRecord(
             settings: settings.values, revision: revision, script: tree.script.fullPath)
+        while !isFree(record.key, for: tree) || records.contains(where: { $0.key == record.key }) {
+            record.revision = SourceTree.digest(of: [tree.script], salt: record.revision)
+        }
         // A cache that one variant has written is only read by the next.
         for other in ofScript {
             let caches = other.subjects(of: .written).filter { tree.isWritten($0, by: other) }

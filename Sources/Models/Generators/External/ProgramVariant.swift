@@ -88,7 +88,9 @@ struct ProgramVariant: Sendable {
                 if tree.options.paths[option] != nil, !record.has(.readsSeen) {
                     values[key] = earlier.values[key]
                 }
-            } else if recorded.contains(where: tree.isAtSamePlace) || mayBeCopy(option, record) {
+            } else if recorded.contains(where: tree.isAtSamePlace)
+                || canCompareFolder(of: option, with: record)
+            {
                 values[key] = record.settings[key]
             }
         }
@@ -96,7 +98,8 @@ struct ProgramVariant: Sendable {
     }
 
     /// Whether the option names a folder, and everything that the record has read in its own can be looked for there.
-    private func mayBeCopy(_ option: String, _ record: ProgramRecord) -> Bool {
+    /// `Placement` says whether equal files make it the same model.
+    private func canCompareFolder(of option: String, with record: ProgramRecord) -> Bool {
         guard tree.options.folders[option] != nil, let folder = record.values(ofOption: option).first else {
             return false
         }

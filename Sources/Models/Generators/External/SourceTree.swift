@@ -86,7 +86,7 @@ struct SourceTree: Sendable {
     func path(of fullPath: String) -> String { RelativePath.text(to: fullPath, from: folder) }
 
     /// The reverse of `path(of:)`. Foundation would resolve the links in a path with `..`, and so lose track of them.
-    private func fullPath(of path: String) -> String {
+    func fullPath(of path: String) -> String {
         let parts = path.split(separator: "/")
         let levelsUp = parts.prefix { $0 == ".." }.count
         let base = folder.split(separator: "/").dropLast(levelsUp)

@@ -1,0 +1,54 @@
+import Files
+import Records
+
+/// How the paths of a record's script and options relate to the present ones.
+///
+/// Equal files do not show that two models are the same: a copy of a script may read another checkpoint beside it, and another
+/// folder may have a further file. So the paths belong to a model's identity.
+enum Placement: Comparable {
+    /// The same paths in the project, which may have moved as a whole.
+    case same
+    /// A file that an option names is no longer at its recorded path. Its contents are part of the key.
+    case fileMoved
+    /// The recorded path of the script, or of a folder that an option names, is gone.
+    case moved
+    /// The recorded path still exists beside the present one.
+    case other
+}
+
+extension SourceTree {
+    /// Equal for the variants of a command that have the same script, and the same paths in their options.
+    var paths: [String] { [script.fullPath] + optionValues.map(\.fullPath) }
+
+    func placement(of record: ProgramRecord) -> Placement {
+        let ofOptions = options.paths.keys.map { placement(ofOption: record.values(ofOption: $0)) }
+        return ofOptions.reduce(placement(ofScriptIn: record), max)
+    }
+
+    func placement(ofScriptIn record: ProgramRecord) -> Placement {
+        guard let recorded = record.script else { return .same }
+        let places = record.movedScripts.union([OptionFiles.full(recorded)])
+        if places.contains(where: isScript) { return .same }
+        return places.contains { PathKind(at: $0) != nil } ? .other : .moved
+    }
+
+    private func isScript(_ path: String) -> Bool {
+        guard path.fileName == script.fullPath.fileName else { return false }
+        // A bundled adapter is the same in every installation.
+        if script.fullPath.hasPrefix(WorkerProgram.adapters) {
+            return path.parentFolder.fileName == WorkerProgram.adapters.fileName
+        }
+        return Self.resolved(path.parentFolder) == Self.resolved(script.fullPath.parentFolder)
+    }
+
+    /// - Parameter values: what the record has for one option; empty if it is of an earlier version.
+    private func placement(ofOption values: [SourceFile]) -> Placement {
+        guard let value = values.first, !values.contains(where: isAtSamePlace) else { return .same }
+        let places = [value.fullPath, fullPath(of: value.path)]
+        // A folder has no hash.
+        if value.isAbsent { return places.contains { PathKind(at: $0) != nil } ? .other : .moved }
+        // Training may have written the next checkpoint to the old path.
+        let recordedHashes = values.map(\.sha256)
+        return places.map(Self.hash).contains(where: recordedHashes.contains) ? .other : .fileMoved
+    }
+}
