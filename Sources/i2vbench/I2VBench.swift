@@ -63,6 +63,7 @@ struct I2VBench: AsyncParsableCommand {
             try requireKnownCommand()
             var command = try parseArguments()
             try OpenFiles.check()
+            try (command as? any WritingCommand)?.checkOutputs()
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
             } else {

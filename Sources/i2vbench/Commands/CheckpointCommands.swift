@@ -141,3 +141,16 @@ struct ConvertCommand: AsyncParsableCommand, ExampleCommand {
                     ? "" : "; skipped \(left) outside \(checkpoint.wrapper.joined(separator: ", "))"))
     }
 }
+
+extension ConvertCommand: WritingCommand {
+    /// An index stands for its shards too.
+    var inputs: [NamedPath] {
+        get throws {
+            try ([input] + Checkpoint.open(input).filePaths).map {
+                NamedPath(option: "the checkpoint", path: $0)
+            }
+        }
+    }
+
+    var outputs: [NamedPath] { NamedPath.all(["the output": output]) }
+}

@@ -110,3 +110,15 @@ struct ExtractCommand: ExampleCommand {
                 }))
     }
 }
+
+extension ExtractCommand: WritingCommand {
+    var inputs: [NamedPath] {
+        let sources = WeightChoice(weights).entries.compactMap { source -> NamedPath? in
+            guard case .path(let path) = source else { return nil }
+            return NamedPath(option: "--weights", path: path)
+        }
+        return NamedPath.all(["--input": input, "--config": config]) + sources
+    }
+
+    var outputs: [NamedPath] { NamedPath.all(["--output": output]) }
+}

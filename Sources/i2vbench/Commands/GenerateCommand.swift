@@ -106,7 +106,6 @@ struct GenerateCommand: ExampleCommand {
     private func generate() throws {
         try checkEncoding(output)
         try saveLayout.map(checkEncoding)
-        try checkOutputs()
         let interruption = Interruption()
         let console = ConsoleObserver(messages, generating: "denoising step")
         let watch = SignalWatch(interruption) { [messages] in
@@ -163,26 +162,6 @@ struct GenerateCommand: ExampleCommand {
         return generation
     }
 
-    /// Rejects an output that would replace an input or another output.
-    private func checkOutputs() throws {
-        let inputs = [
-            NamedPath("--image", image), NamedPath("--layout-video", sampling.values["layout-video"]?.text),
-        ]
-        let outputs = [
-            NamedPath("--output", output), NamedPath("--save-layout", saveLayout),
-            NamedPath("--save-first-frame", saveFirstFrame), NamedPath("--contact-sheet", contactSheet),
-        ]
-        var taken = inputs.compactMap(\.self)
-        for written in outputs.compactMap(\.self) {
-            if let other = taken.first(where: { $0.location == written.location }) {
-                throw ValidationError(
-                    "\(written.option) \(written.path) would replace the file of \(other.option). Choose another name."
-                )
-            }
-            taken.append(written)
-        }
-    }
-
     private func checkEncoding(_ path: String) throws {
         guard let encoding = VideoEncoding(path: path, quality: crf) else {
             throw ValidationError(
@@ -215,22 +194,15 @@ struct GenerateCommand: ExampleCommand {
 
 extension GeneratorSize: ExpressibleByArgument {}
 
-/// A file or folder that an option of `generate` names.
-private struct NamedPath {
-    let option: String
-    let path: String
-
-    init?(_ option: String, _ path: String?) {
-        guard let path else { return nil }
-        self.option = option
-        self.path = path
+extension GenerateCommand: WritingCommand {
+    var inputs: [NamedPath] {
+        NamedPath.all(["--image": image, "--layout-video": sampling.values["layout-video"]?.text])
     }
 
-    /// The same text for all spellings of a path, whether or not the file exists yet.
-    var location: String {
-        let url = URL(fileURLWithPath: path)
-        if FileManager.default.fileExists(atPath: path) { return url.resolvingSymlinksInPath().path }
-        let folder = url.deletingLastPathComponent().resolvingSymlinksInPath()
-        return folder.appendingPathComponent(url.lastPathComponent).path
+    var outputs: [NamedPath] {
+        NamedPath.all([
+            "--output": output, "--save-layout": saveLayout, "--save-first-frame": saveFirstFrame,
+            "--contact-sheet": contactSheet,
+        ])
     }
 }

@@ -1,4 +1,6 @@
 import ArgumentParser
+import Media
+import Files
 import Benchmarks
 import Checkpoints
 import Foundation
@@ -108,4 +110,23 @@ struct StatsCommand: ExampleCommand {
             try messages.show(found, found.map(\.description).joined(separator: "\n"))
         }
     }
+}
+
+extension StatsCommand.Build: WritingCommand {
+    var inputs: [NamedPath] {
+        get throws {
+            // Finding the videos of a folder or manifest takes a while, and matters only if a file would be replaced.
+            guard PathKind(at: output) != nil else { return [] }
+            let videos = try VideoSet(references: reference).samples.compactMap(\.video)
+            // An earlier file of statistics among the videos is not one of them.
+            let isStatistics =
+                (try? ReferenceStatistics.read(path: output)) != nil && !reference.contains(output)
+            return isStatistics
+                ? []
+                : (reference + videos).filter { PathKind(at: MediaPath($0).file) == .file }
+                    .map { NamedPath(option: "a reference video", path: $0) }
+        }
+    }
+
+    var outputs: [NamedPath] { NamedPath.all(["--output": output, "--store": store]) }
 }

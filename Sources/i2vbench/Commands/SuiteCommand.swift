@@ -1,4 +1,5 @@
 import ArgumentParser
+import Files
 import Benchmarks
 import Foundation
 import Tensor
@@ -160,4 +161,14 @@ extension DatasetCheck.Report {
         }
         return lines.joined(separator: "\n")
     }
+}
+
+extension SuiteCommand.Prepare: WritingCommand {
+    var inputs: [NamedPath] {
+        // An earlier list may lie among the dataset's files.
+        let isList = (try? FrozenSamples(file: output)) != nil && PathKind(at: dataset.data) == .folder
+        return NamedPath.all(["--data": isList ? nil : dataset.data, "--annotations": dataset.annotations])
+    }
+
+    var outputs: [NamedPath] { NamedPath.all(["--output": output]) }
 }
