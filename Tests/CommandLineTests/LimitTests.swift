@@ -41,6 +41,21 @@ struct LimitTests {
         #expect(errors.contains("at most"))
     }
 
+    @Test func namesAndPromptFilesAreRejectedAndReasonsAreCut() throws {
+        let script = try ScriptProject(samples: 1)
+        try script.writeModel("raise ValueError('x' * 5_000_000)")
+        try script.sweep(status: 2)
+        let lengths: [Int] = try script.column("SELECT length(reason) FROM video")
+        #expect(lengths.map { $0 / 200 } == [10])
+        #expect(try script.project.text("out/logs/Model.log").count < 30_000)
+
+        try script.project.write(
+            "from i2vbench_worker import serve\nserve(print, name='x' * 200_000)", to: "long.py")
+        try script.sweep("--model long.py", status: 64)
+        try script.project.write(String(repeating: "x", count: 2_000_000), to: "A/0.txt")
+        try script.sweep(status: 65)
+    }
+
     @Test func aHugePromptIsRejectedWithItsSample() throws {
         try project.put("v/a.npy", 1)
         try project.write(String(repeating: "word ", count: 20_000), to: "v/a.txt")

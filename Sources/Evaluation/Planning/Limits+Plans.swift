@@ -8,6 +8,8 @@ extension Limits {
         try require(
             configuration.workers, atMost: workers, "processes", of: "--workers",
             advice: "Start one for each GPU.")
+        try checkNames(configuration.generators.compactMap(\.name), of: "a model")
+        try checkNames([configuration.reportFolder].compactMap(\.self), of: "a test set")
         if case .grid(let grid) = configuration.requestedStudy {
             try require(
                 grid.steps.count * grid.stopFrequencies.count, atMost: variants, "grid points",
@@ -24,7 +26,18 @@ extension Limits {
         }
     }
 
-    static func checkPrompts(of suite: any Suite) throws {
+    static func checkNames(_ names: [String], of subject: String) throws {
+        for name in names {
+            try require(
+                name.utf8.count, atMost: nameBytes, "bytes",
+                of: "the name of \(subject), “\(name.prefix(30))…”",
+                advice: "Shorten it.")
+        }
+    }
+
+    static func checkTexts(of suite: any Suite) throws {
+        try checkNames(suite.samples.map(\.category), of: "a category")
+        try checkNames(suite.finished?.systems.map(\.name) ?? [], of: "a model")
         for sample in suite.samples + (suite.finished?.table.rows.map(\.found) ?? []) {
             try require(
                 sample.prompt?.utf8.count ?? 0, atMost: promptBytes, "bytes",

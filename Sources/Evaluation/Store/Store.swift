@@ -289,16 +289,16 @@ struct StoreFile {
 
     private func configuration(isReadOnly: Bool) -> Configuration {
         var configuration = Configuration()
-        configuration.busyMode = .timeout(busySeconds)
+        configuration.busyMode = .callback { [self] tries in
+            let pause = 0.01
+            Thread.sleep(forTimeInterval: pause)
+            // No wait helps on a disk without locks.
+            if tries == 100, lacksLocks { return false }
+            return DatabaseWait.continues(at: path, after: Double(tries) * pause, limit: busySeconds)
+        }
         configuration.label = "store"
         configuration.readonly = isReadOnly
-        guard !isReadOnly else {
-            configuration.busyMode = .callback { [self] tries in
-                usleep(10_000)
-                return Double(tries) < 100 * busySeconds && (tries != 100 || !lacksLocks)
-            }
-            return configuration
-        }
+        guard !isReadOnly else { return configuration }
         configuration.acceptsDoubleQuotedStringLiterals = SQLiteLibrary.needsDoubleQuotedStrings
         configuration.prepareDatabase { [maximumPages] database in
             for function in Schema.seedFunctions { database.add(function: function) }

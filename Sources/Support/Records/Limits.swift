@@ -2,6 +2,12 @@
 package enum Limits {
     /// Of a prompt or negative prompt, in UTF-8. Prompts that a language model has rewritten take a few thousand.
     package static let promptBytes = 50_000
+    /// Of a text file that lists prompts.
+    package static let promptFileBytes = 32_000_000
+    /// Of the name of a model, metric, test set or category, in UTF-8.
+    package static let nameBytes = 1_000
+    /// What a script says about a failure is cut after so many characters. `i2vbench_worker.py` has the same number.
+    package static let reasonLength = 2_000
     /// Of one run, over all models, factors and ablations.
     package static let variants = 2_500
     package static let seeds = 100_000

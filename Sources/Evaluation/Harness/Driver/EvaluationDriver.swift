@@ -93,6 +93,22 @@ package struct EvaluationDriver: Sendable {
     /// - Throws: `CancellationError` for an interrupted download, and the errors of the modules when the work cannot go on. An
     ///   interruption of the work itself is part of the results, and a failed video is part of its report.
     package func run(observer: any RunObserver, interruption: Interruption) throws -> Results {
+        let wait = DatabaseWait(for: { context.storePath }) {
+            observer.note(
+                "waiting: another program is reading or writing \(context.storePath). Close its query or connection; "
+                    + "the command then goes on.")
+        } isInterrupted: {
+            interruption.isRequested
+        }
+        defer { withExtendedLifetime(wait) {} }
+        do {
+            return try perform(observer, interruption)
+        } catch StoreError.locked where interruption.isRequested {
+            throw CancellationError()
+        }
+    }
+
+    private func perform(_ observer: any RunObserver, _ interruption: Interruption) throws -> Results {
         if case .worker(let plan, let shard) = context.role {
             return try work(on: shard, ofPlan: plan, observer, interruption)
         }

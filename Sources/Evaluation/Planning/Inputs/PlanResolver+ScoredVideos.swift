@@ -19,7 +19,7 @@ extension PlanResolver {
             videos, prompts: locator.path(ofPrompts: prompts), images: images,
             categories: configuration.categories, by: configuration.match)
         guard let found = suite.finished else { preconditionFailure("a suite of scored videos has them") }
-        try Limits.checkPrompts(of: suite)
+        try Limits.checkTexts(of: suite)
         let selection = try selection(configuration, in: suite)
         let scored = found.videos(of: selection.samples)
         let references = try GivenReferences(configuration.reference, scored: Set(scored.map(\.sha256)))

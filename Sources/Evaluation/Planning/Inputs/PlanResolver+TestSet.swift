@@ -26,7 +26,7 @@ extension PlanResolver {
             registry.inputOptions.naming = naming
             suite = try registry.suite(id, files: files, annotations: configuration.annotations)
         }
-        try Limits.checkPrompts(of: suite)
+        try Limits.checkTexts(of: suite)
         let selection = try selection(configuration, in: suite)
         let samples = selection.samples
         let weights = configuration.weights ?? suite.definition.weights.rawValue

@@ -247,12 +247,23 @@ package enum ManifestText {
                 : "spreadsheets are not supported; save the table as CSV in UTF-8 and give that file")
     }
 
+    /// Rejects a file of prompts before it is read.
+    static func requireSize(of file: String, atMost limit: Int) throws {
+        guard let size = FileStamp(path: file)?.size, size > limit else { return }
+        throw SuiteError.definition(
+            file: file,
+            reason:
+                "expected at most \(limit) bytes of prompts, found \(size); check that this is the right file"
+        )
+    }
+
     /// UTF-8 text, or UTF-16 as spreadsheets save it, without byte-order mark; line ends are left as they are.
     ///
     /// Throws: `SuiteError.unreadable`, `SuiteError.syntax` naming the line with other bytes.
     package static func read(_ file: String) throws -> String {
         // Others may come to lie beside it.
         for path in [file, file.parentFolder] { FileDigests.current.see(path) }
+        if file.fileEnding == "txt" { try requireSize(of: file, atMost: Limits.promptFileBytes) }
         let bytes: Data
         do {
             bytes = try Data(contentsOf: URL(fileURLWithPath: file))

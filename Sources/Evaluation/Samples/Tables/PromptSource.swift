@@ -319,6 +319,8 @@ enum Caption {
     /// nil for a record without a prompt. Throws: `SuiteError` for a text that cannot be read.
     static func prompt(in file: String) throws -> String? {
         guard ManifestText.extensions.contains(file.fileEnding) else {
+            // In UTF-16 and with blank lines, a file is longer than its prompt. The prompt itself is checked later.
+            try ManifestText.requireSize(of: file, atMost: 20 * Limits.promptBytes)
             return try ManifestText.read(file).trimmingCharacters(in: .whitespacesAndNewlines)
         }
         // Programs write many other records beside videos, and large ones of what is seen in them.

@@ -263,7 +263,8 @@ private struct Exchange {
             throw worker.changed(file)
         }
         if let error = message.error {
-            return takeError(reason(for: error, at: message.location), of: position, from: session)
+            return takeError(
+                reason(for: WorkerError.cut(error), at: message.location), of: position, from: session)
         }
 
         reply.working += lap()

@@ -266,12 +266,21 @@ package final class Worker: @unchecked Sendable {
         }
         guard let found = try? decoder.decode(WorkerDescription.self, from: Data(line.utf8)) else {
             if let reason = (try? decoder.decode(Message.self, from: Data(line.utf8)))?.error {
-                throw WorkerError.rejected(path: program.path, reason: reason)
+                throw WorkerError.rejected(path: program.path, reason: WorkerError.cut(reason))
             }
             throw unusable("“\(line.prefix(80))”")
         }
         guard found.protocol == WorkerDescription.current else {
             throw unusable("protocol \(found.protocol), but i2vbench supports \(WorkerDescription.current)")
+        }
+        let names =
+            [found.name, found.unit ?? ""] + (found.options ?? [:]).keys
+            + (found.components ?? []).map(\.name)
+        if let long = names.first(where: { $0.utf8.count > Limits.nameBytes }) {
+            process.stop(patience: 0)
+            throw WorkerError.unusable(
+                path: program.path, expected: "names of at most \(Limits.nameBytes) bytes",
+                found: "“\(long.prefix(30))…” with \(long.utf8.count)", advice: "Shorten it.")
         }
         return found
     }
@@ -305,6 +314,6 @@ private struct Scratch: ~Copyable {
         else { return nil }
         let frames = lines[...lastFrame].compactMap { $0.prefixMatch(of: #/  File "(/.+)", line (\d+)/#) }
         let own = frames.last { !$0.1.contains("/lib/python") && !$0.1.contains("-packages/") }
-        return message.prefix(500) + (own.map { " (\(String($0.1).fileName), line \($0.2))" } ?? "")
+        return WorkerError.cut(message) + (own.map { " (\(String($0.1).fileName), line \($0.2))" } ?? "")
     }
 }

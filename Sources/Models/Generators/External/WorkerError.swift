@@ -33,6 +33,12 @@ package enum WorkerError: Error, Sendable, Equatable {
         }
     }
 
+    /// A script's words, which may hold a whole tensor, in the length that is stored for each sample.
+    static func cut(_ text: String) -> String {
+        let start = text.prefix(Limits.reasonLength)
+        return start.endIndex == text.endIndex ? text : start + "…"
+    }
+
     /// - Throws: `WorkerError.secret`, which does not repeat the value.
     package static func rejectSecret(inOption name: String, value: String) throws {
         guard Secrets.found(inOption: name, value: value).isEmpty else {

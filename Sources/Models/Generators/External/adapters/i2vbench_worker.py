@@ -86,10 +86,13 @@ def serve(answer: "Callable[[Fields], Any]", load: "Callable[[Fields], Any] | No
                 if takes_batches and "video" in fields:
                     with i2vbench_reads.unwatched():
                         fields.update(_private_copy(fields["video"], request["output"]))
+                if isinstance(fields.get("error"), str):
+                    fields = {**fields, "error": _cut(fields["error"], _LONGEST_REASON)}
                 tell(**{**fields, "id": request["id"]})
             except Exception as error:  # noqa: BLE001 (this sample fails, the next one may work)
                 with i2vbench_reads.unwatched():
-                    traceback.print_exc()
+                    for part in traceback.format_exception(type(error), error, error.__traceback__):
+                        print(_cut(part.rstrip("\n"), _LONGEST_LOG_ENTRY), file=sys.stderr)
                     tell(id=request["id"], error=_reason(error), location=_location(error))
 
 
@@ -152,8 +155,17 @@ def _location(error: BaseException) -> "str | None":
     return f"{os.path.basename(own[-1].filename)}, line {own[-1].lineno}" if own else None
 
 
+# In characters. A message may hold a whole tensor, and is kept for every sample.
+_LONGEST_REASON = 2000
+_LONGEST_LOG_ENTRY = 20_000
+
+
+def _cut(text: str, limit: int) -> str:
+    return text if len(text) <= limit else text[:limit - 1] + "…"
+
+
 def _reason(error: Exception) -> str:
-    reason = str(error) if isinstance(error, _Unusable) else f"{type(error).__name__}: {error}"
+    reason = _cut(str(error) if isinstance(error, _Unusable) else f"{type(error).__name__}: {error}", _LONGEST_REASON)
     is_too_large = re.search(r"2\*\*32|4294967295|overflow|too large|out of bounds", reason, re.IGNORECASE)
     if is_too_large and "seed" in traceback.format_exc().lower():
         reason += '. request["seed"] has 64 bits; use request["seed31"], which NumPy and Lightning accept.'
