@@ -81,6 +81,19 @@ import Testing
         #expect(try logits(archive(all.suffix(2) + all.dropLast(2))) == logits(SyntheticWeights()))
     }
 
+    @Test func anUnusedNormalisationOfTheClassifierIsIgnored() throws {
+        let all = renamed(try entries(I3D.self, Self.i3d))
+        let module = try #require(all.last).place.replacing("c.bias", with: "n")
+        func normalisation(mean: Float) -> [(place: String, tensor: Tensor?)] {
+            let values: KeyValuePairs<String, Float> = [
+                "weight": 1, "bias": 0, "running_mean": mean, "running_var": 1,
+            ]
+            return values.map { ("\(module).\($0)", Tensor([5], filledWith: $1)) }
+        }
+        #expect(try logits(archive(all + normalisation(mean: 0))) == logits(SyntheticWeights()))
+        #expect(throws: CheckpointError.self) { try logits(archive(all + normalisation(mean: 0.5))) }
+    }
+
     @Test func factorsThatAreLeftOutAreOnes() throws {
         let all = renamed(try entries(I3D.self, Self.i3d)).filter { !$0.place.hasSuffix("n.weight") }
         let bound = try #require(try I3D.renamed(archive(all), config: Self.i3d) as? RenamedWeights)

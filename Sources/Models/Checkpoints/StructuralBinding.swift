@@ -45,6 +45,7 @@ package struct StructuralBinding: Sendable {
         parts.removeAll { extra($0.shape) != nil }
         let weights = parts.filter { $0.shape.count > 1 }
         let vectors = parts.filter { $0.shape.count <= 1 }
+        var unused: Set<String> = []
         for (layer, weight) in try matched(weights) {
             places[layer.name] = .tensor(weight.name)
             // The largest submodule without another weight.
@@ -54,10 +55,13 @@ package struct StructuralBinding: Sendable {
                 }
             }
             let scope = weight.path.prefix(depth ?? weight.path.count - 1)
-            try attach(vectors.filter { $0.path.starts(with: scope) }, to: layer, weight, &places)
+            let near = vectors.filter { $0.path.starts(with: scope) }
+            let placeholder = try unusedNormalisation(among: near, of: layer, weight)
+            unused.formUnion(placeholder)
+            try attach(near.filter { !placeholder.contains($0.name) }, to: layer, weight, &places)
         }
         // Constants for the three channels of an image may stand beside the network.
-        let bound = Set(places.values)
+        let bound = Set(places.values).union(unused.map(RenamedWeights.Place.tensor))
         let rest = vectors.filter { !bound.contains(.tensor($0.name)) && $0.shape.reduce(1, *) > 3 }
         guard rest.isEmpty else { throw mismatch(unknown: rest.map(\.description)) }
         return RenamedWeights(
@@ -84,6 +88,22 @@ package struct StructuralBinding: Sendable {
                 unknown: weights.dropFirst(order.count).map(\.description))
         }
         return pairs
+    }
+
+    /// TorchScript needs every attribute that a class mentions, so a layer without batch normalisation may have one that it never
+    /// calls. That has its initial values, with which it would change nothing.
+    ///
+    /// - Returns: the names of its vectors.
+    private func unusedNormalisation(among near: [Part], of layer: LayerOutline, _ weight: Part) throws
+        -> [String]
+    {
+        let others = near.filter { $0.path.dropLast() != weight.path.dropLast() }
+        guard layer.vectors[.mean] == nil, others.contains(where: { $0.role == .mean }) else { return [] }
+        let isUntrained = try others.allSatisfy { vector in
+            let initial: Float = vector.role == .weight || vector.role == .variance ? 1 : 0
+            return try source.tensor(vector.name, shape: vector.shape).values.allSatisfy { $0 == initial }
+        }
+        return isUntrained || source.identity.provenance == .official ? others.map(\.name) : []
     }
 
     /// Finds the vectors of a layer among those near its weight.

@@ -134,8 +134,8 @@ package struct DatasetFetcher {
     {
         do {
             let metadata = try metadata(of: archive)
-            if let size = archive.size, let metadata, metadata.size != size {
-                throw TransferFailure("expected \(size) bytes, the server has \(metadata.size)")
+            if let size = archive.size, let stated = metadata?.size, stated != size {
+                throw TransferFailure("expected \(size) bytes, the server has \(stated)")
             }
             // The ETag of a large file is its SHA-256.
             let reported = metadata.flatMap {

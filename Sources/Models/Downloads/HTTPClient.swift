@@ -17,11 +17,22 @@ struct HTTPClient {
 
     /// Fetches an address and hands the body of the final answer to `receiver`.
     ///
-    /// - Parameter receiver: nil to ask for the head alone. Redirects are then followed on the same server only: what a hub
-    ///   says of a file comes with the redirect to the server that keeps its bytes.
+    /// - Parameter receiver: nil to ask for the head alone. That ends at the redirect to the server that keeps a file's bytes,
+    ///   because what a hub says of the file comes with it.
     func get(
         _ address: WebAddress, credential: Credential?, headers: [String] = [],
         receiver: ResumableDownload?
+    ) throws -> HTTPResponseHead {
+        let head = try follow(address, credential: credential, headers: headers, receiver: receiver)
+        guard head.status == 401, credential != nil else { return head }
+        // The hub refuses an expired token even for public files.
+        let anonymous = try follow(address, credential: nil, headers: headers, receiver: receiver)
+        // If the file needs a login, the first answer says what is wrong with this one.
+        return anonymous.status == 401 ? head : anonymous
+    }
+
+    private func follow(
+        _ address: WebAddress, credential: Credential?, headers: [String], receiver: ResumableDownload?
     ) throws -> HTTPResponseHead {
         var (address, credential) = (address, credential)
         var previous: HTTPResponseHead?
@@ -38,7 +49,7 @@ struct HTTPClient {
             guard let location = head.redirect else { return head }
             let next = try address.redirected(to: location)
             if next.origin != address.origin {
-                if receiver == nil { return head }
+                if receiver == nil, head["x-linked-etag"] != nil { return head }
                 // A server that another one leads back to does not get it either.
                 credential = nil
             }
@@ -286,22 +297,27 @@ struct TransferFailure: Error {
     /// What a status other than success means.
     init(status head: HTTPResponseHead, hasToken: Bool) {
         let code = head.status
-        switch code {
+        let isPassing = [408, 425, 429, 500, 502, 503, 504].contains(code)
+        let ownMessage = head["x-error-message"].map { "\(code), the hub says “\($0.prefix(500))”" }
+        self.init(
+            ownMessage ?? Self.guess(at: head, isPassing: isPassing, hasToken: hasToken),
+            isPassing ? .passing : .final)
+        if isPassing { retryAfter = head.retryAfter }
+    }
+
+    /// For a server that gives no reason.
+    private static func guess(at head: HTTPResponseHead, isPassing: Bool, hasToken: Bool) -> String {
+        let code = head.status
+        return switch code {
         case _ where head["x-error-code"] == "RepoNotFound":
-            self.init("\(code), no such repository on the hub; it was removed or renamed, or is private")
+            "\(code), no such repository on the hub; it was removed or renamed, or is private"
         case _ where head["x-error-code"] == "GatedRepo":
-            self.init("\(code), accept the model's terms on the hub, then set HF_TOKEN")
-        case 401, 403:
-            self.init(
-                "\(code), access denied"
-                    + (hasToken
-                        ? "; the token has no access (some models require accepting their terms on the hub)"
-                        : "; if it requires a login, set HF_TOKEN"))
-        case 404, 410: self.init("\(code), no such file")
-        case 408, 425, 429, 500, 502, 503, 504:
-            self.init("\(code), server error", .passing)
-            retryAfter = head.retryAfter
-        default: self.init("unexpected status \(code)")
+            "\(code), accept the model's terms on the hub, then set HF_TOKEN"
+        case 401 where hasToken, 403 where hasToken:
+            "\(code), access denied; the token has no access (some models require accepting their terms on the hub)"
+        case 401, 403: "\(code), access denied; if it requires a login, set HF_TOKEN"
+        case 404, 410: "\(code), no such file"
+        default: isPassing ? "\(code), server error" : "unexpected status \(code)"
         }
     }
 }

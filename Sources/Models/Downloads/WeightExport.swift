@@ -76,8 +76,9 @@ public struct WeightExport {
             guard let commit = locator.hub.commit(published),
                 locator.hub.snapshot(published, commit: commit).path == verification.path
             else { continue }
-            let blob = URL(fileURLWithPath: verification.path).resolvingSymlinksInPath()
-            return .init(file: published, commit: commit, etag: blob.lastPathComponent)
+            // Where a disk has no links, Python puts the file itself into the snapshot.
+            let etag = locator.hub.etag(ofSnapshotFile: verification.path) ?? verification.sha256
+            return .init(file: published, commit: commit, etag: etag)
         }
         return nil
     }

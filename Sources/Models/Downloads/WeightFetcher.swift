@@ -115,7 +115,8 @@ public struct WeightFetcher {
 
     private func advice(_ file: OfficialFile, after attempts: [DownloadError.Attempt]) -> String {
         if attempts.contains(where: \.isOutage) { return DownloadError.adviceAfterOutage }
-        return "Check the internet connection, set I2VBENCH_MIRROR, use `i2vbench weights import`, or copy "
+        let start = attempts.contains(where: \.isUnreachable) ? "Check the internet connection, set" : "Set"
+        return "\(start) I2VBENCH_MIRROR, use `i2vbench weights import`, or copy "
             + "the file to \(locator.cache.appendingPathComponent(file.location).path)."
     }
 }
@@ -296,7 +297,7 @@ extension WeightFetcher {
         let lock = try place.lock(isCancelled: client.isCancelled, onWait: { report(.waiting) })
         defer { withExtendedLifetime(lock) {} }
         // Another process may have brought it while this one waited. Of a blob, the hub says the size.
-        if !again, let size = FileSystem.size(place.path), place.hub == nil || size == source.size {
+        if !again, let size = FileSystem.size(place.path), place.hub == nil || size == source.size ?? size {
             return FetchedFile(id: file.id, path: try place.finish(), wasPresent: true, size: size)
         }
         let arrived = try lock.partial(of: place.path + (isPacked ? ".zip" : ""))
@@ -392,7 +393,8 @@ struct HubMetadata {
     let commit: String
     /// SHA-256 of large files, git's blob name of small ones.
     let etag: String
-    let size: Int
+    /// nil if a proxy has dropped it. The hash in the ETag is checked anyway.
+    let size: Int?
 
     /// Asks the hub.
     ///
@@ -412,9 +414,8 @@ struct HubMetadata {
             of: #/(?:W\/)?"*([A-Za-z0-9][A-Za-z0-9._-]*)"*/#)
         guard let tag else { throw TransferFailure("the server sent no usable ETag") }
         let length = head["x-linked-size"] ?? (head.redirect == nil ? head["content-length"] : nil)
-        guard let size = length.flatMap({ Int($0) }) else {
-            throw TransferFailure("the server did not send the size of the file")
-        }
-        (self.commit, etag, self.size) = (commit, String(tag.1), size)
+        self.commit = commit
+        etag = String(tag.1)
+        size = length.flatMap { Int($0) }
     }
 }

@@ -66,9 +66,11 @@ package struct WeightVerification: Sendable, Equatable {
 
     /// The name of the bytes in the hub's cache that a link leads to, where that is a hash.
     private static func etag(_ path: String, in hub: HubCache) -> String? {
-        let bytes = URL(fileURLWithPath: path).resolvingSymlinksInPath()
-        guard bytes.path.hasPrefix(hub.folder.resolvingSymlinksInPath().path + "/") else { return nil }
-        let name = bytes.lastPathComponent
+        // A model's folder in our own cache may have been completed with links into a snapshot.
+        let target = try? FileManager.default.destinationOfSymbolicLink(atPath: path)
+        guard let name = hub.etag(ofSnapshotFile: path) ?? target.map(path.resolving).flatMap(hub.etag) else {
+            return nil
+        }
         return name.wholeMatch(of: #/[0-9a-f]{40}|[0-9a-f]{64}/#) != nil ? name : nil
     }
 }

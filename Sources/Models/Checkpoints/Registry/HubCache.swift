@@ -55,6 +55,17 @@ public struct HubCache: Sendable, Hashable {
         repository(file).appendingPathComponent("blobs/\(etag)")
     }
 
+    /// The ETag of a file in a snapshot: the name that its link leads to. nil for any other file.
+    ///
+    /// The blob may itself be a link into the store that all repositories share, where names are other hashes.
+    package func etag(ofSnapshotFile path: String) -> String? {
+        guard let target = try? FileManager.default.destinationOfSymbolicLink(atPath: path) else {
+            return nil
+        }
+        let parts = target.split(separator: "/")
+        return parts.dropLast().last == "blobs" ? parts.last.map(String.init) : nil
+    }
+
     /// Path of the file that contains the commit of the file's revision.
     package func reference(_ file: HubFile) -> URL {
         repository(file).appendingPathComponent("refs/\(file.revision)")
