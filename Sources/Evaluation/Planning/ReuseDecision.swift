@@ -110,6 +110,9 @@ package struct ReuseDecision {
         let warning = "\(edit), so \(program.name) gets \(results)"
         guard !keepsVideos, first.code.decision.otherChanges.isEmpty else { return warning }
         let advice = warning + "; to keep the old ones after a harmless edit, stop and add --keep-videos"
+        if first.code.decision.editedFiles.contains(where: \.isVariable) {
+            return advice + ". A script can list variables that never matter in ignored_variables"
+        }
         guard first.code.decision.editedFiles.contains(where: { !$0.isCode }) else { return advice }
         return advice + ". A script can list files that never matter, such as a cache, in ignored_files"
     }

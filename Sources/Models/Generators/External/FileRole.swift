@@ -18,6 +18,8 @@ enum FileRole: String {
     case hub = "hub "
     /// One of the `RemoteFiles`.
     case remote = "remote "
+    /// One of the `Variables`.
+    case variable = "variable "
 
     func name(_ subject: some StringProtocol) -> String { rawValue + subject }
 
@@ -41,6 +43,8 @@ enum Remark: String {
     case weightsChoice = "(weights choice) "
     /// A process has reported its reads.
     case readsSeen = "(reads seen)"
+    /// The record has the program's environment variables.
+    case variablesSeen = "(variables seen)"
 
     func about(_ subject: String = "") -> SourceFile {
         SourceFile(name: rawValue + subject, path: "", fullPath: "", sha256: SourceFile.absent)
@@ -59,6 +63,8 @@ extension SourceFile {
     package var isValueOfOption: Bool { option.map(FileRole.option.name) == name }
 
     var isRemote: Bool { name.hasPrefix(FileRole.remote.rawValue) }
+
+    package var isVariable: Bool { name.hasPrefix(FileRole.variable.rawValue) }
 
     /// Whether all variants of a script mean the same file by its name.
     var isShared: Bool { option == nil && !isRemote }

@@ -120,6 +120,7 @@ package final class ProgramCode: Sendable {
     package func add(_ usage: WorkerUsage, hasResult: Bool = true) -> String? {
         state.withLock { state in
             addWrites(of: usage, to: &state)
+            if let changed = addVariables(of: usage, to: &state) { return changed }
             if let changed = addReads(of: usage, to: &state) { return changed }
             if !state.handledWrites.isEmpty { history.addWriter(state.facts.record) }
             state.facts.packages.merge(usage.packages) { $1 }
@@ -134,6 +135,25 @@ package final class ProgramCode: Sendable {
             state.hasAnswered = true
             return nil
         }
+    }
+
+    /// The usage with the present values of its variables.
+    func withVariables(_ usage: WorkerUsage) -> WorkerUsage {
+        var completed = usage
+        let variables = tree.variables.entries(read: usage.reads?.variables ?? [])
+        completed.variableHashes = Dictionary(uniqueKeysWithValues: variables.map { ($0.name, $0.sha256) })
+        return completed
+    }
+
+    /// - Returns: a variable that had another value, which only a video of an interrupted command can have.
+    private func addVariables(of usage: WorkerUsage, to state: inout State) -> String? {
+        let variables = tree.variables.entries(read: usage.reads?.variables ?? [])
+        if let changed = variables.first(where: { usage.variableHashes?[$0.name] != $0.sha256 }) {
+            return changed.path
+        }
+        for variable in variables { state.expected[variable.fullPath] = variable.sha256 }
+        state.facts.record.files.formUnion(variables)
+        return nil
     }
 
     private func addWrites(of usage: WorkerUsage, to state: inout State) {
@@ -259,6 +279,7 @@ package final class ProgramCode: Sendable {
                 state.facts.record.files.formUnion(entry.versions.map(entry.present.with))
                 if !entry.isMissing { state.facts.record.files.insert(entry.present) }
             }
+            if !other.has(.variablesSeen) { state.facts.record.files.formUnion(tree.variables.presumed) }
             state.hasResults = true
         }
     }
@@ -272,7 +293,7 @@ package final class ProgramCode: Sendable {
 
     /// The files that were edited since this command began.
     package var changedFiles: [String] {
-        var files = files.filter { !$0.isRemote }
+        var files = files.filter { !$0.isRemote && !$0.isVariable }
         files[0].sha256 = tree.scriptContents
         return files.filter { !$0.isValueOfOption && !missingFiles.contains($0.path) && hasChanged($0) }.map(
             \.path)

@@ -144,6 +144,8 @@ package final class ProgramHistory: Sendable {
         record.files.formUnion([tree.script] + tree.listed + tree.optionValues)
         record.files.formUnion(tree.remote.files ?? [])
         record.files.formUnion(variant.remarks(for: record))
+        if found != nil, !record.has(.variablesSeen) { record.files.formUnion(tree.variables.presumed) }
+        record.files.formUnion(tree.variables.entries(read: []) + [Remark.variablesSeen.about()])
         record.script = tree.script.fullPath
         try record.cacheDescription(of: worker)
 

@@ -16,7 +16,7 @@ extension ProgramRecord {
                 $0.fullPath == OptionFiles.full(value.text) || $0.wasNamed(by: value.text)
             }
         }
-        let data = inputs.filter { !$0.isAbsent && !$0.isCode && !$0.isRemote }
+        let data = inputs.filter { !$0.isAbsent && !$0.isCode && !$0.isRemote && !$0.isVariable }
         guard hasSamePaths, data.contains(where: { PathKind(at: $0.fullPath) == nil }) else { return nil }
         return try? FileDigests.current.fact(stamp(for: program)) { () -> WorkerDescription in
             throw NotCached()

@@ -14,6 +14,7 @@ struct SourceTree: Sendable {
     /// The modules that it may import later.
     private(set) var later: [SourceFile] = []
     let remote: RemoteFiles
+    let variables: Variables
     let options: OptionFiles
     /// The files and folders that they name.
     private(set) var optionValues: [SourceFile] = []
@@ -39,6 +40,7 @@ struct SourceTree: Sendable {
         locations = description.locations ?? [:]
         realScript = Self.resolved(program.path)
         folder = program.path.hasPrefix(WorkerProgram.adapters) ? program.folder : realScript.parentFolder
+        variables = Variables(description, folder: folder)
         byName[script.name] = script
         for file in remote.files ?? [] { byName[file.name] = file }
 
@@ -192,6 +194,7 @@ struct SourceTree: Sendable {
     func present(_ recorded: SourceFile) -> SourceFile {
         if let known = byName[recorded.name] { return known }
         if recorded.isRemote { return recorded.with(sha256: SourceFile.absent) }
+        if let name = FileRole.variable.subject(of: recorded) { return variables.entry(name) }
         let fullPath = place(of: recorded)
         return SourceFile(
             name: recorded.name, path: path(of: fullPath), fullPath: fullPath, sha256: Self.hash(of: fullPath)

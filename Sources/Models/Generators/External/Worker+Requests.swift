@@ -20,6 +20,8 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
         var branches: [String]?
         /// The folders that it has given to programs whose reads cannot be seen.
         var passed: [String]
+        /// The names of the environment variables that the user's code has read; nil from the `serve` of earlier versions.
+        var variables: [String]?
     }
 
     /// nil from the `serve` of earlier versions.
@@ -34,6 +36,8 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
     var packages: [String: String] = [:]
     /// The options that it has read only once.
     var options: [String] = []
+    /// The hashes of the variables that count, by their recorded names. They are added here, so that a delivered video keeps them.
+    var variableHashes: [String: String]?
 
     /// Stands in `options` if it has copied them, or gone through them.
     static let allOptions = "*"
@@ -236,7 +240,7 @@ private struct Exchange {
     /// Returns false if the process cannot be trusted with the pending requests.
     private mutating func take(_ message: Worker.Message, from session: Worker.Session) throws -> Bool {
         if let usage = message.used {
-            session.usage = usage
+            session.usage = worker.code?.withVariables(usage) ?? usage
             worker.startOptions.names.withLock { $0.formUnion(usage.options) }
             guard worker.model(with: session.options) == worker.model else { return false }
         }

@@ -80,6 +80,11 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     var seesReads: Bool?
     /// Paths of further files and folders that it consists of.
     package var files: [String]?
+    /// Environment variables that count even if no read of them is seen, and patterns of those that never do.
+    var variables: [String]?
+    var ignoredVariables: [String]?
+    /// Those that it has read so far, or that its code names.
+    var likelyVariables: [String]?
     /// Paths of the user's Python modules that it has imported, by their names.
     var modules: [String: String]?
     /// The same for those that it may import later, by the look of its code.
@@ -170,6 +175,7 @@ extension WorkerDescription {
         other.remoteFiles = remoteFiles
         other.storedRemoteFiles = storedRemoteFiles
         other.modules = modules
+        other.likelyVariables = likelyVariables
         other.locations = locations
         other.laterModules = laterModules
         return self == other

@@ -1,4 +1,4 @@
-"""Finds the files that a model consists of: those that its Python processes read and did not write.
+"""Finds the files that a model consists of, those that its Python processes read and did not write, and its variables.
 
 Every process appends what it does with files to one journal (`watch`). The process that answers i2vbench draws the
 conclusions (`Reads`). Like `i2vbench_worker`, this runs on Python 3.6, but it sees reads only from 3.8 on.
@@ -33,6 +33,7 @@ DATE = "date"  # The user's code has asked when it was changed.
 LIST = "list"
 FOLLOW = "follow"  # A symbolic link.
 RESOLVE = "resolve"  # The same, in the user's code.
+VARIABLE = "variable"  # The user's code has read the environment variable of this name.
 
 ABSENT = ""
 _FOLDER = "folder"
@@ -153,8 +154,48 @@ def note(action: str, given: Any) -> None:
         is_optional = action == READ and stamp.startswith(_STAMP) and not path.endswith(".py") and _tolerates_absence()
         actions = [action, ASK] if is_optional else [action]
         lines = [json.dumps([noted, path, state, stamp, changed], ensure_ascii=False) + "\n" for noted in actions]
-        with open(_journal, "ab", buffering=0) as journal:
-            journal.write("".join(lines).encode())
+        _append("".join(lines))
+
+
+def _append(lines: str) -> None:
+    with open(_journal, "ab", buffering=0) as journal:
+        journal.write(lines.encode())
+
+
+# The functions of the standard library that read a variable for their caller. Others, such as `expanduser`, read their own.
+_FORWARDING = {
+    "os": ("getenv", "getenvb", "setdefault"),
+    "collections.abc": ("get", "pop", "__contains__"),
+    "posixpath": ("expandvars",),
+}
+
+
+def _note_variable(arguments: "tuple[Any, ...]", _: "dict[str, Any]") -> None:
+    """Only the name is noted. A copy of the whole environment, as for a child process, is no use of its variables."""
+    name = arguments[1]
+    if getattr(_thread, "is_unwatched", False) or not isinstance(name, (str, bytes)):
+        return
+    uncopied = getattr(_thread, "uncopied", None)
+    if uncopied and uncopied[-1] == os.fsencode(name):
+        uncopied.pop()
+        return
+    _thread.uncopied = None
+    frame = sys._getframe(2)
+    while frame.f_back and frame.f_code.co_name in _FORWARDING.get(frame.f_globals.get("__name__", ""), ()):
+        frame = frame.f_back
+    source = frame.f_code.co_filename
+    entry = (VARIABLE, os.fsdecode(name), source)
+    if entry in _noted:
+        return
+    _noted.add(entry)
+    with unwatched(), contextlib.suppress(OSError):
+        if not source.startswith("<") and not _is_foreign(os.path.abspath(source)):
+            _append(json.dumps([VARIABLE, os.fsdecode(name)]) + "\n")
+
+
+def _note_listed_variables(arguments: "tuple[Any, ...]", _: "dict[str, Any]") -> None:
+    """A copy lists the names, and then reads each of them in that order."""
+    _thread.uncopied = list(arguments[0]._data)[::-1]
 
 
 def _audit(event: str, arguments: "tuple[Any, ...]") -> None:
@@ -386,6 +427,7 @@ class _Wrappers:
         self.wanted["genericpath"] = {"exists": _note_question, "isfile": _note_question, "getmtime": _note_date}
         self.wanted["posixpath"] = {"realpath": _note_links}
         self.wanted["os"] = {"readlink": _note_links}
+        self.wanted["os"].update({"_Environ.__getitem__": _note_variable, "_Environ.__iter__": _note_listed_variables})
         self.wanted["pathlib"] = {"Path.exists": _note_question, "Path.is_file": _note_question}
         self.wanted["pathlib"].update({"Path.resolve": _note_links, "Path.readlink": _note_links})
         self.wanted["subprocess"] = {"Popen.__init__": _keep_watching}
@@ -451,6 +493,7 @@ class Reads:
 
     def __init__(self, temporary: str) -> None:
         self.ignored: list[str] = []
+        self.variables: set[str] = set()
         self._temporary = [temporary, "/dev/shm"]
         self._project = [os.path.dirname(os.path.realpath(sys.argv[0])), os.getcwd()]
         self._started = _process_start()
@@ -570,7 +613,9 @@ class Reads:
                     continue
                 self._position += len(line)
                 action, *details = json.loads(line)
-                if action == DATE:
+                if action == VARIABLE:
+                    self.variables.add(details[0])
+                elif action == DATE:
                     dated.append(details)
                     self._paths[DATE].add(details[0])
                 else:
@@ -617,5 +662,6 @@ class Reads:
             "dated": sorted(path for path in self._paths[DATE] if os.path.dirname(path) in self._paths[LIST]),
             "branches": sorted(self._branches),
             "passed": sorted(self._paths[PASS]),
+            "variables": sorted(self.variables),
         }
         return {"files": files, "reads": reads}

@@ -60,6 +60,7 @@ def serve(answer: "Callable[[Fields], Any]", load: "Callable[[Fields], Any] | No
     `load` is called with the options of the first request, before `answer`. Its time does not count as generating.
     With `restart` in the description, variants share a process if they agree in the options that it lists or `load` reads.
     The files that the process reads identify the model. `files` adds to them, and `ignored_files` excludes files or folders.
+    So do the environment variables that your code reads, with `variables` and `ignored_variables`.
     `options` maps each name to its default, which gives the option its type, or to a dictionary of fields.
     `components` maps the names of the parts that an ablation removes to their flags, such as {"Memory": "use_memory"}.
     """
@@ -121,6 +122,7 @@ def _describe(description: Fields) -> None:
     later = _later_modules(modules)
     for path in [*modules.values(), *later.values()]:
         _discard_stale_bytecode(path)
+    description["likely_variables"] = sorted(_reads.variables.union(*map(_named_variables, {**modules, **later}.values())))
     if description.get("restart") is not None:
         declared = set(description["options"])
         read = declared if _ALL_OPTIONS in _usage.options else declared & _usage.options
@@ -392,6 +394,14 @@ def _imported_names(importer: str, path: str) -> "Iterator[str]":
                 continue
             for count in range(1, len(parts) + 1):
                 yield ".".join(parts[:count])
+
+
+_VARIABLE = re.compile(r"""(?:\benviron\s*(?:\[|\.get\()|\bgetenv\()\s*["'](\w+)["']""")
+
+
+def _named_variables(path: str) -> "list[str]":
+    """The environment variables that a file seems to read, for results that were stored before such reads were recorded."""
+    return _VARIABLE.findall(Path(path).read_text(errors="replace")) if path.endswith(".py") else []
 
 
 def _find(name: str) -> "str | None":

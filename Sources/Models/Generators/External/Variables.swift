@@ -1,0 +1,59 @@
+import Foundation
+import Hashing
+import Records
+
+/// The environment variables that a program reads. Records have them like files, with a hash of the value in this command.
+struct Variables: Sendable {
+    private let declared: [String]
+    private let ignored: [String]
+    private let likely: [String]
+    /// The folder that the program's files move with.
+    private let folder: String
+
+    /// These differ between jobs, ranks, devices and machines without making another model. `*` stands for any beginning or ending.
+    private static let ofMachines = [
+        "SLURM*", "SBATCH_*", "PBS_*", "LSB_*", "SGE_*", "JOB_ID", "JOB_NAME", "KUBERNETES_*",
+        "RANK", "LOCAL_RANK", "GLOBAL_RANK", "NODE_RANK", "GROUP_RANK", "ROLE_RANK", "*WORLD_SIZE", "NNODES",
+        "NPROC_PER_NODE", "MASTER_ADDR", "MASTER_PORT", "TORCHELASTIC_*", "OMPI_*", "PMI_*", "PMIX_*",
+        "NCCL_*",
+        "*_VISIBLE_DEVICES", "CUDA_DEVICE_ORDER", "CUDA_HOME", "DEVICE", "GPU", "GPU_ID", "*_NUM_THREADS",
+        "PYTORCH_CUDA_ALLOC_CONF", "HOST", "HOSTNAME", "USER", "LOGNAME", "HOME", "PWD", "OLDPWD", "TMP",
+        "TEMP", "TMPDIR",
+        "PATH", "PYTHONPATH", "LD_LIBRARY_PATH", "TERM", "DISPLAY", "SSH_*", "XDG_*", "*_PROXY", "HF_HOME",
+        "HF_HUB_*",
+        "TORCH_HOME", "TRANSFORMERS_CACHE", "TRANSFORMERS_OFFLINE", "WANDB_*", "I2VBENCH_*",
+    ]
+
+    init(_ description: WorkerDescription, folder: String) {
+        declared = description.variables ?? []
+        ignored = description.ignoredVariables ?? []
+        likely = description.likelyVariables ?? []
+        self.folder = folder
+    }
+
+    /// Those that count among the ones that a process has read, and the declared ones.
+    func entries(read names: [String]) -> [SourceFile] {
+        (names.filter(counts) + declared.filter { !Secrets.isCredential(variable: $0) }).uniqued().map(entry)
+    }
+
+    /// What results are taken to have read that were stored before variables were recorded.
+    var presumed: [SourceFile] { entries(read: likely) }
+
+    /// The variable with its present value. One that is not set has a hash too, because it is no deleted file.
+    func entry(_ name: String) -> SourceFile {
+        var value = ProcessInfo.processInfo.environment[name].map { "=" + $0 } ?? ""
+        // A path into the project moves with it.
+        if value.hasPrefix("=\(folder)/") { value = "=." + value.dropFirst(folder.count + 1) }
+        let recorded = FileRole.variable.name(name)
+        return SourceFile(
+            name: recorded, path: "$" + name, fullPath: recorded, sha256: SHA256.hex(of: (name + value).utf8))
+    }
+
+    private func counts(_ name: String) -> Bool {
+        let isOfMachine = Self.ofMachines.contains { Self.matches(name.uppercased(), $0) }
+        return !isOfMachine && !Secrets.isCredential(variable: name)
+            && !ignored.contains { Self.matches(name, $0) }
+    }
+
+    private static func matches(_ name: String, _ pattern: String) -> Bool { fnmatch(pattern, name, 0) == 0 }
+}
