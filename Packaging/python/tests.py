@@ -175,8 +175,8 @@ class PackageTests(unittest.TestCase):
                 scorer("nowhere")
             self.assertIn("nowhere", str(caught.exception))
             # In a folder of its own: results of the same videos in one folder are shown together.
-            expected = self.score("videos/balls", metrics=metrics, reference="videos/fish", out="scored")
-            self.assertEqual(scorer("videos/balls").systems, expected.systems)
+            expected = self.score("videos", metrics=metrics, reference="videos/fish", out="scored")
+            self.assertEqual(scorer("videos").systems, expected.systems)
         with i2vbench.Scorer(["clipsin"]) as scorer, self.assertRaises(i2vbench.I2VBenchError) as caught:
             scorer("videos")
         self.assertIn("clipsim", str(caught.exception))

@@ -48,9 +48,6 @@ class Run:
     def values(self, metric=FLICKERING):
         return [row["value"] for row in self.rows if row["metric"] == metric and row["value"] is not None]
 
-    def statuses(self, metric):
-        return sorted({row["status"] for row in self.rows if row["metric"] == metric})
-
     def categories(self):
         return sorted({row["category"] for row in self.rows})
 
@@ -88,12 +85,12 @@ def main(program, inputs):
 
     for name in ("webp", "apng"):
         report.values(name, TOYS[:3], score(name).values())
-    combined = score("combine", "--weights", "demo", metrics=f"{FLICKERING},isim,i2v_subject")
+    combined = score("combine", "--weights", "demo")
     report.expect("combine", "videos", "1, or 2 with a warning", len(combined.values()),
                   len(combined.values()) == 1 or (len(combined.values()) == 2 and "same frames" in combined.text))
     report.expect("combine", "flickering", 0.9908, round(combined.values()[0], 4) if combined.values() else None)
-    for metric in ("isim_average", "i2v_subject"):
-        report.expect("combine", metric, ["skipped"], combined.statuses(metric))
+    without_images = score("combine", "--weights", "demo", metrics="isim")
+    report.says("combine", ["no input image"], without_images.text)
 
     cut = score("cut.mp4")
     report.values("cut.mp4", [0.991003], cut.values())
