@@ -71,7 +71,9 @@ package struct TimingSearch {
     }
 
     private func isClearlyLess(_ excess: Double, than other: Double) -> Bool {
-        excess <= 0.1 * other && other - excess > Self.faintError + 0.02 * noise
+        // Among so many candidates, one fits a few unrelated frames by chance. Their gain has to exceed the noise itself.
+        let shareOfNoise = self.excess.count < 6 ? 1 : 0.02
+        return excess <= 0.1 * other && other - excess > Self.faintError + shareOfNoise * noise
     }
 
     /// The simplest first. Strides below 1 are among them, so that slow motion is not taken for a shift.
