@@ -137,6 +137,8 @@ public struct MediaProperties: Sendable, Hashable {
     public var rotation = 0
     /// Properties that affect scores but are not visible, such as HDR colours. Complete after the last frame.
     public var traits: [FileTrait] = []
+    /// The `RateFactor` that the encoder has stated; known after the first frame.
+    package var rateFactor: Double?
 
     /// The same in words.
     public var notes: [String] {

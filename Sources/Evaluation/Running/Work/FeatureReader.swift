@@ -202,7 +202,7 @@ package struct FeatureReader {
         result.file.frames = frames
         result.findings = inspector.findings(crop: view.window(in: result.file))
         result.findings.croppedTo = view.foundPicture
-        result.findings.rateFactor = RateFactor.of(path)
+        result.findings.rateFactor = source.properties.rateFactor
         if metadata.areImages != true { result.inspector = inspector }
         (result.decodeSeconds, result.traits, result.made) = (
             seconds, source.properties.traits, accumulator.finish { try real?.check(frames: frames) }

@@ -22,6 +22,7 @@ package final class LibAVSource: FrameSource {
     private var packetEnd: Int64 = 0
     /// The sum of the packets' durations, in the container's unit of time.
     private var ticks: Int64 = 0
+    private var rateFactor: Double?
 
     /// When the last frame of an animation disappears, in seconds.
     private var animationEnd: Double { input.seconds(ticks) }
@@ -135,6 +136,7 @@ package final class LibAVSource: FrameSource {
         let image = try converter.image(from: frame, index: framesRead)
         // What was probed gives way to what was decoded.
         (properties.width, properties.height) = (image.width, image.height)
+        properties.rateFactor = rateFactor
         return VideoFrame(image: image, seconds: secondsOfFrame())
     }
 
@@ -164,6 +166,9 @@ package final class LibAVSource: FrameSource {
             guard packet.pointee.stream_index == input.stream.pointee.index else { continue }
             guard packet.pointee.flags & AV_PKT_FLAG_CORRUPT == 0 else {
                 throw truncated(LibAV.message ?? "the next packet is incomplete")
+            }
+            if packetEnd == 0, properties.codec == "h264", let bytes = packet.pointee.data {
+                rateFactor = RateFactor.stated(in: Data(bytes: bytes, count: Int(packet.pointee.size)))
             }
             packetEnd = packet.pointee.pos + Int64(packet.pointee.size)
             ticks &+= packet.pointee.duration
