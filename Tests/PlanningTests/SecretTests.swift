@@ -17,7 +17,7 @@ import Testing
 
     @Test(arguments: [
         ("max_tokens", "77"), ("id_token", "[ID]"), ("token", "sks"), ("token", "<my-style-2>"),
-        ("use_auth_token", "true"),
+        ("use_auth_token", "true"), ("auth", "oauth"), ("prompt", "a flag bearer walking-through-the-field"),
         ("api_key", ""), ("api_key", "$MY_KEY"), ("key_variable", "MY_API_KEY"),
         ("state_dict_key", "generator_ema"),
         ("endpoint", "https://me@example.invalid:8000/v1"), ("question", "Keep a secret: is it sharp?"),
@@ -25,6 +25,11 @@ import Testing
     ])
     func otherOptionsAreHarmless(name: String, value: String) {
         #expect(Secrets.found(inOption: name, value: value).isEmpty)
+    }
+
+    @Test(arguments: [("auth", "sk-0123456789"), ("header", "Bearer abc-0123456789.defghij")])
+    func aKeyIsFoundUnderAnUnusualName(name: String, value: String) {
+        #expect(Secrets.found(inOption: name, value: value).map(value.hasSuffix) == [true])
     }
 
     @Test func aShortSecretIsMaskedOnlyAsAWholeValue() {

@@ -8,7 +8,7 @@ package enum Secrets {
     private static let passwordWords: Set = [
         "password", "passwd", "passphrase", "secret", "apikey", "credential", "credentials", "authorization",
     ]
-    private static let keyWords: Set = ["key", "token"]
+    private static let keyWords: Set = ["key", "token", "auth"]
     /// These make a credential of a key or token.
     private static let accessWords: Set = [
         "api", "access", "auth", "oauth", "bearer", "refresh", "session", "secret", "private", "subscription",
@@ -31,7 +31,7 @@ package enum Secrets {
         isCredential(name, value: value) ? [value] : found(inText: value)
     }
 
-    /// The passwords of URLs, values after names such as `api_key=`, and keys in the formats of well-known services.
+    /// The passwords of URLs, values after names such as `api_key=` or after `Bearer`, and keys in the formats of well-known services.
     package static func found(inText text: String) -> [String] {
         var secrets: [String] = []
         if text.contains("://"), text.contains("@") {
@@ -43,6 +43,11 @@ package enum Secrets {
             secrets += text.matches(of: key.wordBoundaryKind(.simple)).map { String($0.0) }
         }
         let lowercase = text.lowercased()
+        if lowercase.contains("bearer ") {
+            secrets += text.matches(of: #/(?i)\bbearer ((?=[\w.~+\/-]{0,500}\d)[\w.~+\/=-]{16,})/#).map {
+                String($0.1)
+            }
+        }
         if keyWords.union(passwordWords).contains(where: lowercase.contains) {
             let pair =
                 #/(?i)([a-z0-9_-]{0,40}(?:key|token|secret|passw(?:or)?d|authorization))["']?\s?([=:])\s?["']?(?:bearer |basic )?([^\s"',&;}\]]+)/#
