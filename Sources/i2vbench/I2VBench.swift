@@ -92,7 +92,7 @@ struct I2VBench: AsyncParsableCommand {
         let arguments = Array(CommandLine.arguments.dropFirst())
         let check = OptionCheck(arguments)
         try check.requireRanges()
-        if let warning = check.repeatedMetrics { printToStandardError(warning) }
+        for warning in check.repeatedLists { printToStandardError(warning) }
         do {
             return try parseAsRoot()
         } catch  where exitCode(for: error) == .validationFailure {

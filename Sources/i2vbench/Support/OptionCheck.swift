@@ -47,11 +47,13 @@ struct OptionCheck {
     }
 
     /// The parser keeps only the last value, where people expect a second `--metrics` to add to the first.
-    var repeatedMetrics: String? {
-        let lists = options.filter { $0.option == "--metrics" }.compactMap(\.value).uniqued()
-        guard lists.count > 1 else { return nil }
-        return
-            "warning: only the last --metrics counts; for all of them, write --metrics \(lists.joined(separator: ","))"
+    var repeatedLists: [String] {
+        ["--metrics", "--model"].compactMap { option in
+            let lists = options.filter { $0.option == option }.compactMap(\.value).uniqued()
+            guard lists.count > 1 else { return nil }
+            return
+                "warning: only the last \(option) counts; for all of them, write \(option) \(lists.joined(separator: ","))"
+        }
     }
 
     /// For a rejected command line with `--metrics fvd fid`.
