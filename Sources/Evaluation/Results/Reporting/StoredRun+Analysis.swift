@@ -24,7 +24,7 @@ extension StoredRun {
                 $0.system == plan.systems[score.system].id && $0.metric == score.metric
             }?.result
             let compared = value.map { Store.ComparedSet(count: $0.videos, value: $0.value) }
-            try store.keep(value?.videos == score.count ? nil : compared, for: score, run: record.id)
+            try store.keep(value?.value == score.value ? nil : compared, for: score, run: record.id)
         }
     }
 }
