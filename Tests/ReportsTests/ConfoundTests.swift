@@ -147,7 +147,8 @@ struct ConfoundTests {
 
     @Test(arguments: [
         (BasisDifference.Kind.size, "subject_consistency", 2.0, false), (.size, "clipsim", 2, false),
-        (.size, "psnr", 2, true), (.rate, "clipsim", 2, false), (.rate, "subject_consistency", 2, true),
+        (.size, "psnr", 2, true), (.frozen, "psnr", 2, true), (.repeats, "psnr", 2, true),
+        (.rate, "clipsim", 2, false), (.rate, "subject_consistency", 2, true),
         (.rate, "dynamic_degree", 20, false), (.length, "subject_consistency", 2, true),
         (.length, flicker, 2, false),
         (.frozen, "clipsim", 2, false), (.frozen, "dynamic_degree", -20, false), (.names, flicker, -2, false),

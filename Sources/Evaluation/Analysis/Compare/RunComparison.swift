@@ -390,7 +390,7 @@ private struct PairedWork {
             guard let doubt = Doubt(confound, between: sides, withholding: withholding, allowed: allowed)
             else { return nil }
             var names = [run.shownName(system.title), baselineRun.shownName(baseline.title)]
-            if names[0] == names[1] { names = [names[0] + " (first)", names[1] + " (second)"] }
+            if names[0] == names[1] { names = [names[0], names[1] + " (baseline)"] }
             if confound.suspect == .baseline { names.reverse() }
             return Doubt.Entry(doubt, in: metric, variant: names[0], other: names[1])
         }

@@ -1,6 +1,7 @@
 /// The differences and defects in spite of which the user wants verdicts.
 package struct Allowances: Sendable, Hashable {
-    private var names: Set<String> = []
+    /// In the order of ``known``.
+    private var names: [String] = []
 
     package static let known =
         (BasisDifference.Kind.allCases.filter { $0 != .cut }.map(\.rawValue)
@@ -11,11 +12,11 @@ package struct Allowances: Sendable, Hashable {
     /// nil if a name is neither among ``known`` nor `all`.
     package init?(_ names: [String]) {
         guard names.allSatisfy((Self.known + ["all"]).contains) else { return nil }
-        self.names = Set(names.contains("all") ? Self.known : names)
+        self.names = names.contains("all") ? Self.known : Self.known.filter(names.contains)
     }
 
     /// As `--allow` takes them.
-    package var text: String { Self.known.filter(names.contains).joined(separator: ",") }
+    package var text: String { names.joined(separator: ",") }
 
     func contains(_ kind: some RawRepresentable<String>) -> Bool { names.contains(kind.rawValue) }
 }
@@ -23,7 +24,7 @@ package struct Allowances: Sendable, Hashable {
 /// Files hold the text, as it is given on the command line.
 extension Allowances: Codable {
     package init(from decoder: any Decoder) throws {
-        names = Set(try String(from: decoder).split(separator: ",").map(String.init))
+        names = try String(from: decoder).split(separator: ",").map(String.init)
     }
 
     package func encode(to encoder: any Encoder) throws { try text.encode(to: encoder) }

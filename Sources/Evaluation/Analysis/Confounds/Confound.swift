@@ -160,8 +160,7 @@ extension Assessment {
         switch effect {
         case .none: return false
         case .distorts: return true
-        case .slight:
-            return verdict.isDifference && metric.size(of: self) <= BasisDifference.Effect.slightBound
+        case .slight: return metric.size(of: self) <= BasisDifference.Effect.slightBound
         case .flatters, .handicaps:
             guard let winner = winners[verdict], let suspect = confound.suspect else { return true }
             return (winner == suspect) == (effect == .flatters)

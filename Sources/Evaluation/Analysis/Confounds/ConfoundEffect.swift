@@ -14,7 +14,7 @@ extension BasisDifference {
 
     /// The table follows measurements on real clips; see "Defects" in `Benchmarks/Performance/Calibration/README.md`.
     ///
-    /// A loss of quality is no confound: smaller frames do show less detail, and frozen ones do miss their references.
+    /// A loss of quality is no confound: smaller frames do show less detail, and frozen ones do move less.
     func effect(on metric: MetricInfo) -> Effect {
         let reading = MetricReading(metric)
         switch kind {
@@ -26,7 +26,8 @@ extension BasisDifference {
         case .copies:
             return metric.traits.rewards.contains(.copies) ? .flatters : .none
         case .blank, .frozen, .repeats:
-            return [.pixelChange, .consistency, .inputImage, .unknown].contains(reading) ? .flatters : .none
+            // An imperfect model also comes closer to real videos by staying with its input image.
+            return [.motion, .content].contains(reading) ? .none : .flatters
         case .panels:
             return [.pixelChange, .consistency].contains(reading) ? .flatters : .distorts
         case .bars: return effectOfBars(on: reading)

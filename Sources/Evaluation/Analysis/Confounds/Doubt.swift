@@ -39,7 +39,8 @@ package struct Doubt: Sendable, Hashable {
 
         let isGenerated = suspect.isGenerated
         let canSetFormat = isGenerated && other.isGenerated
-        let conversion = "convert both with `i2vbench import --protocol consisti2v-256`"
+        let conversion =
+            "convert both with `i2vbench import NAME FOLDER --suite TESTSET --protocol consisti2v-256`"
         switch difference.kind {
         case .bars: remedy = "remove the bars with --crop auto"
         case .panels:
@@ -50,7 +51,11 @@ package struct Doubt: Sendable, Hashable {
         case .blank: remedy = isGenerated ? nil : "skip those samples with --exclude PATTERN"
         case .names: remedy = "correct the names or the manifest"
         case .size: remedy = canSetFormat ? "generate at one size with --width and --height" : conversion
-        case .length: remedy = canSetFormat ? "generate equally many frames with --frames" : conversion
+        case .length where canSetFormat: remedy = "generate equally many frames with --frames"
+        case .length:
+            // The protocol takes the first 16 frames.
+            let isLongEnough = (difference.numbers + difference.reversed.numbers).allSatisfy { $0 >= 16 }
+            remedy = isLongEnough ? conversion : "score videos with equally many frames"
         case .rate:
             remedy =
                 canSetFormat
@@ -97,7 +102,7 @@ extension Doubt {
         allowed: Allowances
     ) {
         let isWithheld = withholding.contains(confound.kind)
-        guard isWithheld || allowed.contains(confound.kind) else { return nil }
+        guard isWithheld || withholding.isEmpty && allowed.contains(confound.kind) else { return nil }
         let isReversed = confound.suspect == .baseline
         let suspect = sides[isReversed ? 1 : 0]
         let panels = suspect.videos.compactMap(\.panel).grouped(by: \.self)
