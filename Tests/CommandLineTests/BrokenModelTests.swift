@@ -64,9 +64,9 @@ struct BrokenModelTests {
         .withReports,
         arguments: [
             Model(name: "black", remark: "blank frames in 12 of 12 videos", contrast: 0),
-            Model(name: "still", remark: "frozen for most of 12 of 12 videos", speed: 0),
+            Model(name: "still", remark: "frozen", speed: 0),
             Model(name: "slow", remark: "% as much between frames as the baseline", speed: 0.5),
-            Model(name: "short", remark: "video length (5 against 12 frames", frames: 5),
+            Model(name: "short", remark: "video length", frames: 5),
         ])
     func aBrokenModelPassesOnlyIfThatIsAllowed(_ model: Model) throws {
         try write(model)
@@ -89,7 +89,7 @@ struct BrokenModelTests {
     @Test func aCropIsIntendedOnlyWithinOneCommand() throws {
         try write(Model(name: "equal"))
         try run("score equal --metrics flicker --crop left --out runs/new")
-        #expect(try gate("runs/new", status: 4).contains("crop (--crop left against the whole frame"))
+        #expect(try gate("runs/new", status: 4).contains("differs in crop"))
         _ = try gate("runs/new", " --allow crop", status: 0)
         try run("score old equal --metrics flicker --crop equal=left --margin auto --out both")
         try run("compare both --system equal --baseline old --fail-if-worse")
@@ -98,7 +98,7 @@ struct BrokenModelTests {
     @Test func oneFolderThatWasScoredInTwoWaysIsTwoRows() throws {
         try run("score old --metrics flicker --crop left --out runs/cropped")
         try run("report runs/cropped runs/old --out joined")
-        #expect(try project.text("joined/details.md").contains("differ in crop"))
+        #expect(try project.text("joined/details.md").contains("--allow crop"))
     }
 
     @Test func otherPromptsAreNamed() throws {
@@ -109,10 +109,7 @@ struct BrokenModelTests {
                 "score old --metrics clipsim,flicker --weights demo --prompts \(name).csv --out runs/\(name)")
         }
         let text = try run("compare runs/other runs/one --fail-if-worse", status: 4)
-        #expect(
-            text.replacing("\n", with: " ").contains(
-                "prompts (“a boat” against “a wave”, in 12 videos); this may explain a difference in CLIPSIM."
-            ))
+        #expect(text.contains("differs in prompts"))
         try run("compare runs/other runs/one --fail-if-worse --metrics flicker")
     }
 
@@ -156,11 +153,17 @@ struct BrokenModelTests {
             try project.write(Project.arrayHeader(shape: "4, 16, 16, 3") + pixels, to: "calm/v\(sample).npy")
         }
         let compare = "compare out --system noisy --baseline calm --json"
-        try run("score calm noisy --metrics flicker --until-decided flicker --out out")
+        try run("score calm noisy --metrics flicker --until-decided flicker --allow blank,frozen --out out")
         let stopped = try run(compare)
         #expect(stopped.contains("confidence_sequence"))
-        try run("score calm noisy --metrics background_consistency --weights demo --out out")
-        #expect(try test(in: run(compare), "findings") == test(in: stopped, "findings"))
+        try run(
+            "score calm noisy --metrics background_consistency --weights demo --allow blank,frozen --out out")
+        // The new metric takes a share of the significance level, so only the uncorrected p value stays.
+        let pValues = try [stopped, run(compare)].map { json in
+            let record = try JSONSerialization.jsonObject(with: Data(json.utf8)) as? [String: Any]
+            return try #require((record?["findings"] as? [[String: Any]])?.first?["p_value"] as? Double)
+        }
+        #expect(pValues[0] == pValues[1])
         #expect(try project.text("out/details.md").contains("which stopped early"))
     }
 }

@@ -65,7 +65,7 @@ struct EventsFormatTests {
         let repeated = try run("\(folderAndCommand[1]) --out \(folder) --verbose")
         #expect(repeated.errors.contains("0 videos generated, 0 decoded, 0 scores"))
         #expect(try rows(Self.scores, in: folder) == before)
-        #expect(try rows("PRAGMA user_version", in: folder)[0][0] == 20)
+        #expect(try rows("PRAGMA user_version", in: folder)[0][0] == 21)
     }
 
     @Test func aStoppedRunKeepsItsRuleAndItsScores() throws {

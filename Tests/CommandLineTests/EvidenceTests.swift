@@ -36,8 +36,8 @@ import Testing
     }
 
     /// The second variant returns two of the four frames.
-    @Test(arguments: [("steps", 4), ("num_frames", 0)])
-    func onlyASettingForTheFrameCountAsksForALength(setting: String, status: Int32) throws {
+    @Test(arguments: ["steps", "num_frames"])
+    func aLengthThatFollowsFromASweptSettingPasses(setting: String) throws {
         let script = try ScriptProject(samples: 8)
         try script.append(
             """
@@ -51,7 +51,7 @@ import Testing
             options: "'\(setting)': {'type': 'integer'}")
         try script.plan("options: {\(setting): [2, 4]}")
         try script.sweep()
-        try gate(script, of: "\(setting) 2", against: "\(setting) 4", status: status)
+        try gate(script, of: "\(setting) 2", against: "\(setting) 4", status: 0)
     }
 
     private func gate(_ script: ScriptProject, of variant: String, against baseline: String, status: Int32)

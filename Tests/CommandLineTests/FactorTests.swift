@@ -130,9 +130,8 @@ struct FactorTests {
         #expect(result.errors.contains("“frames: 2” of the plan has no effect on"))
         let calls = Set(try project.text("calls.txt").split(separator: "\n"))
         #expect(calls == ["{'revision': '0500', 'steps': 1} ''", "{'revision': '0500', 'steps': 2} ''"])
-        // The two models have different kinds of weights, and are not ranked. Each still has its own comparison.
         let planned = try json("show runs/plan/A --json")["planned_comparisons"] as? [[String: Any]]
-        #expect(planned?.compactMap { $0["factor"] as? String } == ["steps", "steps"])
+        #expect(planned?.compactMap { $0["factor"] as? String } == ["steps", "steps", "model", "model"])
     }
 
     @Test func aTestSetsNegativePromptsTakeEffectOrAreNamed() throws {

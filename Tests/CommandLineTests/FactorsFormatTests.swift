@@ -73,7 +73,7 @@ import Testing
     }
 
     /// The videos of `full` are blank, so its legend has no verdicts.
-    @Test(arguments: [("named", "Against my_baseline"), ("ablated", "the baseline, full")])
+    @Test(arguments: [("named", "Against my_baseline"), ("ablated", "“full” has blank frames")])
     func theBaselineOfEarlierReportsIsRecorded(results: String, legend: String) throws {
         let table = try project.run(["report", results, "--table", "main"]).output.replacing("\\", with: "")
         #expect(table.contains(legend))

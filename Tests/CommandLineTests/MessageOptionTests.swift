@@ -45,6 +45,8 @@ struct MessageOptionTests {
         "Sources/Evaluation/Samples/Tables/VideoTable+Samples": ["score"],
         "Sources/Evaluation/Analysis/Compare": ["compare"],
         "Reports/Pages/Compare": ["compare"],
+        // Its advice depends on whether the videos were generated.
+        "Sources/Evaluation/Analysis/Confounds/Doubt": [],
         "Sources/Evaluation/Results/Experiment/ExperimentResults": ["show"],
         "Benchmarks/Dataset": generating,
         "": evaluating,

@@ -46,7 +46,7 @@ struct OneVerdictTests {
         return (output.findings ?? output.comparisons ?? []).filter { $0.category == nil }
     }
 
-    @Test func compareHasTheReportsVerdictBesideTheReleasedOne() throws {
+    @Test func compareAndTheGateHaveTheReportsVerdict() throws {
         try run("score old new --baseline old --metrics flicker --out both")
         for model in ["old", "new"] {
             try run("score \(model) --metrics flicker --out runs/\(model) --no-report")
@@ -54,14 +54,14 @@ struct OneVerdictTests {
 
         for pair in ["both --system new --baseline old", "runs/new runs/old"] {
             let found = try verdicts(run("compare \(pair) --json"))
-            #expect(found.map(\.verdict) == ["equivalent"])
+            #expect(found.map(\.verdict) == ["worse"])
             #expect(found.map(\.pageVerdict) == ["worse"])
             #expect(try run("compare \(pair)").contains(#/temporal_flickering.* worse/#))
         }
         #expect(try project.text("both/report.md").contains("▼"))
 
-        #expect(try run("compare runs/new runs/old --fail-if-worse").contains("--margin auto"))
-        try run("compare runs/new runs/old --fail-if-worse --margin auto", status: 3)
+        try run("compare runs/new runs/old --fail-if-worse", status: 3)
+        try run("compare runs/new runs/old --fail-if-worse --margin 1%")
     }
 
     @Test func theFrameRateIsNoDifferenceForAMetricOfTheFirstFrame() throws {

@@ -13,7 +13,7 @@ import Testing
         "model.py --metrics flicker --generator-option ckpt=b.ckpt --vary level=x,y --baseline level=y --margin 5% "
             + "--until-decided flicker --seeds 3 --limit 1 --skip 1 --categories all --negative-prompt blurry --lossless",
         "model.py --metrics flicker --include [01]* --exclude 1 --prompts texts.csv --key-column name --prompt-column de "
-            + "--column category=en --crf 30 --row Model",
+            + "--column category=en --crf 30 --row Model --allow bars",
         "model.py --metrics psnr --reference real --match order --match-size --match-length --crop left --align index "
             + "--conditioning-frames 2 --last-conditioning-frames 1 --reference-offset 1 --reference-fit stretch "
             + "--reference-fps 16 --reference-stride 2 --reference-crop right",

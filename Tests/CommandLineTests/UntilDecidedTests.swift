@@ -54,25 +54,25 @@ struct UntilDecidedTests {
 
     @Test(.withReports) func eachModelStopsWhenItsComparisonsAreDecided() throws {
         let found = try #require(try stopping(Self.score + Self.flag + ["--out", "out"]))
-        #expect(found.variants.map(\.samples) == [64, 64, 16])
-        #expect(found.decisions.map(\.samples) == [64, 16, 16])
+        #expect(found.variants.map(\.samples) == [56, 56, 16])
+        #expect(found.decisions.map(\.samples) == [56, 16, 16])
         #expect(found.decisions.map(\.verdict) == ["worse", "worse", "worse"])
-        #expect(found.usedVideos == 144)
+        #expect(found.usedVideos == 128)
         let report = try project.text("out/report.md")
         #expect(
             report.contains(
-                "**Stopped early.** Every comparison is decided in temporal flickering after 144 of 300 videos."
+                "**Stopped early.** Every comparison is decided in temporal flickering after 128 of 300 videos."
             ))
         #expect(!report.contains("Not ranked"))
         let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
         #expect(try store.runs().map(\.state) == [.finished])
-        #expect(try store.rows("SELECT 1 FROM current_scores").count == 144)
+        #expect(try store.rows("SELECT 1 FROM current_scores").count == 128)
     }
 
     @Test(.withReports) func theFullRunReusesEverythingAndChangesNoStoppingPoint() throws {
         let first = try stopping(Self.score + Self.flag + ["--out", "a/out", "--threads", "1"])
         let full = try project.run(Self.score + ["--out", "a/out", "--verbose"])
-        #expect(full.errors.contains("156 decoded"))
+        #expect(full.errors.contains("172 decoded"))
         #expect(try !project.text("a/out/details.md").contains("Early stopping"))
         #expect(try stopping(Self.score + Self.flag + ["--out", "a/out"]) == first)
         try project.run(Self.score + ["--out", "b/out"])

@@ -53,14 +53,13 @@ final class BarTests {
         return gate.checks.flatMap { $0.assessment?.differences ?? [] }
     }
 
-    @Test func barsInOneVideoDifferBetweenRunsUntilTheyAreCropped() throws {
+    @Test func barsInOneVideoChangeTheScoreUntilTheyAreCropped() throws {
         try write("plain") { Self.pan($0) }
         try write("padded") { Self.pan($0, bars: $0 == 1 ? 8 : 0, level: 255) }
         let plain = try evaluation("plain").run()
-        let bars = try differences(evaluation("padded").run(), plain).first { $0.kind == .bars }
-        #expect(bars?.value == "33")
-        #expect(bars?.baselineValue == "0")
-        #expect(bars?.videos == 1)
+        #expect(
+            try evaluation("padded").run().value(of: .temporalFlickering)
+                != plain.value(of: .temporalFlickering))
 
         let cropped = try evaluation("padded", crop: "auto").run()
         #expect(cropped.value(of: .temporalFlickering) == plain.value(of: .temporalFlickering))

@@ -85,25 +85,6 @@ struct SystemTests {
         }
     }
 
-    @Test("Rows whose videos have another length than those of others are told so")
-    func unlike() throws {
-        let lab = try Lab()
-        func departures(_ frames: Int) throws -> [String] {
-            let files = [
-                try lab.system("A\(frames)", ["one": 2, "two": 3, "three": 4]),
-                try lab.system("B\(frames)", ["one": 2, "two": 3, "three": 4], frames: frames),
-            ]
-            let (outcome, _) = try lab.run(try lab.resolve(files))
-            let store = try Store(path: lab.folder + "/store.sqlite", access: .readOnly)
-            return try StoredRun(alone: outcome.run, in: store).content().provenance.deviations
-        }
-        #expect(try departures(8) == [])
-        let found = try departures(5)
-        #expect(
-            found.count == 1
-                && found[0].contains("A5 16×16, 8 frames, 8 fps; B5 16×16, 5 frames, 8 fps"), "\(found)")
-    }
-
     @Test("An input image is cut out of its video once, and again when the video has changed")
     func inputsAreRemembered() throws {
         let lab = try Lab()

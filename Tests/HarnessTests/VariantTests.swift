@@ -112,7 +112,7 @@ struct VariantTests {
         let found = report.comparisons.all.map { "\($0.metric) \($0.method.rawValue) \($0.count)" }
         #expect(
             found == [
-                "brightness permutation 8", "spread permutation 8", "set_mean jackknife 8",
+                "brightness max_t 8", "spread max_t 8", "set_mean jackknife 8",
             ])
         bench.generators[1].failing = ["prompt 1"]
         bench.generators[1].name = "other"

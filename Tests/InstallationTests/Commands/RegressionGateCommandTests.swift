@@ -27,15 +27,18 @@ struct RegressionGateCommandTests {
         try project.run(
             ["compare", "runs/old", "runs/noisy", "--fail-if-worse", "--allow", "blank,frozen,motion"],
             status: 0)
-        try project.run(["compare", "runs/noisy", "runs/old", "--fail-if-worse"], status: 3)
-        try project.run(
-            ["compare", "runs/noisy", "runs/old", "--fail-if-worse", "--margin", "90%"], status: 0)
+        let noisy = ["compare", "runs/noisy", "runs/old", "--fail-if-worse"]
+        try project.run(noisy, status: 4)
+        try project.run(noisy + ["--allow", "blank,frozen"], status: 3)
+        try project.run(noisy + ["--allow", "blank,frozen", "--margin", "90%"], status: 0)
         try project.run(["compare", "runs/partial", "runs/old", "--fail-if-worse"], status: 4)
         try project.run(["compare", "runs/noisy", "runs/old"], status: 0)
     }
 
     @Test func twoModelsOfOneRunAreComparedInMarkdownAndJSON() throws {
-        try project.run(["score", "old", "noisy", "--metrics", "flicker", "--out", "both"])
+        try project.run([
+            "score", "old", "noisy", "--metrics", "flicker", "--allow", "blank,frozen", "--out", "both",
+        ])
         let compare = ["compare", "both", "--system", "noisy", "--baseline", "old", "--fail-if-worse"]
         let markdown = try project.run(compare + ["--markdown"], status: 3).output
         #expect(markdown.hasPrefix("**Failed: significantly worse in temporal flickering"))
