@@ -64,6 +64,8 @@ package struct TableCheck {
     package var correctable: [Fault] { faults.filter { $0.isGuess || $0.expected == nil } }
     /// By row: the first comparison that recognised its video, or else the first at all.
     var starts: [Int: FirstFrames.Start] = [:]
+    /// The videos that start from their own input image or reference video.
+    private var anchored: Set<String> = []
     /// By row: the first video of its model that has the same first frame.
     var twins: [Int: Int] = [:]
     /// Whether the videos that were guessed to be seeds of one sample start like those of all other samples.
@@ -169,7 +171,9 @@ package struct TableCheck {
             let isDoubted = strays.contains(index) || isFaulty && (isUnmatched || isGuess(index))
             verdict.owners[index] = isDoubted ? owner : claim
             if isDoubted { verdict.doubted.append(index) }
-            if !isDoubted, owner != nil, owner == claim { confirm(link, of: index) }
+            guard !isDoubted, owner != nil, owner == claim else { continue }
+            confirm(link, of: index)
+            if link != .sample { anchored.insert(table.rows[index].video) }
         }
         return verdict
     }
@@ -287,7 +291,10 @@ package struct TableCheck {
     /// - Parameter includesGuesses: false if no result depends on the guessed links.
     package func wrongStarts(of model: String, includesGuesses: Bool) -> WrongStarts? {
         let contradicted = faults.filter { $0.expected != nil && (includesGuesses || !$0.isGuess) }
-        let own = contradicted.filter { $0.row.model == model }.uniqued(by: \.row.video)
+        // Where such a video differs from that of another model, the other one is misnamed.
+        let own = contradicted.filter {
+            $0.row.model == model && !($0.link == .sample && anchored.contains($0.row.video))
+        }.uniqued(by: \.row.video)
         guard let first = own.first else { return nil }
         let warning =
             "\(own.count) of \(CountText.text(table.rows.count { $0.model == model }, "video")) of \(model) "

@@ -56,6 +56,32 @@ struct FairComparisonTests {
         #expect(comparison?["verdict"] as? String == verdict)
     }
 
+    /// The first model is the one whose frames the others are checked against.
+    @Test(.withReports) func aRivalOfAMisnamedFirstModelIsNeitherAccusedNorTheWinner() throws {
+        let project = try Project()
+        for (folder, shift, bias) in [("real", 0, 0.0), ("misnamed", 1, 3), ("rival", 0, 6)] {
+            for sample in 0..<8 {
+                let scene = Double((sample + shift) % 8)
+                let pixels = (0..<4 * 32 * 32 * 3).map { index in
+                    let x = Double(index / 3 % 32 + index / 3 / 32 / 32)
+                    let y = Double(index / 3 / 32 % 32)
+                    return UInt8(120 + bias + 90 * sin(x / 6 + scene) * cos(y * (scene + 1) / 16))
+                }
+                try project.write(
+                    Project.arrayHeader(shape: "4, 32, 32, 3") + pixels, to: "\(folder)/clip\(sample).npy")
+            }
+        }
+        let scored = try project.run(words("score misnamed rival --reference real --metrics psnr --out out"))
+        #expect(
+            scored.errors.contains("videos of misnamed show")
+                && !scored.errors.contains("videos of rival show"))
+        let report =
+            try JSONSerialization.jsonObject(with: Data(project.text("out/report.json").utf8))
+            as? [String: Any]
+        #expect(
+            (report?["comparisons"] as? [[String: Any]])?.first?["verdict"] as? String == "not_enough_data")
+    }
+
     @Test func aSmallerCopyPassesOnlyIfThatIsAllowed() throws {
         let project = try Project()
         for (model, side) in [("large", 32), ("small", 16)] {

@@ -162,14 +162,14 @@ struct ConfoundTests {
             try outputs(planting(kind, in: content(metric: metric) { _ in lead })).isWithheld == isWithheld)
     }
 
-    @Test func misnamedVideosExplainALossButNoWin() throws {
+    @Test func misnamedVideosExplainALossAndAWin() throws {
         func isWithheld(lead: Double) throws -> Bool {
             var content = planting(.names, in: content(metric: "clipsim") { _ in lead })
             content.metrics[0].inputs = [.prompt]
             return try outputs(content).isWithheld
         }
         #expect(try isWithheld(lead: -5))
-        #expect(try !isWithheld(lead: 5))
+        #expect(try isWithheld(lead: 5))
     }
 
     @Test func theOtherVariantsStayRanked() throws {

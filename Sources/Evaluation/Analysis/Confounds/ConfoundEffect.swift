@@ -21,8 +21,9 @@ extension BasisDifference {
         case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut:
             return .distorts
         case .names:
+            // Without input images, the first frames show only that one of two models is misnamed, but not which.
             let readsOwnSample = metric.inputs?.contains { $0 != .referenceSet } == true
-            return readsOwnSample || reading == .unknown ? .handicaps : .none
+            return readsOwnSample || reading == .unknown ? .distorts : .none
         case .copies:
             return metric.traits.rewards.contains(.copies) ? .flatters : .none
         case .blank, .frozen, .repeats:
