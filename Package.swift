@@ -102,11 +102,7 @@ let package = Package(
         .executable(name: "i2vbench", targets: ["i2vbench"]),
         .library(
             name: "I2VBenchKit",
-            targets: [
-                "I2VBenchKit", "Accelerator", "Benchmarks", "Checkpoints", "DemoClips", "Downloads",
-                "Experiments", "Generators", "Harness", "Media", "Metrics", "Networks", "Records", "Reports",
-                "Samples", "Server", "Statistics", "Store", "Tensor",
-            ]),
+            targets: ["I2VBenchKit", "DemoClips", "Generators", "Media", "Server", "Store"]),
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),

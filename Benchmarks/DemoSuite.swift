@@ -3,13 +3,13 @@ import Hashing
 import Media
 
 /// The demo test set. Its clips are rendered when needed, and nothing is downloaded.
-public struct DemoSuite: Suite {
-    public let definition: SuiteDefinition
-    public let samples: [Sample]
+package struct DemoSuite: Suite {
+    package let definition: SuiteDefinition
+    package let samples: [Sample]
     private let numbers: [String: Int]
 
     /// Throws: `SuiteError.definition` when a category cannot be drawn.
-    public init(definition: SuiteDefinition) throws {
+    package init(definition: SuiteDefinition) throws {
         self.definition = definition
         var samples: [Sample] = []
         var numbers: [String: Int] = [:]
@@ -39,7 +39,7 @@ public struct DemoSuite: Suite {
     }
 
     /// The rendered clip of a sample, with its frames and optical flow.
-    public func clip(of sample: Sample) throws -> DemoClip {
+    package func clip(of sample: Sample) throws -> DemoClip {
         let size = definition.protocolSettings
         guard let number = numbers[sample.id],
             let clip = DemoClip(
@@ -49,17 +49,17 @@ public struct DemoSuite: Suite {
         return clip
     }
 
-    public func firstFrame(of sample: Sample) throws -> RGBImage {
+    package func firstFrame(of sample: Sample) throws -> RGBImage {
         try clip(of: sample).frame(
             definition.conditioningFrame(of: sample.id, frames: definition.protocolSettings.frames))
     }
 
-    public func referenceFrames(of sample: Sample) throws -> [RGBImage]? {
+    package func referenceFrames(of sample: Sample) throws -> [RGBImage]? {
         try clip(of: sample).frames(definition.protocolSettings.frames)
     }
 
     /// Hash of the definition, the samples and the pixels of every input image.
-    public var hash: String {
+    package var hash: String {
         get throws { try Self.bundledHashes[hashWithoutPixels] ?? renderedHash }
     }
 

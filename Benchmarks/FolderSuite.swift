@@ -4,13 +4,13 @@ import Hashing
 import Media
 
 /// The user's own images or videos, from a manifest or a folder.
-public struct FolderSuite: Suite {
-    public let definition: SuiteDefinition
-    public let samples: [Sample]
-    public let files: FileCounts?
-    public let systems: [ImportedSystem]
+package struct FolderSuite: Suite {
+    package let definition: SuiteDefinition
+    package let samples: [Sample]
+    package let files: FileCounts?
+    package let systems: [ImportedSystem]
     fileprivate let videos: VideoSet?
-    public let decoder: MediaDecoder
+    package let decoder: MediaDecoder
     /// About empty prompts and unused prompt files.
     package private(set) var promptWarnings: [String] = []
     fileprivate var videoPatterns = InputOptions()
@@ -18,7 +18,7 @@ public struct FolderSuite: Suite {
     /// - Parameter path: a manifest, a folder with one, or a plain folder.
     ///
     /// Throws: `SuiteError` saying which file and line is wrong and how.
-    public init(definition: SuiteDefinition, path: String, decoder: MediaDecoder = MediaDecoder()) throws {
+    package init(definition: SuiteDefinition, path: String, decoder: MediaDecoder = MediaDecoder()) throws {
         try self.init(definition: definition, path: path, decoder: decoder, options: InputOptions())
     }
 
@@ -63,14 +63,14 @@ public struct FolderSuite: Suite {
         }
     }
 
-    public func inputRule(of sample: Sample) -> String? { definition.conditioningRule }
+    package func inputRule(of sample: Sample) -> String? { definition.conditioningRule }
 
-    public func referenceFrames(of sample: Sample) throws -> [RGBImage]? {
+    package func referenceFrames(of sample: Sample) throws -> [RGBImage]? {
         try sample.reference.map { try decoder.frames(at: $0) }
     }
 
     /// Hash of the definition, the samples and the content of their files.
-    public var hash: String {
+    package var hash: String {
         get throws {
             let inputs = samples.map { sample in
                 [sample.image, sample.video, sample.reference].map { path in
@@ -115,7 +115,7 @@ extension SuiteRegistry {
     /// library: `score` calls `systems`, also for one folder.
     ///
     /// Throws: `SuiteError`.
-    public func videos(
+    package func videos(
         _ paths: [String], prompts: String? = nil, images: String? = nil
     ) throws -> FolderSuite {
         FolderSuite(
@@ -129,7 +129,7 @@ extension SuiteRegistry {
     ///   - categories: those that the user asks for.
     ///   - choice: what the user says of all names.
     /// - Throws: `SuiteError`.
-    public func systems(
+    package func systems(
         _ paths: [String], prompts: String? = nil, images: String? = nil, categories: [String] = [],
         by choice: SampleMatching.Choice? = nil
     ) throws -> FolderSuite {

@@ -6,20 +6,20 @@ import Media
 @_exported import Samples
 
 /// How the videos of a suite are generated and compared.
-public struct SuiteProtocol: Sendable, Hashable, Codable {
-    public var frames: Int
-    public var width: Int
-    public var height: Int
-    public var framesPerSecond: Double
+package struct SuiteProtocol: Sendable, Hashable, Codable {
+    package var frames: Int
+    package var width: Int
+    package var height: Int
+    package var framesPerSecond: Double
 
-    public init(frames: Int, width: Int, height: Int, framesPerSecond: Double) {
+    package init(frames: Int, width: Int, height: Int, framesPerSecond: Double) {
         (self.frames, self.width, self.height) = (frames, width, height)
         self.framesPerSecond = framesPerSecond
     }
 }
 
 /// A category-organised test set.
-public protocol Suite: Sendable {
+package protocol Suite: Sendable {
     /// Id on the command line and in the store.
     var id: String { get }
     /// Raised when samples or protocol change.
@@ -50,24 +50,24 @@ public protocol Suite: Sendable {
 }
 
 extension Suite {
-    public var id: String { definition.id }
-    public var version: String { definition.version }
-    public var title: String { definition.title }
-    public var protocolSettings: SuiteProtocol { definition.protocolSettings }
+    package var id: String { definition.id }
+    package var version: String { definition.version }
+    package var title: String { definition.title }
+    package var protocolSettings: SuiteProtocol { definition.protocolSettings }
 
     /// Number of samples per category, in the suite's order.
-    public var categoryCounts: [(name: String, samples: Int)] {
+    package var categoryCounts: [(name: String, samples: Int)] {
         samples.map(\.category).grouped(by: \.self).map { ($0[0], $0.count) }
     }
 
-    public var files: FileCounts? { nil }
-    public var systems: [ImportedSystem] { [] }
-    public var decoder: MediaDecoder { MediaDecoder() }
-    public func inputRule(of sample: Sample) -> String? { nil }
-    public func referenceFrames(of sample: Sample) throws -> [RGBImage]? { nil }
+    package var files: FileCounts? { nil }
+    package var systems: [ImportedSystem] { [] }
+    package var decoder: MediaDecoder { MediaDecoder() }
+    package func inputRule(of sample: Sample) -> String? { nil }
+    package func referenceFrames(of sample: Sample) throws -> [RGBImage]? { nil }
 
     /// The sample's image, or the frame of its video that the protocol selects.
-    public func firstFrame(of sample: Sample) throws -> RGBImage {
+    package func firstFrame(of sample: Sample) throws -> RGBImage {
         if let image = sample.image { return try decoder.image(at: image) }
         guard let video = sample.video ?? sample.reference else {
             throw SuiteError.definition(
@@ -85,7 +85,7 @@ extension Suite {
     }
 
     /// An image or a video of the sample's own begins with the clip.
-    public func start(inClipOf sample: Sample) throws -> Int {
+    package func start(inClipOf sample: Sample) throws -> Int {
         guard sample.image == nil, sample.video == nil, let clip = sample.reference else { return 0 }
         return try input(of: sample, in: clip)
     }
@@ -136,7 +136,7 @@ enum SuiteHash {
 
 extension RGBImage {
     /// SHA-256 over `rgb8 <width>x<height>\n` and the pixels.
-    public var contentHash: String {
+    package var contentHash: String {
         let hash = SHA256()
         Array("rgb8 \(width)x\(height)\n".utf8).withUnsafeBytes { hash.update($0) }
         pixels.withUnsafeBytes { hash.update($0) }

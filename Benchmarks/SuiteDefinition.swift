@@ -3,9 +3,9 @@ import Foundation
 import Yams
 
 /// The content of a `suite.yaml`.
-public struct SuiteDefinition: Sendable, Hashable, Codable {
+package struct SuiteDefinition: Sendable, Hashable, Codable {
     /// Where samples come from.
-    public enum Source: String, Sendable, Codable {
+    package enum Source: String, Sendable, Codable {
         /// Rendered demo clips; `categories` lists their kinds.
         case procedural
         /// A manifest in the suite's folder, named by `manifest`.
@@ -17,18 +17,18 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
     }
 
     /// A category and its number of clips, in the demo's test split or in a data set's release.
-    public struct Category: Sendable, Hashable, Codable {
-        public var id: String
+    package struct Category: Sendable, Hashable, Codable {
+        package var id: String
         /// Number of clips; nil if the release does not state it.
-        public var clips: Int?
+        package var clips: Int?
         /// Other spellings in annotation files. Capitalisation, spaces, hyphens and underscores are ignored.
-        public var aliases: [String]?
+        package var aliases: [String]?
         /// Ids of the only metrics that are computed on it; nil for all.
-        public var only: [String]?
+        package var only: [String]?
         /// Ids of metrics that are not computed on it.
-        public var except: [String]?
+        package var except: [String]?
 
-        public init(
+        package init(
             id: String, clips: Int?, aliases: [String]? = nil, only: [String]? = nil, except: [String]? = nil
         ) {
             (self.id, self.clips, self.aliases, self.only, self.except) = (id, clips, aliases, only, except)
@@ -36,27 +36,27 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
     }
 
     /// Which frame of a real video becomes the input image.
-    public enum ConditioningFrame: String, Sendable, Codable {
+    package enum ConditioningFrame: String, Sendable, Codable {
         case first, middle
         /// Frame `h mod F` of a video with F frames. The number h is derived from seed and sample; see `SampleDraw`.
         case random
     }
 
     /// The default weights of a run.
-    public enum Weights: String, Sendable, Codable {
+    package enum Weights: String, Sendable, Codable {
         case official, demo, synthetic
     }
 
     /// Sampler settings of the suite's protocol; nil for the generator's defaults.
-    public struct Sampler: Sendable, Hashable, Codable {
-        public var preset: String?
-        public var steps: Int?
-        public var textGuidance: Double?
-        public var imageGuidance: Double?
-        public var frameStride: Int?
-        public var negativePrompt: String?
+    package struct Sampler: Sendable, Hashable, Codable {
+        package var preset: String?
+        package var steps: Int?
+        package var textGuidance: Double?
+        package var imageGuidance: Double?
+        package var frameStride: Int?
+        package var negativePrompt: String?
 
-        public init(
+        package init(
             preset: String? = nil, steps: Int? = nil, textGuidance: Double? = nil,
             imageGuidance: Double? = nil,
             frameStride: Int? = nil, negativePrompt: String? = nil
@@ -77,31 +77,31 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
     }
 
     /// A public data set, and how samples are selected from it.
-    public struct Dataset: Sendable, Hashable, Codable {
+    package struct Dataset: Sendable, Hashable, Codable {
         /// Id of the file layout in `DatasetLayoutRegistry`.
-        public var layout: String
+        package var layout: String
         /// Where to get the data set.
-        public var homepage: String
+        package var homepage: String
         /// Annotation files, relative to the data folder. The layout decides how several are used.
-        public var annotations: [String]
+        package var annotations: [String]
         /// Possible folders of the files, relative to the data folder. The first that exists is used.
-        public var media: [String]
+        package var media: [String]
         /// Possible files with object labels per sample. The first that exists is used.
-        public var objects: [String]?
+        package var objects: [String]?
         /// Possible files with scene labels per sample. The first that exists is used.
-        public var scenes: [String]?
+        package var scenes: [String]?
         /// File beside `suite.yaml` with one prompt per category.
-        public var prompts: String?
+        package var prompts: String?
         /// The split to use, if annotations contain several.
-        public var split: String?
+        package var split: String?
         /// Number of entries in the release; nil if not stated.
-        public var release: Int?
+        package var release: Int?
         /// Number of selected samples, in proportion to the categories; nil for all.
-        public var count: Int?
+        package var count: Int?
         /// Decides the selection, captions and conditioning frames.
-        public var seed: UInt64
+        package var seed: UInt64
 
-        public init(
+        package init(
             layout: String, homepage: String, annotations: [String], media: [String],
             objects: [String]? = nil,
             scenes: [String]? = nil, prompts: String? = nil, split: String? = nil, release: Int? = nil,
@@ -115,28 +115,28 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
         }
     }
 
-    public var id: String
-    public var version: String
-    public var title: String
+    package var id: String
+    package var version: String
+    package var title: String
     /// A one-line description for `list suites`.
-    public var summary: String
-    public var source: Source
+    package var summary: String
+    package var source: Source
     /// Manifest file beside `suite.yaml`, for `source: manifest`.
-    public var manifest: String?
+    package var manifest: String?
     /// Layout, files and selection rule, for `source: dataset`.
-    public var dataset: Dataset?
-    public var categories: [Category]
+    package var dataset: Dataset?
+    package var categories: [Category]
     private var rules: Rules
     /// A short description for readers of its reports.
-    public var reading: String?
+    package var reading: String?
     /// Why an ablation's results may differ from the paper's.
-    public var ablationNote: String?
+    package var ablationNote: String?
     /// Metric ids, in table order.
-    public var metrics: [String]
+    package var metrics: [String]
     /// Further metrics, computed where samples have an input image. What is asked by default is no part of the suite's hash.
-    public var imageMetrics: [String]?
-    public var sampler: Sampler
-    public var weights: Weights
+    package var imageMetrics: [String]?
+    package var sampler: Sampler
+    package var weights: Weights
 
     enum CodingKeys: String, CodingKey {
         case id, version, title, summary, source, manifest, dataset, categories, reading, metrics, sampler,
@@ -146,7 +146,7 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
         case rules = "protocol"
     }
 
-    public var protocolSettings: SuiteProtocol {
+    package var protocolSettings: SuiteProtocol {
         get {
             SuiteProtocol(
                 frames: rules.frames, width: rules.size[0], height: rules.size[1], framesPerSecond: rules.fps)
@@ -157,7 +157,7 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
         }
     }
 
-    public var conditioningFrame: ConditioningFrame {
+    package var conditioningFrame: ConditioningFrame {
         get { rules.conditioningFrame }
         set { rules.conditioningFrame = newValue }
     }
@@ -197,7 +197,7 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
 }
 
 extension SuiteDefinition {
-    public init(from decoder: any Decoder) throws {
+    package init(from decoder: any Decoder) throws {
         let fields = try decoder.container(keyedBy: CodingKeys.self)
         id = try fields.decode(String.self, forKey: .id)
         version = try fields.decode(String.self, forKey: .version)
@@ -219,7 +219,7 @@ extension SuiteDefinition {
     /// Reads a `suite.yaml`.
     ///
     /// Throws: `SuiteError.unreadable` when the file cannot be read, `SuiteError.definition` naming the file and the field.
-    public init(file: String) throws {
+    package init(file: String) throws {
         let text: String
         do {
             text = try String(contentsOf: URL(fileURLWithPath: file), encoding: .utf8)
@@ -271,7 +271,7 @@ extension SuiteDefinition {
     }
 
     /// Whether a metric is computed on the samples of a category. Benchmarks such as VBench have lists for each metric.
-    public func computes(_ metric: String, on category: String) -> Bool {
+    package func computes(_ metric: String, on category: String) -> Bool {
         guard let category = categories.first(where: { $0.id == category }) else { return true }
         return category.only?.contains(metric) != false && category.except?.contains(metric) != true
     }

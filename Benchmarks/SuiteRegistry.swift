@@ -49,7 +49,7 @@ public struct SuiteRegistry: Sendable {
     package var ids: [String] { folders.keys.sorted() }
 
     /// All definitions, sorted by id.
-    public var definitions: [SuiteDefinition] {
+    package var definitions: [SuiteDefinition] {
         do {
             return try ids.map(definition)
         } catch {
@@ -58,7 +58,7 @@ public struct SuiteRegistry: Sendable {
     }
 
     /// Returns the definition with this id. Throws: `SuiteError.unknownSuite`.
-    public func definition(_ id: String) throws -> SuiteDefinition { try checked[id] ?? read(id) }
+    package func definition(_ id: String) throws -> SuiteDefinition { try checked[id] ?? read(id) }
 
     private func read(_ id: String) throws -> SuiteDefinition {
         guard let folder = folders[id] else { throw SuiteError.unknownSuite(id: id, known: ids) }
@@ -90,14 +90,14 @@ public struct SuiteRegistry: Sendable {
     }
 
     /// The folder of a suite's files.
-    public func folder(of definition: SuiteDefinition) -> String { folders[definition.id] ?? definition.id }
+    package func folder(of definition: SuiteDefinition) -> String { folders[definition.id] ?? definition.id }
 
     /// Opens a suite.
     ///
     /// - Parameter files: the user's manifest or folder, for the suites that ask for one.
     ///
     /// Throws: `SuiteError` when the id is unknown, files are missing or given in vain, or they cannot be used.
-    public func suite(_ id: String, files: String? = nil) throws -> any Suite {
+    package func suite(_ id: String, files: String? = nil) throws -> any Suite {
         try suite(id, files: files, annotations: nil)
     }
 

@@ -5,23 +5,23 @@ import Tensor
 /// The description of a metric, with the features and inputs that it needs.
 @dynamicMemberLookup
 public struct MetricDescriptor: Sendable, Hashable {
-    public var info: MetricInfo {
+    package var info: MetricInfo {
         get { boxedInfo }
         set { boxedInfo = newValue }
     }
     @Boxed private var boxedInfo: MetricInfo
     /// Values outside this range are errors.
-    public var range: ClosedRange<Double>
-    public var inputs: [MetricInput]
+    package var range: ClosedRange<Double>
+    package var inputs: [MetricInput]
     /// Features of frames and prompts that the metric needs.
-    public var features: [FeatureKey]
+    package var features: [FeatureKey]
     /// Features that it needs of the input image only.
-    public var imageFeatures: [FeatureKey]
+    package var imageFeatures: [FeatureKey]
     /// nil for a metric without a drift curve.
     @Boxed package private(set) var curve: FrameCurve?
 
     /// - Parameter file: the metric's source; its card lies beside it.
-    public init(
+    package init(
         id: String, version: Int, family: MetricFamily, title: String, unit: String = "1",
         range: ClosedRange<Double>, direction: Direction, inputs: [MetricInput] = [], features: [FeatureKey],
         imageFeatures: [FeatureKey] = [],
@@ -88,11 +88,11 @@ public struct MetricDescriptor: Sendable, Hashable {
 
 /// The value of one video, with the intermediate values behind it.
 public struct VideoScore: Sendable, Codable, Equatable {
-    public var value: Double
+    package var value: Double
     /// Named parts: curves, cosines, per-pair errors.
-    public var parts: [String: [Double]]
+    package var parts: [String: [Double]]
 
-    public init(value: Double, parts: [String: [Double]] = [:]) {
+    package init(value: Double, parts: [String: [Double]] = [:]) {
         self.value = value
         self.parts = parts
     }
@@ -105,7 +105,7 @@ extension VideoScore {
 }
 
 /// Measures videos. Conform to ``PerVideoMetric`` or ``SetMetric``.
-public protocol Metric: Sendable {
+package protocol Metric: Sendable {
     var descriptor: MetricDescriptor { get }
 
     /// What computes features that only this metric reads, such as one of plain pixels; none for most.
@@ -116,22 +116,22 @@ public protocol Metric: Sendable {
 }
 
 extension Metric {
-    public var extractors: [ExtractorRegistration] { [] }
+    package var extractors: [ExtractorRegistration] { [] }
 }
 
 extension MetricDescriptor {
     /// - Throws: `MetricError.outOfRange` for what the metric cannot be, such as NaN.
-    public func check(_ value: Double, of sample: String) throws {
+    package func check(_ value: Double, of sample: String) throws {
         guard value.isFinite, range.contains(value) else {
             throw MetricError.outOfRange(sample: sample, metric: info.id, value: value, range: range)
         }
     }
 
     /// Whether values depend on the reference videos, of sets or clip by clip.
-    public var comparesWithReal: Bool { inputs.contains(.referenceSet) || inputs.contains(.realClip) }
+    package var comparesWithReal: Bool { inputs.contains(.referenceSet) || inputs.contains(.realClip) }
 
     /// Whether the metric works on single images, so that it also applies to a set of images.
-    public var takesImages: Bool {
+    package var takesImages: Bool {
         !features.isEmpty && features.allSatisfy(ExtractorRegistration.inceptionKeys.contains)
     }
 
@@ -143,7 +143,7 @@ extension MetricDescriptor {
     package var textInput: MetricInput { promptFeatures.first?.textInput ?? .prompt }
 
     /// All features that the metric needs.
-    public var allFeatures: [FeatureKey] { features + imageFeatures.filter { !features.contains($0) } }
+    package var allFeatures: [FeatureKey] { features + imageFeatures.filter { !features.contains($0) } }
 }
 
 extension Sequence<MetricDescriptor> {
@@ -152,7 +152,7 @@ extension Sequence<MetricDescriptor> {
 }
 
 /// A metric with one value per video. The value of a set is the mean.
-public protocol PerVideoMetric: Metric {
+package protocol PerVideoMetric: Metric {
     func score(_ clip: ClipFeatures) throws -> VideoScore
 }
 
@@ -160,7 +160,7 @@ extension PerVideoMetric {
     /// Computes the score and checks that it is in the metric's range.
     ///
     /// - Throws: `MetricError.outOfRange` for values outside and for NaN, besides what `score` throws.
-    public func checkedScore(_ clip: ClipFeatures) throws -> VideoScore {
+    package func checkedScore(_ clip: ClipFeatures) throws -> VideoScore {
         let score = try score(clip)
         try descriptor.check(score.value, of: clip.sampleID)
         return score
@@ -185,12 +185,12 @@ extension PerVideoMetric {
 /// What a metric reads of one video: precomputed features, and the labels of its sample.
 public struct ClipFeatures: Sendable {
     /// A feature, or the reason why it is missing.
-    public typealias Found = [FeatureKey: Result<Tensor, any Error>]
+    package typealias Found = [FeatureKey: Result<Tensor, any Error>]
 
-    public let sampleID: String
+    package let sampleID: String
     /// Size, frame rate and exact number of frames.
-    public let metadata: VideoMetadata
-    public let labels: ClipLabels
+    package let metadata: VideoMetadata
+    package let labels: ClipLabels
     /// The pairs of frames that paired metrics average; nil for all but the first.
     package var scoredPairs: Range<Int>?
     private let ofFrames: Found
@@ -201,7 +201,7 @@ public struct ClipFeatures: Sendable {
     ///   - frames: rows are frames or pairs of frames, `[F, D]`.
     ///   - firstFrame: features of the input image, `[1, D]`; nil when the sample has none.
     ///   - prompt: features of the prompt, `[1, D]`; nil when the sample has none.
-    public init(
+    package init(
         sampleID: String, metadata: VideoMetadata, labels: ClipLabels = ClipLabels(), frames: Found,
         firstFrame: Found? = nil, prompt: Found? = nil
     ) {
@@ -210,7 +210,7 @@ public struct ClipFeatures: Sendable {
     }
 
     /// Features that were all made.
-    public init(
+    package init(
         sampleID: String, metadata: VideoMetadata, labels: ClipLabels = ClipLabels(),
         frames: [FeatureKey: Tensor], firstFrame: [FeatureKey: Tensor]? = nil,
         prompt: [FeatureKey: Tensor]? = nil
@@ -227,17 +227,17 @@ public struct ClipFeatures: Sendable {
             firstFrame: ofImage, prompt: ofPrompt)
     }
 
-    public var frameCount: Int { metadata.frames ?? 0 }
+    package var frameCount: Int { metadata.frames ?? 0 }
 
     /// Throws: why the feature could not be made, `MetricError.missingFeature` for one that the metric's descriptor does not
     /// list.
-    public func frames(_ key: FeatureKey) throws -> Tensor { try feature(key, in: ofFrames) }
+    package func frames(_ key: FeatureKey) throws -> Tensor { try feature(key, in: ofFrames) }
 
     /// The feature of the input image. Throws: also `MetricError.missingInput`.
-    public func firstFrame(_ key: FeatureKey) throws -> Tensor { try feature(key, in: ofImage, .firstFrame) }
+    package func firstFrame(_ key: FeatureKey) throws -> Tensor { try feature(key, in: ofImage, .firstFrame) }
 
     /// The feature of the prompt. Throws: also `MetricError.missingInput`.
-    public func prompt(_ key: FeatureKey) throws -> Tensor { try feature(key, in: ofPrompt, key.textInput) }
+    package func prompt(_ key: FeatureKey) throws -> Tensor { try feature(key, in: ofPrompt, key.textInput) }
 
     private func feature(_ key: FeatureKey, in features: Found?, _ input: MetricInput = .firstFrame) throws
         -> Tensor
@@ -251,18 +251,18 @@ public struct ClipFeatures: Sendable {
 }
 
 /// What is known about a video before its frames are decoded.
-public struct VideoMetadata: Sendable, Hashable, Codable {
-    public var width: Int
-    public var height: Int
+package struct VideoMetadata: Sendable, Hashable, Codable {
+    package var width: Int
+    package var height: Int
     /// Number of frames according to the container, which may be wrong; nil if not stated.
-    public var frames: Int?
-    public var framesPerSecond: Double
+    package var frames: Int?
+    package var framesPerSecond: Double
     /// Whether the frames are separate images, not a sequence.
-    public var areImages: Bool?
+    package var areImages: Bool?
 
     private enum CodingKeys: String, CodingKey { case width, height, frames, framesPerSecond, areImages }
 
-    public init(width: Int, height: Int, frames: Int?, framesPerSecond: Double, areImages: Bool = false) {
+    package init(width: Int, height: Int, frames: Int?, framesPerSecond: Double, areImages: Bool = false) {
         (self.width, self.height) = (width, height)
         (self.frames, self.framesPerSecond) = (frames, framesPerSecond)
         self.areImages = areImages ? true : nil
@@ -270,11 +270,11 @@ public struct VideoMetadata: Sendable, Hashable, Codable {
 }
 
 /// What the sample asks for, in words.
-public struct ClipLabels: Sendable, Hashable {
-    public var objects: [String]
-    public var scene: String?
+package struct ClipLabels: Sendable, Hashable {
+    package var objects: [String]
+    package var scene: String?
     /// The prompt, and the name of the sample or file, which may ask for a movement of the camera.
-    public var request: String
+    package var request: String
     /// Colour, relationship, style and action.
     package var semantic = SemanticLabels()
 
@@ -283,7 +283,7 @@ public struct ClipLabels: Sendable, Hashable {
         semantic = inputs.labels ?? SemanticLabels()
     }
 
-    public init(objects: [String] = [], scene: String? = nil, request: String = "") {
+    package init(objects: [String] = [], scene: String? = nil, request: String = "") {
         (self.objects, self.scene, self.request) = (objects, scene, request)
     }
 }

@@ -1,7 +1,7 @@
 import Tensor
 
 /// Why a metric has no value for a video.
-public enum MetricError: Error, Sendable, Equatable {
+package enum MetricError: Error, Sendable, Equatable {
     case outOfRange(sample: String, metric: String, value: Double, range: ClosedRange<Double>)
     case tooFewFrames(sample: String, metric: String, needed: Int, found: Int)
     case unusableStatistics(file: String, expected: String, found: String)
@@ -24,7 +24,7 @@ public enum MetricError: Error, Sendable, Equatable {
 
 extension MetricError {
     /// Whether the value is missing because of the protocol, not because of a failure.
-    public var isOmission: Bool {
+    package var isOmission: Bool {
         switch self {
         case .leftOut, .missingInput: true
         default: false
@@ -33,14 +33,14 @@ extension MetricError {
 }
 
 extension MetricError: UserFacingError, ReasonedError {
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .unknownMetric, .unknownFeature: 64
         default: 65
         }
     }
 
-    public var description: String { reason.description }
+    package var description: String { reason.description }
 
     package var reason: Reason {
         switch self {

@@ -2,9 +2,9 @@ import Networks
 import Records
 
 /// All metrics, by name.
-public enum MetricRegistry {
+package enum MetricRegistry {
     /// Metrics with one value per video.
-    public static let perVideo: [any PerVideoMetric] = ofWholeVideos + LongVariant.all(of: ofWholeVideos)
+    package static let perVideo: [any PerVideoMetric] = ofWholeVideos + LongVariant.all(of: ofWholeVideos)
 
     private static let ofWholeVideos: [any PerVideoMetric] = [
         TemporalFlickering(),
@@ -44,7 +44,7 @@ public enum MetricRegistry {
     ]
 
     /// Metrics with one value per set of videos.
-    public static let sets: [any SetMetric] = [
+    package static let sets: [any SetMetric] = [
         FVD(.tats),
         FVD(.styleGANV),
         FID(),
@@ -61,13 +61,13 @@ public enum MetricRegistry {
     ]
 
     /// All metrics; set metrics come last.
-    public static var all: [any Metric] { perVideo + sets }
+    package static var all: [any Metric] { perVideo + sets }
 
     /// What stands in for distribution metrics in runs that stop early. No list or group has them, but their ids are known.
     package static let standIns: [any SetMetric] = sets.compactMap(UnpairedKernelMetric.init)
 
     /// Groups of metrics: VBench's dimensions, those that the ConsistI2V paper reports on public data sets, and the nine main ones.
-    public static let groups: KeyValuePairs<String, [String]> = [
+    package static let groups: KeyValuePairs<String, [String]> = [
         "vbench": [
             "subject_consistency", "background_consistency", "motion_smoothness", "dynamic_degree",
             "temporal_flickering", "object_consistency", "scene_consistency@vbench", "overall_consistency",
@@ -87,7 +87,7 @@ public enum MetricRegistry {
 
     /// Ids of the metrics with this name: an id, a group, `all` (see `special`), or a prefix of ids (`isim` for `isim_…`, `fvd` for
     /// `fvd@…`), or a title that tables print, such as `IS`. Letter case does not matter. Empty if there are none.
-    public static func ids(named name: String) -> [String] {
+    package static func ids(named name: String) -> [String] {
         let id = name.lowercased()
         let known = all.map(\.descriptor.id)
         if byID[id] != nil { return [id] }
@@ -135,7 +135,7 @@ public enum MetricRegistry {
         ] + all.map(\.descriptor.id).filter(LongVariant.isLong)
 
     /// All valid names of metrics and groups.
-    public static var names: [String] {
+    package static var names: [String] {
         let ids = all.map(\.descriptor.id)
         // `fvd` stands for all that begin with `fvd@`.
         let families = Set(ids.filter { $0.contains("@") }.map { String($0.prefix { $0 != "@" }) })
@@ -150,7 +150,7 @@ public enum MetricRegistry {
     }
 
     /// - Throws: `MetricError.unknownMetric` listing the known ids.
-    public static func metric(_ id: String) throws -> any Metric {
+    package static func metric(_ id: String) throws -> any Metric {
         guard let found = byID[id] else {
             throw MetricError.unknownMetric(id: id, known: all.map(\.descriptor.id))
         }

@@ -4,13 +4,13 @@ import Foundation
 
 extension Report {
     /// The whole text of the report after its first page, independent of the output format.
-    public var document: Document { DetailsPage(context: ReportContext(self)).document }
+    package var document: Document { DetailsPage(context: ReportContext(self)).document }
 
     /// The label of the weights and the table of means, for a run that goes on.
     package var overview: [Block] { SummarySection(context: ReportContext(self)).overview }
 
     /// The charts that the document refers to.
-    public var charts: [Chart] { ReportContext(self).charts.all }
+    package var charts: [Chart] { ReportContext(self).charts.all }
 
     /// Writes the report in some formats into a folder, each file whole or not at all, and the charts. What VBench's
     /// scripts read is written by `VBenchFiles`, which knows where the videos are.
@@ -19,7 +19,7 @@ extension Report {
     ///
     /// Returns: the path of `report.md`, written or not. Throws: ``ReportError/unwritable(path:reason:)``.
     @discardableResult
-    public func write(
+    package func write(
         to folder: URL, formats: Set<ReportFormat> = ReportFormat.standard, gallery: Gallery? = nil
     ) throws -> URL {
         try ReportFolder.update(folder, replacing: ReportFolder.Group.all(of: formats).union([.charts])) {
@@ -29,13 +29,13 @@ extension Report {
     }
 
     /// Writes the text of a document in those formats that hold text.
-    public static func write(_ document: Document, to folder: URL, formats: Set<ReportFormat>) throws {
+    package static func write(_ document: Document, to folder: URL, formats: Set<ReportFormat>) throws {
         let groups = ReportFolder.Group.all(of: formats.intersection(ReportFormat.text))
         try ReportFolder.update(folder, replacing: groups) { try $0.write(document, formats: formats) }
     }
 
     /// Writes a text file whole or not at all. Throws: ``ReportError/unwritable(path:reason:)``.
-    public static func write(_ text: String, to file: URL) throws { try write(Array(text.utf8), to: file) }
+    package static func write(_ text: String, to file: URL) throws { try write(Array(text.utf8), to: file) }
 
     static func write(_ bytes: [UInt8], to file: URL) throws {
         do {
@@ -51,7 +51,7 @@ extension Report {
 }
 
 /// The output formats of a report.
-public enum ReportFormat: String, Sendable, CaseIterable {
+package enum ReportFormat: String, Sendable, CaseIterable {
     /// `report.md`, `details.md`, and each table as `tables/*.md`
     case markdown
     /// `report.json`
@@ -72,7 +72,7 @@ public enum ReportFormat: String, Sendable, CaseIterable {
     case frames
 
     /// Written after every run.
-    public static let standard: Set<ReportFormat> = [.markdown, .json, .csv, .html, .latex]
+    package static let standard: Set<ReportFormat> = [.markdown, .json, .csv, .html, .latex]
     /// Formats of a document without scores.
-    public static let text: Set<ReportFormat> = [.markdown, .tables, .latex, .html]
+    package static let text: Set<ReportFormat> = [.markdown, .tables, .latex, .html]
 }

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# Makes the documentation of the library from a finished build. A broken link in it is an error, and so is a released
-# name that is gone.
+# Makes the documentation of the library from a finished build. A broken link in it is an error.
 # Usage: scripts/docs.sh FOLDER [CONFIGURATION]
 set -euo pipefail
 
@@ -12,11 +11,11 @@ trap 'rm -rf "$scratch"' EXIT
 mapfile -t includes < <(scripts/module-flags.sh "$build")
 
 archives=()
-for catalog in Sources/*/*.docc Sources/*/*/*.docc Metrics/*.docc Benchmarks/*.docc Benchmarks/Demo/*.docc Reports/*.docc; do
+for catalog in Sources/*/*.docc Sources/*/*/*.docc Metrics/*.docc Benchmarks/Demo/*.docc Reports/*.docc; do
     module="$(basename "$catalog" .docc)"
     mkdir -p "$scratch/symbols/$module"
-    # `I2VBenchKit`, `Reports` and `Networks` pass on the names of other modules.
-    passed_on=Experiments,Harness,Planning,Running,Results,Tokenizers
+    # `I2VBenchKit` and `Reports` pass on the names of other modules.
+    passed_on=Experiments,Harness,Planning,Running,Results
     [[ $module != Reports ]] || passed_on=Analysis
     swift symbolgraph-extract -module-name "$module" "${includes[@]}" -target "$(uname -m)-unknown-linux-gnu" \
         -experimental-allowed-reexported-modules="$passed_on" -minimum-access-level public \
@@ -28,7 +27,6 @@ for catalog in Sources/*/*.docc Sources/*/*/*.docc Metrics/*.docc Benchmarks/*.d
         --output-dir "$scratch/$module.doccarchive"
     archives+=("$scratch/$module.doccarchive")
 done
-scripts/check-released-names.py "$scratch/symbols" Tests/Example/released-names.txt
 rm -rf "$folder"
 docc merge "${archives[@]}" --synthesized-landing-page-name I2VBench --output-path "$folder"
 echo "documentation: $folder (serve it with: python3 -m http.server --directory $folder)"

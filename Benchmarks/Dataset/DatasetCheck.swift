@@ -143,8 +143,8 @@ package struct DatasetCheck: Sendable {
 }
 
 /// A difference between a data set on disk and its release.
-public struct DatasetFinding: Error, Sendable, Hashable, Codable {
-    public enum Kind: String, Sendable, Codable, CaseIterable {
+package struct DatasetFinding: Error, Sendable, Hashable, Codable {
+    package enum Kind: String, Sendable, Codable, CaseIterable {
         case missing
         case corrupt
         case tooShort = "too_short"
@@ -173,12 +173,12 @@ public struct DatasetFinding: Error, Sendable, Hashable, Codable {
         }
     }
 
-    public var kind: Kind
+    package var kind: Kind
     /// Path below the data folder, or a category.
-    public var path: String
-    public var detail: String
+    package var path: String
+    package var detail: String
 
-    public init(_ kind: Kind, _ path: String, _ detail: String = "") {
+    package init(_ kind: Kind, _ path: String, _ detail: String = "") {
         (self.kind, self.path, self.detail) = (kind, path, detail)
     }
 

@@ -1,7 +1,7 @@
 import Media
 
 /// A corruption of adjustable strength, to which some metric should respond.
-public enum ClipCorruption: String, Sendable, CaseIterable, Codable {
+package enum ClipCorruption: String, Sendable, CaseIterable, Codable {
     /// Independent noise in every frame, standard deviation up to 60 levels.
     case noise
     /// Every frame smoothed, standard deviation up to 2.8 pixels.
@@ -24,7 +24,7 @@ public enum ClipCorruption: String, Sendable, CaseIterable, Codable {
     /// - Parameter degree: 0 (nothing) to 1.
     /// - Parameter other: the clip that `subjectSwap` takes frames from; as long and large as `frames`.
     /// - Parameter seed: of the random choices.
-    public func applied(
+    package func applied(
         to frames: [RGBImage], degree: Double, other: [RGBImage], seed: UInt64
     ) -> [RGBImage] {
         precondition((0...1).contains(degree), "degree \(degree)")
@@ -54,7 +54,7 @@ public enum ClipCorruption: String, Sendable, CaseIterable, Codable {
     }
 
     /// Whether `captionSwap` gives clip `number` of `count` the words of another; the share of such clips is the degree.
-    public static func swapsCaption(ofClip number: Int, of count: Int, degree: Double) -> Bool {
+    package static func swapsCaption(ofClip number: Int, of count: Int, degree: Double) -> Bool {
         Double(number) < degree * Double(count)
     }
 
@@ -75,7 +75,7 @@ public enum ClipCorruption: String, Sendable, CaseIterable, Codable {
 
 extension RGBImage {
     /// A picture of independent, evenly spread bytes; a pure function of its arguments.
-    public static func uniformNoise(width: Int, height: Int, seed: UInt64) -> RGBImage {
+    package static func uniformNoise(width: Int, height: Int, seed: UInt64) -> RGBImage {
         var random = DemoRandom("uniform noise", seed: seed)
         return RGBImage(
             width: width, height: height,

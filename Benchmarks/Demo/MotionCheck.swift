@@ -4,23 +4,23 @@ import Media
 ///
 /// Every frame is predicted from the next at the pixels that the renderer moves by half a pixel or more and that stay
 /// visible: where the true flow takes them, where they are, and where the flow backwards would take them.
-public struct MotionCheck: Sendable {
+package struct MotionCheck: Sendable {
     /// Mean squared errors of the three predictions, in bytes².
-    public let forward, still, backward: Double
+    package let forward, still, backward: Double
     /// Forward error over backward error of copies of the first frame.
     private let frozenRatio: Double
 
     /// Whether the true flow predicts the video clearly better than the reversed flow does. Copies of the first frame
     /// serve as a control, because interpolation favours one direction on some static images.
-    public var goesTheRightWay: Bool {
+    package var goesTheRightWay: Bool {
         forward < 0.9 * backward && forward < 0.9 * frozenRatio * backward
     }
 
     /// Whether the true flow also predicts better than a static image. Moving objects must keep their appearance for
     /// this.
-    public var movesAsItShould: Bool { goesTheRightWay && forward < still }
+    package var movesAsItShould: Bool { goesTheRightWay && forward < still }
 
-    public init(_ frames: [RGBImage], clip: DemoClip) {
+    package init(_ frames: [RGBImage], clip: DemoClip) {
         let flows = (0..<frames.count - 1).map(clip.flow)
         (forward, still, backward) = Self.errors(frames, flows)
         let frozen = Self.errors(Array(repeating: frames[0], count: frames.count), flows)

@@ -27,7 +27,7 @@ package struct AestheticQuality: PerVideoMetric {
 
 extension FeatureKey {
     /// Aesthetic scores of frames as VBench prepares them, `[F, 1]`.
-    public static let aestheticScores = FeatureKey(
+    package static let aestheticScores = FeatureKey(
         extractor: CLIPLarge.name, preprocessing: "vbench_float_aesthetic")
 }
 

@@ -6,10 +6,10 @@ import Tensor
 /// Range: 0…1, higher is better.
 /// Source: VBench, background_consistency.
 /// Differs: Float32 throughout; published values were made in half precision on a GPU (up to 2e-4 for a clip).
-public struct BackgroundConsistency: PerVideoMetric {
-    public init() {}
+package struct BackgroundConsistency: PerVideoMetric {
+    package init() {}
 
-    public let descriptor = MetricDescriptor(
+    package let descriptor = MetricDescriptor(
         id: "background_consistency", version: 1, family: .inputImage, title: "Background consistency",
         range: 0...1,
         direction: .higher, features: [.clipVBenchFloat],
@@ -18,13 +18,13 @@ public struct BackgroundConsistency: PerVideoMetric {
     ).withTraits(margin: .points(0.3), shortTitle: "Backgr.").withFrameValues(
         FrameConsistency.axes, curve: FrameConsistency.curve)
 
-    public func demands(framesPerSecond: Double) -> MetricDemands {
+    package func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 2)
     }
 
     /// Parts: `cos_previous` and `cos_first`, for frames 1…F-1.
     /// - Throws: `MetricError.tooFewFrames` for a single frame.
-    public func score(_ clip: ClipFeatures) throws -> VideoScore {
+    package func score(_ clip: ClipFeatures) throws -> VideoScore {
         try requireFrames(of: clip)
         return FrameConsistency(try clip.frames(.clipVBenchFloat)).score
     }

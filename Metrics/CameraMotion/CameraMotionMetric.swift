@@ -57,7 +57,7 @@ package struct CameraMotionMetric: PerVideoMetric {
 
 extension FeatureKey {
     /// A grid of 100 points in the first frame and then in the last one, in pixels, `[200, 2]`.
-    public static let cameraTracks = FeatureKey(extractor: CoTracker.name, preprocessing: "grid_10")
+    package static let cameraTracks = FeatureKey(extractor: CoTracker.name, preprocessing: "grid_10")
 }
 
 /// Keeps all frames until the last one has come, then follows a grid of points.

@@ -2,13 +2,13 @@ import Statistics
 import Tensor
 
 /// A Fréchet distance between features of videos and of a reference set: their means and covariances are all that it needs.
-public protocol FrechetMetric: SetMetric {
+package protocol FrechetMetric: SetMetric {
     /// Of the covariances.
     var divisor: CovarianceDivisor { get }
 }
 
 extension FrechetMetric {
-    public func evaluate(_ set: any FeatureSet, against reference: ReferenceSet?) throws -> SetValue {
+    package func evaluate(_ set: any FeatureSet, against reference: ReferenceSet?) throws -> SetValue {
         switch reference {
         case nil: throw MetricError.missingInput(sample: set.name, input: .referenceSet)
         case .statistics(let statistics): return try value(of: set, against: statistics)

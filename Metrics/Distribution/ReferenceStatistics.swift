@@ -10,9 +10,9 @@ import Tensor
 /// do not, and only their vector length can be checked.
 ///
 /// Shapes: mean [D], covariance [D, D].
-public struct ReferenceStatistics: Sendable, Equatable {
+package struct ReferenceStatistics: Sendable, Equatable {
     /// How the statistics were computed, as far as known.
-    public struct Origin: Sendable, Hashable, Codable {
+    package struct Origin: Sendable, Hashable, Codable {
         /// Id of the metric, `fvd@i3d-tats`.
         package var metric: String?
         /// The network and its preprocessing.
@@ -45,19 +45,19 @@ public struct ReferenceStatistics: Sendable, Equatable {
         }
     }
 
-    public var name: String
-    public var mean: [Double]
-    public var covariance: [Double]
+    package var name: String
+    package var mean: [Double]
+    package var covariance: [Double]
     /// The divisor of the covariance. Files that do not state it are assumed to use N − 1 (`mu` or `mean`) or N
     /// (pickles).
-    public var divisor: CovarianceDivisor
-    public var origin: Origin
+    package var divisor: CovarianceDivisor
+    package var origin: Origin
 
     /// D.
-    public var dimension: Int { mean.count }
+    package var dimension: Int { mean.count }
 
     /// - Precondition: a covariance of the mean's length squared.
-    public init(
+    package init(
         name: String, mean: [Double], covariance: [Double], divisor: CovarianceDivisor, origin: Origin
     ) {
         precondition(covariance.count == mean.count * mean.count, "[D] and [D, D]")
@@ -68,7 +68,7 @@ public struct ReferenceStatistics: Sendable, Equatable {
     /// Of a set that was gathered here; N is taken from it.
     ///
     /// - Throws: `StatisticsError` for fewer than two vectors, or weighted ones with N − 1.
-    public init(_ moments: FeatureMoments, divisor: CovarianceDivisor, origin: Origin) throws {
+    package init(_ moments: FeatureMoments, divisor: CovarianceDivisor, origin: Origin) throws {
         try self.init(
             name: moments.name, mean: moments.mean, covariance: moments.covariance(divisor),
             divisor: divisor, origin: origin)
@@ -99,7 +99,7 @@ public struct ReferenceStatistics: Sendable, Equatable {
 
 extension ReferenceStatistics {
     /// The statistics that a metric needs.
-    public struct Expectation: Sendable, Hashable {
+    package struct Expectation: Sendable, Hashable {
         package var origin: Origin
         /// D.
         package var dimension: Int
@@ -107,16 +107,16 @@ extension ReferenceStatistics {
         /// - Parameter origin: what is nil, and how many vectors and videos there are, is not compared.
         package init(origin: Origin, dimension: Int) { (self.origin, self.dimension) = (origin, dimension) }
 
-        public var description: String { origin.description(dimension: dimension) }
+        package var description: String { origin.description(dimension: dimension) }
     }
 
     /// In one line: `fvd@i3d-tats, i3d_k400 with preprocessing tats, weights 0a0a0a0a0a0a, vectors of length 400, …`.
-    public var description: String { origin.description(dimension: dimension) }
+    package var description: String { origin.description(dimension: dimension) }
 
     /// The statistics in a file that fit the metric: by metric id if stated, otherwise by vector length.
     ///
     /// - Throws: `MetricError.mismatchedStatistics` with both descriptions when none fits.
-    public static func matching(
+    package static func matching(
         _ all: [ReferenceStatistics], _ expectation: Expectation
     ) throws -> ReferenceStatistics {
         let named = all.filter { $0.origin.metric == expectation.origin.metric }
@@ -191,7 +191,7 @@ extension FrechetMetric {
     /// The mean and covariance of a set.
     ///
     /// - Throws: `StatisticsError.tooFewVectors` for fewer than two vectors.
-    public func statistics(of set: any FeatureSet) throws -> ReferenceStatistics {
+    package func statistics(of set: any FeatureSet) throws -> ReferenceStatistics {
         try ReferenceStatistics(
             set.moments(descriptor.features[0], of: 0..<set.count), divisor: divisor,
             origin: try origin(of: set))
@@ -235,7 +235,7 @@ extension ReferenceStatistics {
     ///
     /// - Throws: `MetricError.unusableStatistics` for a file without a mean and covariance, `CheckpointError` for one
     ///   that cannot be read. Nothing in the file is executed.
-    public static func read(path: String) throws -> [ReferenceStatistics] {
+    package static func read(path: String) throws -> [ReferenceStatistics] {
         let file = try Checkpoint.open(path)
         if file.container != .npz, file.place("raw_mean") != nil { return [try sums(file)] }
         let found = try file.tensors.map(\.path).compactMap { place -> ReferenceStatistics? in
@@ -262,7 +262,7 @@ extension ReferenceStatistics {
     /// clean-fid can read. With several sets, the metric's id and a slash come first.
     ///
     /// - Throws: `CheckpointError.unwritable`.
-    public static func write(_ all: [ReferenceStatistics], to path: String) throws {
+    package static func write(_ all: [ReferenceStatistics], to path: String) throws {
         precondition(!all.isEmpty, "something to write")
         precondition(
             all.count == 1 || Set(all.compactMap(\.origin.metric)).count == all.count,

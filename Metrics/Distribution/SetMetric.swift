@@ -2,7 +2,7 @@ import Statistics
 import Tensor
 
 /// The features of a set of videos, read one video at a time to save memory.
-public protocol FeatureSet: Sendable {
+package protocol FeatureSet: Sendable {
     /// Name of the set for messages, such as `ConsistI2V` or `reference videos`.
     var name: String { get }
     var count: Int { get }
@@ -22,22 +22,22 @@ public protocol FeatureSet: Sendable {
 }
 
 extension FeatureSet {
-    public func sample(of video: Int) -> String? { nil }
+    package func sample(of video: Int) -> String? { nil }
 
-    public func checkInterruption() throws {}
+    package func checkInterruption() throws {}
 
     var sampleGroups: SampleGroups { SampleGroups((0..<count).map { sample(of: $0) }) }
 }
 
 /// The set that videos are compared with.
-public enum ReferenceSet {
+package enum ReferenceSet {
     case videos(any FeatureSet)
     /// Precomputed means and covariances. Only Fréchet distances can use them.
     case statistics([ReferenceStatistics])
 }
 
 /// A metric with one value per set of videos.
-public protocol SetMetric: Metric {
+package protocol SetMetric: Metric {
     /// - Throws: `MetricError.leftOut` when the metric cannot be had from what is there, `MetricError` otherwise.
     func evaluate(_ set: any FeatureSet, against reference: ReferenceSet?) throws -> SetValue
 }
@@ -55,7 +55,7 @@ extension SetMetric {
 }
 
 /// What ``SetMetric`` answers; reports have the same value.
-public typealias SetValue = Statistics.SetValue
+package typealias SetValue = Statistics.SetValue
 
 /// The features of a set of videos, with the rows of each video: in memory where they fit a fixed amount of it, else
 /// read from the cache video by video, so that memory does not grow with the set.

@@ -9,17 +9,17 @@ import Tensor
 /// `dynamic_degree@flow` is the mean of those statistics over the pairs, in pixels.
 /// Range: 0 or 1, and 0…∞; moving more is neither better nor worse by itself.
 /// Source: VBench, dynamic_degree; the published values of I2V-Bench are the binary ones.
-public struct DynamicDegree: PerVideoMetric {
+package struct DynamicDegree: PerVideoMetric {
     /// The two ways to report the metric.
-    public enum Form: Sendable { case binary, flow }
+    package enum Form: Sendable { case binary, flow }
 
     /// The score is about the fastest pixels only, so the curve needs a name of its own.
     private static let curve = FrameCurve("mean_magnitude", titleSuffix: ", mean of all pixels")
 
-    public let form: Form
-    public let descriptor: MetricDescriptor
+    package let form: Form
+    package let descriptor: MetricDescriptor
 
-    public init(_ form: Form) {
+    package init(_ form: Form) {
         self.form = form
         let isBinary = form == .binary
         // The binary form stops at the pair that decides it, so its values have no defined end and give no curve.
@@ -39,17 +39,17 @@ public struct DynamicDegree: PerVideoMetric {
     }
 
     /// Distance between compared frames.
-    public static func interval(framesPerSecond: Double) -> Int {
+    package static func interval(framesPerSecond: Double) -> Int {
         max(1, Int((framesPerSecond / 8).rounded(.toNearestOrEven)))
     }
 
     /// Number of pairs that must move: n of N sampled frames.
-    public static func requiredPairs(frames: Int) -> Int {
+    package static func requiredPairs(frames: Int) -> Int {
         Int((4 * Double(frames) / 16).rounded(.toNearestOrEven))
     }
 
     /// Motion, in pixels, above which a pair counts as moving.
-    public static func threshold(width: Int, height: Int) -> Double { 6 * Double(min(width, height)) / 256 }
+    package static func threshold(width: Int, height: Int) -> Double { 6 * Double(min(width, height)) / 256 }
 
     /// Frames that are left of a clip: every `interval`-th.
     static func thinned(_ frames: Int, interval: Int) -> Int { (frames + interval - 1) / interval }
@@ -65,7 +65,7 @@ public struct DynamicDegree: PerVideoMetric {
         return max(statistics.isEmpty && pairs > 0 ? 1 : 0, min(lacking, spare + 1))
     }
 
-    public func demands(framesPerSecond: Double) -> MetricDemands {
+    package func demands(framesPerSecond: Double) -> MetricDemands {
         let raft = RAFTConfig()
         return MetricDemands(
             frames: Self.interval(framesPerSecond: framesPerSecond) + 1,
@@ -74,7 +74,7 @@ public struct DynamicDegree: PerVideoMetric {
 
     /// Parts: `top5` and `mean_magnitude` in pixels, for every pair; of the binary form for those that decided.
     /// - Throws: `MetricError.tooFewFrames` for clips that have no pair of thinned frames.
-    public func score(_ clip: ClipFeatures) throws -> VideoScore {
+    package func score(_ clip: ClipFeatures) throws -> VideoScore {
         let metadata = clip.metadata
         try requireFrames(of: clip)
         let rows = try clip.frames(descriptor.features[0])

@@ -7,18 +7,18 @@ import Statistics
 /// Source: Heusel et al. 2017 (arXiv 1706.08500); features and resize as torch-fidelity, every frame as
 /// long-video-gan, divisor N − 1. The other forms resize as pytorch-fid and clean-fid do.
 /// Differs: Double and the nuclear norm; frames of long videos weigh as much as those of short ones.
-public struct FID: FrechetMetric {
+package struct FID: FrechetMetric {
     /// The published ways of resizing frames for the network.
-    public enum Form: String, Sendable {
+    package enum Form: String, Sendable {
         case inception2015 = "inception-2015"
         case pyTorchFID = "pytorch-fid"
         case cleanFID = "clean"
     }
 
-    public let descriptor: MetricDescriptor
-    public var divisor: CovarianceDivisor { .countMinusOne }
+    package let descriptor: MetricDescriptor
+    package var divisor: CovarianceDivisor { .countMinusOne }
 
-    public init(_ form: Form = .inception2015) {
+    package init(_ form: Form = .inception2015) {
         let (title, key, source) =
             switch form {
             case .inception2015: ("FID", FeatureKey.inceptionPool3, "torch-fidelity")
@@ -32,5 +32,5 @@ public struct FID: FrechetMetric {
         ).withTraits(margin: .percent(5), reads: .separateFrames, quantity: .frechetDistance)
     }
 
-    public func demands(framesPerSecond: Double) -> MetricDemands { MetricDemands(vectors: 2) }
+    package func demands(framesPerSecond: Double) -> MetricDemands { MetricDemands(vectors: 2) }
 }

@@ -10,17 +10,17 @@ import Tensor
 /// Range: 0 … ∞, lower is better; values at different N or protocols do not compare.
 /// Source: Unterthiner et al. 2018 (arXiv 1812.01717); the forms of TATS (the paper's) and of StyleGAN-V.
 /// Differs: Double and the nuclear norm instead of Float32 roots or `sqrtm`.
-public struct FVD: FrechetMetric {
+package struct FVD: FrechetMetric {
     /// The published protocols.
-    public enum Form: String, Sendable {
+    package enum Form: String, Sendable {
         case tats = "i3d-tats"
         case styleGANV = "i3d-styleganv"
     }
 
-    public let descriptor: MetricDescriptor
-    public let divisor: CovarianceDivisor
+    package let descriptor: MetricDescriptor
+    package let divisor: CovarianceDivisor
 
-    public init(_ form: Form) {
+    package init(_ form: Form) {
         let isTATS = form == .tats
         divisor = isTATS ? .countMinusOne : .count
         descriptor = MetricDescriptor(
@@ -36,7 +36,7 @@ public struct FVD: FrechetMetric {
     /// Frames that I3D reads.
     static let frames = 16
 
-    public func demands(framesPerSecond: Double) -> MetricDemands {
+    package func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: Self.frames, vectors: 2)
     }
 }

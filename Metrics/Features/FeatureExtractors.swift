@@ -8,7 +8,7 @@ import Synchronization
 import Tensor
 
 /// Computes features of frames and prompts. Features of the same network share one forward pass.
-public protocol FeatureExtractor: Sendable {
+package protocol FeatureExtractor: Sendable {
     /// Starts on one video, or on one image, with some of the features that it is registered for.
     func begin(_ keys: [FeatureKey], of clip: VideoMetadata) -> any FeatureAccumulator
 
@@ -22,9 +22,9 @@ public protocol FeatureExtractor: Sendable {
 }
 
 extension FeatureExtractor {
-    public func memory(for clip: VideoMetadata) -> Int { 0 }
+    package func memory(for clip: VideoMetadata) -> Int { 0 }
 
-    public func feature(_ key: FeatureKey, ofPrompt prompt: String) throws -> Tensor {
+    package func feature(_ key: FeatureKey, ofPrompt prompt: String) throws -> Tensor {
         throw MetricError.unknownFeature(key: key)
     }
 }
@@ -56,7 +56,7 @@ struct NetworkFeatures: FeatureExtractor {
 }
 
 /// Takes the frames of one video in order, in batches of any size, and keeps only their features.
-public protocol FeatureAccumulator: AnyObject {
+package protocol FeatureAccumulator: AnyObject {
     func append(_ frames: [RGBImage]) throws
 
     /// The features of the whole video. Called once, after the last frame.
@@ -92,7 +92,7 @@ package struct ExtractorWeights: Sendable {
 
 /// A group of features and what computes them: a network in several sizes, or pixels alone.
 public struct ExtractorRegistration: Sendable {
-    public typealias OnForward = @Sendable (_ inputs: Int) -> Void
+    package typealias OnForward = @Sendable (_ inputs: Int) -> Void
 
     /// The network's id; first part of its feature keys.
     let id: String
@@ -157,7 +157,7 @@ public struct ExtractorRegistration: Sendable {
     /// Features that are made without files of weights.
     ///
     /// - Parameter weights: what tells their values apart from others of the same name.
-    public init(
+    package init(
         _ id: String, frames: [FeatureKey], prompts: [FeatureKey] = [], weights: WeightIdentity? = nil,
         operations: FeatureOperations = .pixels { _, _ in 0 },
         make: @escaping @Sendable () -> any FeatureExtractor
@@ -193,8 +193,8 @@ public struct ExtractorRegistration: Sendable {
 }
 
 /// All feature extractors: one line per network, and those that metrics bring.
-public enum ExtractorRegistry {
-    public static let all: [ExtractorRegistration] =
+package enum ExtractorRegistry {
+    package static let all: [ExtractorRegistration] =
         [.clip, .dino, .viclip, .raft, .amt, .inception, .i3d, .c3d, .grit, .tag2text]
         + MetricRegistry.all.flatMap(\.extractors)
 
@@ -205,7 +205,7 @@ public enum ExtractorRegistry {
 }
 
 /// The networks that compute features. Each is loaded once, when first needed.
-public final class FeatureExtractors: Sendable {
+package final class FeatureExtractors: Sendable {
     /// Raised when features change although the weights are the same.
     package static let version = 1
 

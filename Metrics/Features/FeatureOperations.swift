@@ -1,7 +1,7 @@
 /// Floating-point operations for the features of one video, two per multiply-add. Convolutions that take a shorter way count as
 /// many as matrix products do in their time.
-public struct FeatureOperations: Sendable {
-    public typealias Count = @Sendable (_ clip: VideoMetadata, _ keys: [FeatureKey]) -> Double
+package struct FeatureOperations: Sendable {
+    package typealias Count = @Sendable (_ clip: VideoMetadata, _ keys: [FeatureKey]) -> Double
 
     /// Of the published network.
     let published: Count
@@ -25,7 +25,7 @@ public struct FeatureOperations: Sendable {
     }
 
     /// For what takes no network, in the demo as elsewhere.
-    public static func pixels(_ count: @escaping Count) -> Self {
+    package static func pixels(_ count: @escaping Count) -> Self {
         Self(isWide: false, demo: nil, onCPU: count, count)
     }
 

@@ -32,8 +32,8 @@ package struct I2VBackground: PerVideoMetric {
 
 extension FeatureKey {
     /// DreamSim's embeddings of frames and of the input image as VBench-I2V prepares them, `[F, 1792]`.
-    public static let dreamSimFrame = FeatureKey(extractor: DreamSim.name, preprocessing: "dreamsim_frame")
-    public static let dreamSimImage = FeatureKey(extractor: DreamSim.name, preprocessing: "dreamsim_image")
+    package static let dreamSimFrame = FeatureKey(extractor: DreamSim.name, preprocessing: "dreamsim_frame")
+    package static let dreamSimImage = FeatureKey(extractor: DreamSim.name, preprocessing: "dreamsim_image")
 }
 
 extension ExtractorRegistration {

@@ -7,27 +7,27 @@ import Tensor
 /// Range: 0…1, higher is better.
 /// Source: VBench-I2V, i2v_subject.
 /// Differs: frames are resized with antialiasing, as current torchvision does by default.
-public struct I2VSubject: PerVideoMetric {
-    public init() {}
+package struct I2VSubject: PerVideoMetric {
+    package init() {}
 
     /// The per-frame values of `VideoScore.likeness`.
     static let axes: [String: FrameAxis] = ["cos_image": .frames, "cos_previous": .pairs]
     static let curve = FrameCurve("cos_image", titleSuffix: ", similarity to the input image")
 
-    public let descriptor = MetricDescriptor(
+    package let descriptor = MetricDescriptor(
         id: "i2v_subject", version: 1, family: .inputImage, title: "I2V subject",
         range: 0...1,
         direction: .higher, inputs: [.firstFrame], features: [.dinoI2VFrame], imageFeatures: [.dinoI2VImage],
         source: "VBench-I2V i2v_subject"
     ).withTraits(margin: .points(0.5)).withFrameValues(I2VSubject.axes, curve: I2VSubject.curve)
 
-    public func demands(framesPerSecond: Double) -> MetricDemands {
+    package func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 2)
     }
 
     /// Parts: `cos_image` of every frame with the image, `cos_previous` of frames 1… with the frame before.
     /// - Throws: `MetricError.missingInput` without an input image, `tooFewFrames` for a single frame.
-    public func score(_ clip: ClipFeatures) throws -> VideoScore {
+    package func score(_ clip: ClipFeatures) throws -> VideoScore {
         try requireFrames(of: clip)
         return .likeness(to: try clip.firstFrame(.dinoI2VImage), of: try clip.frames(.dinoI2VFrame))
     }

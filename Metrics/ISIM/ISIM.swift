@@ -8,14 +8,14 @@ import Tensor
 /// leaves it (real videos do: neither direction is better by itself).
 /// Source: ISIM as used by implicit semi-auto-regressive ("look-back") image-to-video diffusion.
 /// Differs: the paper names neither encoder nor preprocessing nor the decay's formula; see the card.
-public struct ISIM: PerVideoMetric {
+package struct ISIM: PerVideoMetric {
     /// How the curve is reduced to one value.
-    public enum Summary: String, Sendable, CaseIterable {
+    package enum Summary: String, Sendable, CaseIterable {
         case first, average, decay
     }
 
-    public let summary: Summary
-    public let descriptor: MetricDescriptor
+    package let summary: Summary
+    package let descriptor: MetricDescriptor
 
     /// All summaries share it.
     private static let curve = FrameCurve(
@@ -24,7 +24,7 @@ public struct ISIM: PerVideoMetric {
             id: "isim", title: "ISIM", direction: .higher, unit: "1", scale: 100, decimals: 2),
         listedAs: "isim")
 
-    public init(_ summary: Summary) {
+    package init(_ summary: Summary) {
         self.summary = summary
         let isDecay = summary == .decay
         descriptor = MetricDescriptor(
@@ -40,13 +40,13 @@ public struct ISIM: PerVideoMetric {
         ).withCurve(Self.curve, over: .frames)
     }
 
-    public func demands(framesPerSecond: Double) -> MetricDemands {
+    package func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: summary == .decay ? 2 : 1)
     }
 
     /// Parts: `similarity`, for every frame; the decay adds `slope`, the negative slope of the least-squares line.
     /// - Throws: `MetricError.missingInput` without an input image, `tooFewFrames` for the decay of a single frame.
-    public func score(_ clip: ClipFeatures) throws -> VideoScore {
+    package func score(_ clip: ClipFeatures) throws -> VideoScore {
         try requireFrames(of: clip)
         let image = try clip.firstFrame(.clipOpenAIPIL)
         let frames = try clip.frames(.clipOpenAIPIL)

@@ -27,7 +27,7 @@ package struct ImagingQuality: PerVideoMetric {
 
 extension FeatureKey {
     /// MUSIQ's scores of frames whose longer side is at most 512, `[F, 1]`, about 0…100.
-    public static let musiqScores = FeatureKey(extractor: MUSIQ.name, preprocessing: "longer_512")
+    package static let musiqScores = FeatureKey(extractor: MUSIQ.name, preprocessing: "longer_512")
 }
 
 extension ExtractorRegistration {

@@ -119,7 +119,7 @@ package struct KernelDistanceMetric: SetMetric {
 
 extension FeatureKey {
     /// Embeddings of length 1 of frames as CMMD prepares them, `[F, 768]`.
-    public static let clipLarge336 = FeatureKey(extractor: CLIPLarge336.name, preprocessing: "cmmd")
+    package static let clipLarge336 = FeatureKey(extractor: CLIPLarge336.name, preprocessing: "cmmd")
 }
 
 extension ExtractorRegistration {

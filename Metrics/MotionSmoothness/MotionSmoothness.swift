@@ -8,10 +8,10 @@ import Tensor
 /// Range: 0…1, higher is better.
 /// Source: VBench, motion_smoothness.
 /// Differs: exact sums; the scale is always 1 (the reference shrinks large clips on small GPUs).
-public struct MotionSmoothness: PerVideoMetric {
-    public init() {}
+package struct MotionSmoothness: PerVideoMetric {
+    package init() {}
 
-    public let descriptor = MetricDescriptor(
+    package let descriptor = MetricDescriptor(
         id: "motion_smoothness", version: 1, family: .motion, title: "Motion smoothness", range: 0...1,
         direction: .higher,
         features: [.amtMidpoints],
@@ -21,13 +21,13 @@ public struct MotionSmoothness: PerVideoMetric {
     ).withCurve(
         FrameCurve("pair_mae", isPixelError: true), over: .oddFrames)
 
-    public func demands(framesPerSecond: Double) -> MetricDemands {
+    package func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 3, side: AMTConfig().smallestSide - AMTConfig.unit + 1)
     }
 
     /// Parts: `pair_mae`, one for each interpolated frame, in bytes.
     /// - Throws: `MetricError.tooFewFrames` for fewer than three frames.
-    public func score(_ clip: ClipFeatures) throws -> VideoScore {
+    package func score(_ clip: ClipFeatures) throws -> VideoScore {
         try requireFrames(of: clip)
         let errors = try clip.frames(.amtMidpoints).doubles
         let mean = errors.reduce(0, +) / Double(errors.count)

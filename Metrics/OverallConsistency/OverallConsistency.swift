@@ -8,17 +8,17 @@ import Tensor
 /// Eight frames spread over the video; prompts beyond 32 ids are cut.
 /// Range: -1…1, higher is better; trained models reach 0.15 to 0.30.
 /// Source: VBench, overall_consistency.
-public struct OverallConsistency: PerVideoMetric {
-    public init() {}
+package struct OverallConsistency: PerVideoMetric {
+    package init() {}
 
-    public let descriptor = MetricDescriptor(
+    package let descriptor = MetricDescriptor(
         id: "overall_consistency", version: 1, family: .text, title: "Overall consistency", range: -1...1,
         direction: .higher, inputs: [.prompt], features: [.viclipVideo8, .viclipText32],
         source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench overall_consistency"
     ).withTraits(margin: .points(1), shortTitle: "Overall")
 
     /// - Throws: `MetricError.missingInput` without a prompt.
-    public func score(_ clip: ClipFeatures) throws -> VideoScore {
+    package func score(_ clip: ClipFeatures) throws -> VideoScore {
         try requireFrames(of: clip)
         let text = try clip.prompt(.viclipText32)
         return VideoScore(value: Cosine.of(try clip.frames(.viclipVideo8), 0, text, 0))

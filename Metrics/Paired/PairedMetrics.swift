@@ -86,13 +86,13 @@ extension PairedMetric.Measure {
 
 extension FeatureKey {
     /// PSNR, SSIM and LPIPS of every frame and its real one, `[F, 2]`; see `PairedValues`.
-    public static let pairedPSNR = FeatureKey(extractor: "paired_pixels", preprocessing: "psnr")
-    public static let pairedSSIM = FeatureKey(extractor: "paired_pixels", preprocessing: "ssim")
-    public static let pairedLPIPSAlex = FeatureKey(extractor: LPIPSAlex.name, preprocessing: "pairs")
-    public static let pairedLPIPSVGG = FeatureKey(extractor: LPIPSVGG.name, preprocessing: "pairs")
+    package static let pairedPSNR = FeatureKey(extractor: "paired_pixels", preprocessing: "psnr")
+    package static let pairedSSIM = FeatureKey(extractor: "paired_pixels", preprocessing: "ssim")
+    package static let pairedLPIPSAlex = FeatureKey(extractor: LPIPSAlex.name, preprocessing: "pairs")
+    package static let pairedLPIPSVGG = FeatureKey(extractor: LPIPSVGG.name, preprocessing: "pairs")
 
     /// Whether the feature is one of two clips. Its extractor gets frames that `PairedFrame` has put together.
-    public var isPaired: Bool {
+    package var isPaired: Bool {
         [.pairedPSNR, .pairedSSIM, .pairedLPIPSAlex, .pairedLPIPSVGG].contains(self)
     }
 }

@@ -5,10 +5,10 @@ import Tensor
 /// Mean over i = 1…F-1 of `(max(0, c(f_i, f_{i-1})) + max(0, c(f_i, f_0))) / 2`.
 /// Range: 0…1, higher is better.
 /// Source: VBench, subject_consistency.
-public struct SubjectConsistency: PerVideoMetric {
-    public init() {}
+package struct SubjectConsistency: PerVideoMetric {
+    package init() {}
 
-    public let descriptor = MetricDescriptor(
+    package let descriptor = MetricDescriptor(
         id: "subject_consistency", version: 1, family: .inputImage, title: "Subject consistency",
         range: 0...1, direction: .higher,
         features: [.dinoFloat],
@@ -17,13 +17,13 @@ public struct SubjectConsistency: PerVideoMetric {
     ).withTraits(margin: .points(0.4), shortTitle: "Subject").withFrameValues(
         FrameConsistency.axes, curve: FrameConsistency.curve)
 
-    public func demands(framesPerSecond: Double) -> MetricDemands {
+    package func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 2)
     }
 
     /// Parts: `cos_previous` and `cos_first`, for frames 1…F-1.
     /// - Throws: `MetricError.tooFewFrames` for a single frame.
-    public func score(_ clip: ClipFeatures) throws -> VideoScore {
+    package func score(_ clip: ClipFeatures) throws -> VideoScore {
         try requireFrames(of: clip)
         return FrameConsistency(try clip.frames(.dinoFloat)).score
     }

@@ -7,12 +7,12 @@ import Tensor
 /// Range: 0…1, higher is better; a still video has 1.
 /// Source: VBench, temporal_flickering.
 /// Differs: no static-clip filter, as in I2V-Bench; exact sums instead of Float32.
-public struct TemporalFlickering: PerVideoMetric {
-    public init() {}
+package struct TemporalFlickering: PerVideoMetric {
+    package init() {}
 
     static let curve = FrameCurve("pair_mae", isPixelError: true, isOfPairs: true)
 
-    public let descriptor = MetricDescriptor(
+    package let descriptor = MetricDescriptor(
         id: "temporal_flickering", version: 1, family: .motion, title: "Temporal flickering", range: 0...1,
         direction: .higher,
         features: [.pairMAE], source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench temporal_flickering"
@@ -21,15 +21,15 @@ public struct TemporalFlickering: PerVideoMetric {
     ).withCurve(
         TemporalFlickering.curve, over: .pairs)
 
-    public var extractors: [ExtractorRegistration] { [.pixels] }
+    package var extractors: [ExtractorRegistration] { [.pixels] }
 
-    public func demands(framesPerSecond: Double) -> MetricDemands {
+    package func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 2)
     }
 
     /// Parts: `pair_mae`, one for each pair of neighbours, in bytes.
     /// - Throws: `MetricError.tooFewFrames` for a single frame.
-    public func score(_ clip: ClipFeatures) throws -> VideoScore {
+    package func score(_ clip: ClipFeatures) throws -> VideoScore {
         try requireFrames(of: clip)
         let errors = try clip.frames(.pairMAE).doubles
         let mean = errors.reduce(0, +) / Double(errors.count)
@@ -55,7 +55,7 @@ private final class PixelDifferences: FeatureAccumulator {
 
 extension FeatureKey {
     /// Mean absolute byte difference of neighbouring frames at native size, `[F - 1, 1]`.
-    public static let pairMAE = FeatureKey(extractor: "pixels", preprocessing: "pair_mae")
+    package static let pairMAE = FeatureKey(extractor: "pixels", preprocessing: "pair_mae")
 }
 
 extension ExtractorRegistration {

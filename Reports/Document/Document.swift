@@ -1,17 +1,17 @@
 import Analysis
 
 /// A report as a list of blocks, independent of the output format.
-public struct Document: Sendable, Equatable {
-    public var blocks: [Block]
+package struct Document: Sendable, Equatable {
+    package var blocks: [Block]
     /// The data and weights behind the numbers. Tables repeat it when they are printed on their own.
     var source: [Span] = []
     /// The names of the numbered CSV files in the order of their numbers, if that is not the order of the tables.
     var csvOrder: [String]?
 
-    public init(_ blocks: [Block] = []) { self.blocks = blocks }
+    package init(_ blocks: [Block] = []) { self.blocks = blocks }
 
     /// The text of its first heading.
-    public var title: String {
+    package var title: String {
         for case .heading(_, let text) in blocks { return text }
         return ""
     }
@@ -80,7 +80,7 @@ public struct Document: Sendable, Equatable {
 }
 
 /// A paragraph-sized piece of a document.
-public enum Block: Sendable, Equatable {
+package enum Block: Sendable, Equatable {
     /// Level 1 is the title.
     case heading(Int, String)
     case paragraph([Span])
@@ -95,14 +95,14 @@ public enum Block: Sendable, Equatable {
 }
 
 /// Turns a document into one output format.
-public protocol DocumentRenderer {
+package protocol DocumentRenderer {
     /// `report.md`, …
     var fileName: String { get }
     func render(_ document: Document) -> String
 }
 
 /// Inline text. Renderers escape it for their format.
-public enum Span: Sendable, Equatable, ExpressibleByStringLiteral {
+package enum Span: Sendable, Equatable, ExpressibleByStringLiteral {
     case text(String)
     case code(String)
     case strong(String)
@@ -111,7 +111,7 @@ public enum Span: Sendable, Equatable, ExpressibleByStringLiteral {
     /// Bold text that leads to an address, or to a path seen from the document.
     case link(String, to: String)
 
-    public init(stringLiteral value: String) { self = .text(value) }
+    package init(stringLiteral value: String) { self = .text(value) }
 
     package var plain: String {
         switch self {

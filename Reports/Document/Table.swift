@@ -1,7 +1,7 @@
 import Analysis
 
 /// A table, independent of the output format.
-public struct Table: Sendable, Equatable {
+package struct Table: Sendable, Equatable {
     package enum Alignment: Sendable, Equatable { case leading, centre, trailing }
 
     package enum Emphasis: Sendable, Hashable {

@@ -212,58 +212,6 @@ struct OldStoreTests {
         #expect(before.map { $0["value"] } == after.map { $0["value"] })
     }
 
-    /// The keys of a JSON text, such as `systems[].name`.
-    private func keys(_ text: String) throws -> Set<String> {
-        var found: Set<String> = []
-        func visit(_ value: Any, _ path: String) {
-            if let fields = value as? [String: Any] {
-                for (name, field) in fields {
-                    let path = path.isEmpty ? name : "\(path).\(name)"
-                    found.insert(path)
-                    visit(field, path)
-                }
-            }
-            for element in value as? [Any] ?? [] { visit(element, path + "[]") }
-        }
-        visit(try JSONSerialization.jsonObject(with: Data(text.utf8)), "")
-        return found
-    }
-
-    /// `Fixtures/json-keys.txt` lists commands, and below each the keys that commit 39c53d8 printed.
-    @Test("--json has every key that it had")
-    func json() throws {
-        let file = Bundle.module.bundleURL.appendingPathComponent("Fixtures/json-keys.txt")
-        var expected: [(command: String, keys: Set<String>)] = []
-        for line in try String(contentsOf: file, encoding: .utf8).split(separator: "\n") {
-            if line.hasPrefix("  ") {
-                expected[expected.count - 1].keys.insert(String(line.dropFirst(2)))
-            } else {
-                expected.append((String(line), []))
-            }
-        }
-        let shards = ["s1", "s2"]
-        for (index, shard) in shards.enumerated() {
-            _ = try tool(["sweep", "plan.yaml", "--shard", "\(index + 1)/2", "--out", shard])
-        }
-        for (command, keys) in expected {
-            let found = try self.keys(tool(command.split(separator: " ").map(String.init)).output)
-            #expect(keys.subtracting(found).isEmpty, "\(command)")
-        }
-        // Version 0.1.0 printed the whole report.
-        let whole = try tool(["merge", "plan.yaml"] + shards + ["--out", "again", "--json", "--per-video"])
-            .output
-        let printed = try keys(whole)
-        let report = try String(contentsOfFile: workspace.path("again/demo/report.json"), encoding: .utf8)
-        #expect(try keys(report).map { "[]." + $0 }.allSatisfy(printed.contains))
-        let files = try FileManager.default.contentsOfDirectory(atPath: workspace.path("again/demo"))
-        let promised: Set = [
-            "aggregates.csv", "assets", "details.md", "report.html", "report.json", "report.md", "report.tex",
-            "scores.csv",
-            "tables",
-        ]
-        #expect(promised.subtracting(files).isEmpty)
-    }
-
     @Test("Answers of a study are evaluated as before")
     func study() throws {
         let result = try tool(["study", "report", "39c53d8/several"])

@@ -15,8 +15,7 @@ let package = Package(
         .executableTarget(name: "Example", dependencies: library),
         // The last step of the tutorial in the library's documentation.
         .executableTarget(name: "Tutorial", dependencies: library),
-        // What its other pages show, and the names on them.
+        // What its other pages show.
         .executableTarget(name: "Pages", dependencies: library),
-        .executableTarget(name: "Names", dependencies: library),
     ]
 )

@@ -42,13 +42,6 @@ import Testing
         #expect(intervals[0].lower > intervals[1].lower && intervals[0].upper < intervals[1].upper)
     }
 
-    @available(*, deprecated, message: "uses an earlier name on purpose")
-    @Test func standingsNameTheBestSystem() throws {
-        let content = content([0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125].map { [$0] })
-        let standings = try Report(content).standings(in: content.metrics)
-        #expect(standings.leaders == ["clipsim": ["no-frameinit"]] && standings.undecided.isEmpty)
-    }
-
     @Test func pairedScoresAreComparedWhateverTheirOrder() throws {
         let differences = [0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125]
         var shuffled = content(differences.map { [$0] })

@@ -109,7 +109,7 @@ import Testing
         for index in 0..<3 {
             content.scores[index].status = .failed
             content.scores[index].value = nil
-            content.scores[index].reason = "reason \(index)"
+            content.scores[index].cause = "reason \(index)"
         }
         content.failures = [
             .init(video: content.scores[0].video, stage: "generate", reason: "whole"),

@@ -5,16 +5,16 @@ import Glibc
 ///
 /// Straight on `posix_spawn` and `wait4`: Foundation's `Process` can miss the end of a child when several threads
 /// start children at once, as parallel tests do.
-public struct ChildProcess: Sendable {
+package struct ChildProcess: Sendable {
     /// The exit code, or minus the signal that ended the program.
-    public let status: Int32
-    public let output: String
-    public let errors: String
+    package let status: Int32
+    package let output: String
+    package let errors: String
 
     /// - Parameters:
     ///   - arguments: the program, by path, and its arguments.
     ///   - environment: added to the environment of the tests, or set in place of it where names are equal.
-    public static func run(_ arguments: [String], environment: [String: String] = [:]) throws -> ChildProcess
+    package static func run(_ arguments: [String], environment: [String: String] = [:]) throws -> ChildProcess
     {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(
             "child-\(UUID().uuidString)")

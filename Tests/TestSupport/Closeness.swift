@@ -3,13 +3,13 @@ import Tensor
 import Testing
 
 /// How far a tensor is from its golden.
-public struct Closeness: CustomStringConvertible, Sendable {
-    public let name: String
-    public let worst: Float
-    public let tolerance: Float
-    public let shapes: (actual: [Int], expected: [Int])
+package struct Closeness: CustomStringConvertible, Sendable {
+    package let name: String
+    package let worst: Float
+    package let tolerance: Float
+    package let shapes: (actual: [Int], expected: [Int])
 
-    public init(_ name: String, _ actual: Tensor, _ expected: Tensor, tolerance: Float) {
+    package init(_ name: String, _ actual: Tensor, _ expected: Tensor, tolerance: Float) {
         self.name = name
         self.tolerance = tolerance
         shapes = (actual.shape, expected.shape)
@@ -22,9 +22,9 @@ public struct Closeness: CustomStringConvertible, Sendable {
     }
 
     /// Whether shapes are equal and no element differs by more than the tolerance.
-    public var holds: Bool { worst <= tolerance }
+    package var holds: Bool { worst <= tolerance }
 
-    public var description: String {
+    package var description: String {
         shapes.actual == shapes.expected
             ? "\(name): largest difference \(worst), tolerance \(tolerance), ratio \(worst / tolerance)"
             : "\(name): shape \(shapes.actual), golden \(shapes.expected)"

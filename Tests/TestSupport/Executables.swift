@@ -4,7 +4,7 @@ import Foundation
 ///
 /// While a test writes a file, a child that another test starts can inherit its descriptor, and Linux does not execute a file
 /// that is open for writing. So a separate process replaces it with a copy.
-public func makeExecutable(_ path: String) throws {
+package func makeExecutable(_ path: String) throws {
     let script = #"install -m 755 "$0" "$0.new" && mv "$0.new" "$0""#
     let result = try ChildProcess.run(["/bin/sh", "-c", script, path])
     guard result.status == 0 else {

@@ -1,13 +1,13 @@
 import Testing
 
 /// The `ffmpeg` command, which makes files as people's programs do. Tests that use it need `Requirement.ffmpeg`.
-public enum FFmpeg {
-    public static var isInstalled: Bool { Requirement.ffmpeg.works }
+package enum FFmpeg {
+    package static var isInstalled: Bool { Requirement.ffmpeg.works }
 
     /// - Parameters:
     ///   - before: the options of the input, separated by spaces.
     ///   - options: those of the output.
-    public static func convert(_ input: String, before: String = "", _ options: String, to output: String)
+    package static func convert(_ input: String, before: String = "", _ options: String, to output: String)
         throws
     {
         func words(_ text: String) -> [String] { text.split(separator: " ").map(String.init) }

@@ -2,12 +2,12 @@ import Foundation
 import Tensor
 
 /// Golden tensors of one safetensors file, read without the product's own reader.
-public struct GoldenFile {
+package struct GoldenFile {
     private let bytes: Data
     private let entries: [String: [String: Any]]
     private let start: Int
 
-    public init(path: String) throws {
+    package init(path: String) throws {
         bytes = try Data(contentsOf: URL(fileURLWithPath: path))
         let length = Int(bytes.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) })
         let header = try JSONSerialization.jsonObject(with: bytes[8..<8 + length])
@@ -16,17 +16,17 @@ public struct GoldenFile {
     }
 
     /// A file of `Tests/Parity`.
-    public init(parity: String) throws { try self.init(path: Parity.path(parity)) }
+    package init(parity: String) throws { try self.init(path: Parity.path(parity)) }
 
     /// A file that is derived from third-party clips; see `SharedParity`.
-    public init(shared: String) throws { try self.init(path: SharedParity.path(shared)) }
+    package init(shared: String) throws { try self.init(path: SharedParity.path(shared)) }
 
-    public var names: [String] { entries.keys.filter { $0 != "__metadata__" }.sorted() }
+    package var names: [String] { entries.keys.filter { $0 != "__metadata__" }.sorted() }
 
-    public func shape(_ name: String) -> [Int] { entries[name]?["shape"] as? [Int] ?? [] }
+    package func shape(_ name: String) -> [Int] { entries[name]?["shape"] as? [Int] ?? [] }
 
     /// The tensor `name` of type F32, I32 or U8, as Float32.
-    public func tensor(_ name: String) -> Tensor {
+    package func tensor(_ name: String) -> Tensor {
         switch entries[name]?["dtype"] as? String {
         case "F32": Tensor(shape(name), numbers(name, "F32", as: Float.self))
         case "I32": Tensor(shape(name), numbers(name, "I32", as: Int32.self).map(Float.init))
@@ -35,7 +35,7 @@ public struct GoldenFile {
     }
 
     /// The numbers of the integer tensor `name`.
-    public func integers(_ name: String) -> [Int] {
+    package func integers(_ name: String) -> [Int] {
         entries[name]?["dtype"] as? String == "I64"
             ? numbers(name, "I64", as: Int64.self).map { Int($0) }
             : numbers(name, "I32", as: Int32.self).map { Int($0) }

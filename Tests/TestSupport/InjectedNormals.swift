@@ -1,15 +1,15 @@
 import Tensor
 
 /// Replays given random numbers, to compare a sampler with a reference.
-public struct InjectedNormals: NormalSource, Sendable {
+package struct InjectedNormals: NormalSource, Sendable {
     /// Why a draw failed.
-    public enum Failure: Error, Sendable, Equatable, CustomStringConvertible {
+    package enum Failure: Error, Sendable, Equatable, CustomStringConvertible {
         /// More draws were requested than given.
         case exhausted(draws: Int)
         /// A draw has a different size than the given one.
         case count(draw: Int, expected: Int, found: Int)
 
-        public var description: String {
+        package var description: String {
             switch self {
             case .exhausted(let draws):
                 return "all \(draws) injected draws are used up; add the missing draw to the list."
@@ -23,12 +23,12 @@ public struct InjectedNormals: NormalSource, Sendable {
     private let draws: [[Float]]
     private var position = 0
 
-    public init(_ draws: [[Float]]) { self.draws = draws }
+    package init(_ draws: [[Float]]) { self.draws = draws }
 
     /// Number of draws left.
-    public var remaining: Int { draws.count - position }
+    package var remaining: Int { draws.count - position }
 
-    public mutating func normals(_ count: Int) throws -> [Float] {
+    package mutating func normals(_ count: Int) throws -> [Float] {
         guard position < draws.count else { throw Failure.exhausted(draws: draws.count) }
         let draw = draws[position]
         guard draw.count == count else {

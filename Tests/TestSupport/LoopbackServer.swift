@@ -4,33 +4,33 @@ import Synchronization
 
 /// A small HTTP server on 127.0.0.1 that does what real ones do on bad days: drops connections in the middle of a
 /// body, stalls, redirects, lies.
-public final class LoopbackServer: Sendable {
-    public struct Request: Sendable {
-        public let method: String
+package final class LoopbackServer: Sendable {
+    package struct Request: Sendable {
+        package let method: String
         /// Path and query.
-        public let target: String
+        package let target: String
         /// By lower-case name.
-        public let headers: [String: String]
+        package let headers: [String: String]
     }
 
-    public struct Response: Sendable {
-        public var status: Int
-        public var headers: [(String, String)]
-        public var body: [UInt8]
+    package struct Response: Sendable {
+        package var status: Int
+        package var headers: [(String, String)]
+        package var body: [UInt8]
         /// How the body ends.
-        public var ending = Ending.complete
+        package var ending = Ending.complete
         /// Without a length, the body comes in chunks.
-        public var announcesLength = true
+        package var announcesLength = true
 
         /// The connection closes before the first byte of an answer.
-        public static let unanswered = Response(0)
+        package static let unanswered = Response(0)
 
-        public init(_ status: Int, _ headers: [(String, String)] = [], body: [UInt8] = []) {
+        package init(_ status: Int, _ headers: [(String, String)] = [], body: [UInt8] = []) {
             (self.status, self.headers, self.body) = (status, headers, body)
         }
     }
 
-    public enum Ending: Sendable {
+    package enum Ending: Sendable {
         case complete
         /// The connection closes after so many bytes of the body.
         case dropped(after: Int)
@@ -40,7 +40,7 @@ public final class LoopbackServer: Sendable {
         case stalled(after: Int)
     }
 
-    public typealias Handler = @Sendable (Request) -> Response
+    package typealias Handler = @Sendable (Request) -> Response
 
     private let listener: Int32
     private let port: UInt16
@@ -48,7 +48,7 @@ public final class LoopbackServer: Sendable {
     private let log = Mutex<[Request]>([])
 
     /// Starts to serve; `handler` is called on threads of its own.
-    public init(_ handler: @escaping Handler) throws {
+    package init(_ handler: @escaping Handler) throws {
         self.handler = handler
         (listener, port) = try Self.listen()
         // The thread outlives the server. With the same descriptor, it could accept for the next server that gets this number.
@@ -96,10 +96,10 @@ public final class LoopbackServer: Sendable {
     }
 
     /// `http://127.0.0.1:PORT`.
-    public var address: String { "http://127.0.0.1:\(port)" }
+    package var address: String { "http://127.0.0.1:\(port)" }
 
     /// The requests so far.
-    public var requests: [Request] { log.withLock { $0 } }
+    package var requests: [Request] { log.withLock { $0 } }
 
     private func serve(_ client: Int32) {
         defer { close(client) }
@@ -179,7 +179,7 @@ public final class LoopbackServer: Sendable {
 
 extension LoopbackServer.Response {
     /// A file as servers with ranges give it, from the byte that the request names.
-    public static func file(_ bytes: [UInt8], for request: LoopbackServer.Request, etag: String? = nil)
+    package static func file(_ bytes: [UInt8], for request: LoopbackServer.Request, etag: String? = nil)
         -> LoopbackServer.Response
     {
         let validators = etag.map { [("ETag", "\"\($0)\"")] } ?? []

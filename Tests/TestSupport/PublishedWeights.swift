@@ -4,26 +4,26 @@ import Testing
 
 /// Published weights for tests, in the folder that `scripts/published-weights.sh` prints; tests that need them skip
 /// without it.
-public enum PublishedWeights {
+package enum PublishedWeights {
     /// Variables under which a process finds them; nil without the folder.
-    public static let environment: [String: String]? = {
+    package static let environment: [String: String]? = {
         let folder = ProcessInfo.processInfo.environment["I2VBENCH_TEST_WEIGHTS"] ?? ""
         return folder.isEmpty ? nil : ["I2VBENCH_CACHE": folder, "HF_HOME": folder + "/huggingface"]
     }()
 
-    public static let isAvailable = environment != nil
-    public static let reason: Comment =
+    package static let isAvailable = environment != nil
+    package static let reason: Comment =
         "needs published weights; set I2VBENCH_TEST_WEIGHTS to what scripts/published-weights.sh prints"
 
     private static let locator = WeightLocator(
         environment: environment ?? [:], home: URL(fileURLWithPath: "/nonexistent", isDirectory: true))
 
     /// Path of a third party's copy of the trained I3D, which is for tests only; nil if the folder lacks it.
-    public static let trainedI3D = trained("i3d_k400.safetensors")
+    package static let trainedI3D = trained("i3d_k400.safetensors")
     /// The same for a folder with Inception v3 without its classifier, RAFT's Sintel checkpoint, and AlexNet.
-    public static let trainedCopies = trained("copies")
+    package static let trainedCopies = trained("copies")
     /// The same for torchvision's Inception v3 with its classifier.
-    public static let trainedClassifier = trained("inception_classifier.safetensors")
+    package static let trainedClassifier = trained("inception_classifier.safetensors")
 
     private static func trained(_ name: String) -> String? {
         guard let folder = environment?["I2VBENCH_CACHE"] else { return nil }
@@ -31,20 +31,20 @@ public enum PublishedWeights {
         return FileManager.default.fileExists(atPath: path) ? path : nil
     }
 
-    public static let trainedCopiesReason: Comment =
+    package static let trainedCopiesReason: Comment =
         "needs the trained Inception, RAFT and AlexNet; set I2VBENCH_TEST_WEIGHTS to what scripts/published-weights.sh prints"
-    public static let trainedClassifierReason: Comment =
+    package static let trainedClassifierReason: Comment =
         "needs Inception's trained classifier; set I2VBENCH_TEST_WEIGHTS to what scripts/published-weights.sh prints"
-    public static let trainedI3DReason: Comment =
+    package static let trainedI3DReason: Comment =
         "needs the trained I3D; set I2VBENCH_TEST_WEIGHTS to what scripts/published-weights.sh prints"
 
     /// Whether the folder has the weights of a network.
-    public static func has(_ network: String) -> Bool {
+    package static func has(_ network: String) -> Bool {
         isAvailable && (try? locator.officialFile(for: OfficialFile.file(for: network))) != nil
     }
 
     /// Makes the downloaded weights available in a test's own cache, whether they came from their publishers or from the hub.
-    public static func link(into cache: String) throws {
+    package static func link(into cache: String) throws {
         let files = FileManager.default
         for file in OfficialFile.all {
             guard let original = locator.officialFile(for: file) else { continue }
@@ -55,7 +55,7 @@ public enum PublishedWeights {
     }
 
     /// The published weights of a network.
-    public static func weights(for network: String) throws -> any WeightSource {
+    package static func weights(for network: String) throws -> any WeightSource {
         try locator.weights(for: network, .official)
     }
 }

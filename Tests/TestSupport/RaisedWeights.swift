@@ -2,17 +2,17 @@ import Checkpoints
 import Tensor
 
 /// Synthetic weights as the goldens take them: scales about 1, and boxes that are not tiny.
-public struct RaisedWeights: WeightSource {
+package struct RaisedWeights: WeightSource {
     private let base = SyntheticWeights()
 
-    public init() {}
+    package init() {}
 
-    public var identity: WeightIdentity { base.identity }
-    public var names: Set<String>? { nil }
+    package var identity: WeightIdentity { base.identity }
+    package var names: Set<String>? { nil }
 
-    public func shape(of name: String) -> [Int]? { nil }
+    package func shape(of name: String) -> [Int]? { nil }
 
-    public func tensor(_ name: String, shape: [Int]) -> Tensor {
+    package func tensor(_ name: String, shape: [Int]) -> Tensor {
         let tensor = base.tensor(name, shape: shape)
         let raise: Float =
             name.hasSuffix(".scale") ? 1 : name == "proposal_generator.centernet_head.bbox_pred.bias" ? 3 : 0

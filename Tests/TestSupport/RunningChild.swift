@@ -3,7 +3,7 @@ import Glibc
 import Testing
 
 /// A program that was started and is left running until somebody waits for it. For one thread.
-public final class RunningChild {
+package final class RunningChild {
     private let pid: pid_t
     private var status: Int32?
 
@@ -12,7 +12,7 @@ public final class RunningChild {
     ///   - environment: added to the environment of the tests, or set in place of it where names are equal.
     ///   - output: file that takes what it prints.
     ///   - errors: file that takes its errors.
-    public init(
+    package init(
         _ arguments: [String], environment: [String: String] = [:], output: String = "/dev/null",
         errors: String = "/dev/null"
     ) throws {
@@ -34,15 +34,15 @@ public final class RunningChild {
     }
 
     /// Whether it has not ended yet.
-    public func isRunning() throws -> Bool { try collect(WNOHANG) == nil }
+    package func isRunning() throws -> Bool { try collect(WNOHANG) == nil }
 
     /// Sends a signal; nothing happens to a program that has ended.
-    public func send(_ signal: Int32) throws {
+    package func send(_ signal: Int32) throws {
         if try isRunning() { kill(pid, signal) }
     }
 
     /// Waits for the end: the exit code, or minus the signal that ended the program.
-    public func wait() throws -> Int32 {
+    package func wait() throws -> Int32 {
         while true {
             if let status = try collect(0) { return status }
         }

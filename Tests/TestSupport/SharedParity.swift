@@ -3,9 +3,9 @@ import Foundation
 /// Third-party clips and the golden values derived from them, which the repository may not contain.
 ///
 /// Tests that read them have the trait `.needsThirdPartyFiles`. All other golden values are in `Parity`.
-public enum SharedParity {
+package enum SharedParity {
     /// `…/shared` beside the checkout (or wherever `I2VBENCH_SHARED` points), if it is there.
-    public static let root: URL? = {
+    package static let root: URL? = {
         let override = ProcessInfo.processInfo.environment["I2VBENCH_SHARED"].map { URL(fileURLWithPath: $0) }
         let package = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent()
@@ -14,9 +14,9 @@ public enum SharedParity {
     }()
 
     /// Whether the folder is there.
-    public static let isAvailable = root != nil
+    package static let isAvailable = root != nil
 
-    public static func path(_ relative: String) -> String {
+    package static func path(_ relative: String) -> String {
         (root?.appendingPathComponent(relative).path) ?? relative
     }
 }

@@ -6,15 +6,15 @@ import Testing
 ///
 /// Swift Testing has one thread for each core, so a test that waits for a child process or a timeout would leave a core
 /// idle. The durations that it prints include the wait for a thread, and so do not say which test is slow.
-public struct SlowTrait: TestTrait, SuiteTrait, TestScoping {
+package struct SlowTrait: TestTrait, SuiteTrait, TestScoping {
     /// Two more than cores, to fill the gaps of waiting tests without holding many networks in memory.
     private static let places = Places(ProcessInfo.processInfo.activeProcessorCount + 2)
     /// A test may have the trait twice: its own and that of its suite.
     @TaskLocal private static var hasPlace = false
 
-    public var isRecursive: Bool { true }
+    package var isRecursive: Bool { true }
 
-    public func provideScope(
+    package func provideScope(
         for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void
     ) async throws {
         guard !Self.hasPlace else { return try await function() }

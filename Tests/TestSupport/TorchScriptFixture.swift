@@ -2,9 +2,9 @@ import Foundation
 import Tensor
 
 /// Archives as `torch.jit.save` writes them: modules of modules, attributes in order, tensors of Float32.
-public enum TorchScriptFixture {
+package enum TorchScriptFixture {
     /// An attribute of a scripted module.
-    public indirect enum Attribute {
+    package indirect enum Attribute {
         case tensor(Tensor)
         /// An integer tensor of no axes, such as a counter.
         case counter
@@ -12,7 +12,7 @@ public enum TorchScriptFixture {
     }
 
     /// Writes the archive of a module with tensors at dotted places, submodules in the order of their first tensor.
-    public static func write(_ tensors: [(place: String, tensor: Tensor?)], to path: String) throws {
+    package static func write(_ tensors: [(place: String, tensor: Tensor?)], to path: String) throws {
         var root: [(name: String, attribute: Attribute)] = []
         for (place, tensor) in tensors {
             let attribute = tensor.map { Attribute.tensor($0) } ?? .counter

@@ -2,31 +2,33 @@ import Foundation
 
 /// A place in the worked examples of `Tests/Parity/vbench`, whose expected values come from VBench's own functions.
 @dynamicMemberLookup
-public struct VBenchExamples {
+package struct VBenchExamples {
     private let value: Any?
 
     /// - Parameter name: `dimensions` or `long`.
-    public init(_ name: String) throws {
+    package init(_ name: String) throws {
         value = try JSONSerialization.jsonObject(with: Parity.data("vbench/\(name).json"))
     }
 
     private init(value: Any?) { self.value = value }
 
-    public subscript(dynamicMember key: String) -> VBenchExamples { self[key] }
+    package subscript(dynamicMember key: String) -> VBenchExamples { self[key] }
 
-    public subscript(key: String) -> VBenchExamples { VBenchExamples(value: (value as? [String: Any])?[key]) }
+    package subscript(key: String) -> VBenchExamples {
+        VBenchExamples(value: (value as? [String: Any])?[key])
+    }
 
-    public var list: [VBenchExamples] { (value as? [Any] ?? []).map(VBenchExamples.init(value:)) }
-    public var isNull: Bool { value == nil || value is NSNull }
+    package var list: [VBenchExamples] { (value as? [Any] ?? []).map(VBenchExamples.init(value:)) }
+    package var isNull: Bool { value == nil || value is NSNull }
     /// NaN where there is no number, which fails every comparison.
-    public var number: Double { (value as? NSNumber)?.doubleValue ?? .nan }
-    public var integer: Int { Int(number) }
-    public var text: String { value as? String ?? "" }
-    public var numbers: [Double] { list.map(\.number) }
-    public var integers: [Int] { list.map(\.integer) }
+    package var number: Double { (value as? NSNumber)?.doubleValue ?? .nan }
+    package var integer: Int { Int(number) }
+    package var text: String { value as? String ?? "" }
+    package var numbers: [Double] { list.map(\.number) }
+    package var integers: [Int] { list.map(\.integer) }
 
     /// The bytes of a frame of the examples' test pattern.
-    public static func pattern(frame: Int, width: Int, height: Int) -> [UInt8] {
+    package static func pattern(frame: Int, width: Int, height: Int) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: width * height * 3)
         for y in 0..<height {
             for x in 0..<width {

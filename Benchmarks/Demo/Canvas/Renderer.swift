@@ -223,7 +223,7 @@ public struct OpticalFlow: Sendable, Hashable {
     public let visible: [UInt8]
 
     /// Calls `body` with every pixel that stays visible and moves by half a pixel or more, and with its dx and dy.
-    public func forEachMovingPixel(_ body: (Int, Double, Double) throws -> Void) rethrows {
+    package func forEachMovingPixel(_ body: (Int, Double, Double) throws -> Void) rethrows {
         for pixel in 0..<width * height where visible[pixel] == 1 {
             let (dx, dy) = (Double(vectors[pixel * 2]), Double(vectors[pixel * 2 + 1]))
             if dx * dx + dy * dy >= 0.25 { try body(pixel, dx, dy) }

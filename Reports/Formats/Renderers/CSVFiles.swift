@@ -40,7 +40,7 @@ package struct CSVRenderer: Sendable {
                 score.video.seed.map(String.init) ?? "", metric.id, "\(metric.version)",
                 score.status.rawValue,
                 score.value.map(NumberFormat.exact) ?? "", metric.unit, system.weights?.rawValue ?? "",
-                metric.weights?.rawValue ?? "", score.reason ?? "", content.suite.exportedName,
+                metric.weights?.rawValue ?? "", score.cause?.description ?? "", content.suite.exportedName,
             ]
         }
     }

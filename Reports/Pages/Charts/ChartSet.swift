@@ -2,14 +2,14 @@ import Analysis
 import Statistics
 
 /// A finished SVG chart.
-public struct Chart: Sendable, Equatable {
+package struct Chart: Sendable, Equatable {
     /// Relative to the folder of the report.
-    public var path: String
-    public var svg: String
+    package var path: String
+    package var svg: String
     /// Alternative text.
-    public var description: String
+    package var description: String
     /// Printed below the picture; empty where the picture says it all.
-    public var caption: String
+    package var caption: String
     /// For other widths and formats.
     let drawing: any Drawing
 
@@ -21,7 +21,7 @@ public struct Chart: Sendable, Equatable {
         description = drawing.description
     }
 
-    public static func == (one: Chart, other: Chart) -> Bool {
+    package static func == (one: Chart, other: Chart) -> Bool {
         [one.path, one.svg, one.description, one.caption] == [
             other.path, other.svg, other.description, other.caption,
         ]

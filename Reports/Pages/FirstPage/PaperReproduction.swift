@@ -199,8 +199,9 @@ extension ReproducedTable {
                 let metric = content.metrics.first(where: { $0.id == row.column.metric })
             else { return nil }
             let reason =
-                metric.unavailable?.reason ?? content.scores.first { $0.metric == metric.id }?.reason
-                ?? content.setGaps.first { $0.metric == metric.id }?.reason
+                metric.unavailable?.reason ?? content.scores.first { $0.metric == metric.id }?.cause?
+                .description
+                ?? content.setGaps.first { $0.metric == metric.id }?.cause.description
             return reason.map {
                 "\(row.column.title): \(Phrase.start(of: $0, words: 30)).".withSingleFullStops
             }

@@ -3,7 +3,7 @@ import Files
 import Foundation
 
 /// The videos of a run, side by side.
-public struct Gallery: Sendable, Equatable {
+package struct Gallery: Sendable, Equatable {
     package struct Clip: Sendable, Equatable {
         package var system: String
         package var seed: UInt64?
@@ -16,7 +16,7 @@ public struct Gallery: Sendable, Equatable {
     }
 
     /// A sample with the videos of all systems.
-    public struct Item: Sendable, Equatable {
+    package struct Item: Sendable, Equatable {
         package var sample: String
         package var category: String
         package var prompt: String?
@@ -30,11 +30,11 @@ public struct Gallery: Sendable, Equatable {
     }
 
     /// In the suite's order.
-    public var items: [Item]
+    package var items: [Item]
     /// The number of videos that need a preview for browsers, but are beyond the budget for previews.
     package var omittedPreviews = 0
 
-    public init(items: [Item]) { self.items = items }
+    package init(items: [Item]) { self.items = items }
 
     /// Adds the videos of another run over the same samples.
     package mutating func add(_ other: Gallery) {

@@ -102,7 +102,8 @@ extension ReportContent {
         FailureGroup.all(of: allFailures)
             + setGaps.filter(\.isFailure).map {
                 FailureGroup(
-                    system: $0.system, stages: [$0.metric], cause: $0.cause, reason: $0.reason, videos: [])
+                    system: $0.system, stages: [$0.metric], cause: $0.cause, reason: $0.cause.description,
+                    videos: [])
             }
     }
 }

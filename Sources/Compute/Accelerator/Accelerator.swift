@@ -3,7 +3,7 @@ import Foundation
 import Tensor
 
 /// Runs recorded networks with ONNX Runtime.
-public struct Accelerator: GraphRunner, ByteGraphRunner {
+package struct Accelerator: GraphRunner, ByteGraphRunner {
     /// Where ONNX Runtime computes.
     enum Target: Sendable, Hashable {
         /// Its own kernels for processors: slower than this package's, but the same graphs as on a GPU.
@@ -13,9 +13,9 @@ public struct Accelerator: GraphRunner, ByteGraphRunner {
 
     let target: Target
 
-    public var isFused: Bool { target != .processor }
+    package var isFused: Bool { target != .processor }
 
-    public func open() throws {
+    package func open() throws {
         let runtime = try ONNXRuntime.shared()
         guard case .cuda(let index) = target else { return }
         try runtime.loadCUDA()
@@ -24,7 +24,7 @@ public struct Accelerator: GraphRunner, ByteGraphRunner {
         try GPUModel(index).check(runtime)
     }
 
-    public var details: String? {
+    package var details: String? {
         if case .cuda(let index) = target, index >= Int(ox_gpu_count()) { return nil }
         let runtime = (try? ONNXRuntime.shared()).map { "ONNX Runtime \($0.version)" }
         guard case .cuda(let index) = target else { return runtime }
@@ -45,13 +45,13 @@ public struct Accelerator: GraphRunner, ByteGraphRunner {
         return ["\(GPUModel(index).uuid)"] + ([runtime.path] + runtime.toolkitFiles).map(stamp)
     }
 
-    public var freeMemory: Int? {
+    package var freeMemory: Int? {
         guard case .cuda(let index) = target else { return nil }
         let free = Int(ox_gpu_free_memory(Int32(index)))
         return free > 0 ? free : nil
     }
 
-    public func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph {
+    package func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph {
         try open()
         return try Session(graph, on: self, isHalf: precision == .float16)
     }
@@ -102,7 +102,7 @@ extension Device {
     ///
     /// It is opened by `Compute.checked()` or when first used, so plans for a GPU can be read anywhere.
     /// - Throws: `AcceleratorError.unknownDevice` for other names.
-    public init(named name: String) throws {
+    package init(named name: String) throws {
         let target: Accelerator.Target
         switch name.split(separator: ":", omittingEmptySubsequences: false).map(String.init) {
         case ["cpu"]:

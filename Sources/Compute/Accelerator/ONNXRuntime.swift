@@ -3,22 +3,22 @@ import Foundation
 import Tensor
 
 /// ONNX Runtime, which runs recorded networks on GPUs. It is looked for when a device is first asked for.
-public final class ONNXRuntime: @unchecked Sendable {
+package final class ONNXRuntime: @unchecked Sendable {
     let library: OpaquePointer
     /// The file that was loaded.
-    public let path: String
+    package let path: String
     /// Such as `1.32.0`.
-    public let version: String
+    package let version: String
     /// What the library was built with, which says nothing of this machine: `CUDAExecutionProvider`, ….
     let providers: Set<String>
 
     /// The variable that names the library or a folder with it.
-    public static let variable = "I2VBENCH_ONNXRUNTIME"
+    package static let variable = "I2VBENCH_ONNXRUNTIME"
     /// Where the library is expected if it is neither named nor found by the loader.
-    public static let folder = "~/.local/share/i2vbench/onnxruntime"
+    package static let folder = "~/.local/share/i2vbench/onnxruntime"
     /// What installs the library, with all that it needs for a GPU. An old Python would get a version that is too old; none
     /// of them runs it.
-    public static let installation = "\(pip) 'onnxruntime-gpu[cuda,cudnn]'"
+    package static let installation = "\(pip) 'onnxruntime-gpu[cuda,cudnn]'"
     /// The oldest version whose CUDA provider runs all networks. It is built for CUDA 12, which older drivers need.
     package static let oldestForCUDA = "1.26.0"
     /// What installs that version.
@@ -29,7 +29,7 @@ public final class ONNXRuntime: @unchecked Sendable {
     private static let found = Result { try ONNXRuntime(environment: ProcessInfo.processInfo.environment) }
 
     /// - Throws: `AcceleratorError` saying what is missing.
-    public static func shared() throws -> ONNXRuntime { try found.get() }
+    package static func shared() throws -> ONNXRuntime { try found.get() }
 
     init(environment: [String: String]) throws {
         // It would report its use to its maker.
@@ -204,7 +204,7 @@ enum SharedLibrary {
 }
 
 /// Why a device cannot be used.
-public enum AcceleratorError: UserFacingError, DeviceFailure, Hashable {
+package enum AcceleratorError: UserFacingError, DeviceFailure, Hashable {
     case unknownDevice(found: String)
     /// - Parameter named: the path that the variable names.
     case noLibrary(named: String?)
@@ -221,7 +221,7 @@ public enum AcceleratorError: UserFacingError, DeviceFailure, Hashable {
     /// ONNX Runtime refused a graph, or its run failed.
     case refused(device: String, reason: String)
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .unknownDevice(let found):
             "unknown device “\(found)”; expected cpu, cuda or cuda:N."
@@ -266,14 +266,14 @@ public enum AcceleratorError: UserFacingError, DeviceFailure, Hashable {
     }
 
     /// A lost device ends a run. A video that needs more memory than the device has fails alone.
-    public var endsRun: Bool { !isOutOfMemory }
+    package var endsRun: Bool { !isOutOfMemory }
 
     package var isOutOfMemory: Bool {
         guard case .refused(_, let reason) = self else { return false }
         return ox_is_out_of_memory(reason)
     }
 
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .unknownDevice: 64
         case .refused: 1

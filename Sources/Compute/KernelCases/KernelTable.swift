@@ -352,7 +352,7 @@ enum Values {
 
 extension Tensor {
     /// Relative RMS error: `√(Σ (x - y)² / Σ y²)`; infinite for other shapes and for what is no number.
-    public func relativeError(to expected: Tensor) -> Double {
+    package func relativeError(to expected: Tensor) -> Double {
         guard shape == expected.shape else { return .infinity }
         var (error, energy) = (0.0, 0.0)
         for index in 0..<count {

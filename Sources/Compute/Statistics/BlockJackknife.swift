@@ -9,13 +9,13 @@ import Tensor
 ///
 /// The standard error of a distance between similar sets is up to √2 times too large. The built-in metrics correct for
 /// that; see ``BlockValues``.
-public struct BlockJackknife: Sendable, Hashable, Codable {
+package struct BlockJackknife: Sendable, Hashable, Codable {
     /// Maximum number of blocks.
-    public var blocks: Int
+    package var blocks: Int
     /// Seed of the shuffle.
-    public var seed: UInt64
+    package var seed: UInt64
 
-    public init(blocks: Int = 20, seed: UInt64 = 0) {
+    package init(blocks: Int = 20, seed: UInt64 = 0) {
         precondition(blocks > 1, "at least two blocks")
         (self.blocks, self.seed) = (blocks, seed)
     }
@@ -23,7 +23,7 @@ public struct BlockJackknife: Sendable, Hashable, Codable {
     /// Divides the units 0 ..< `units` at random into blocks of nearly equal size.
     ///
     /// There are `blocks` blocks, or one per unit if there are fewer units. Indices are ascending within each block.
-    public func partition(_ units: Int) -> [[Int]] {
+    package func partition(_ units: Int) -> [[Int]] {
         var random = SplitMix64(seed: seed)
         let order = random.permutation(units)
         let count = min(blocks, units)
@@ -39,7 +39,7 @@ public struct BlockJackknife: Sendable, Hashable, Codable {
     /// - Parameter statistic: computes the statistic of the units with the given indices (ascending). It is called from
     ///   several threads.
     /// - Throws: `StatisticsError.tooFewVectors` with fewer than two units, and errors of `statistic`.
-    public func estimate(
+    package func estimate(
         set: String, units: Int, value: Double, of statistic: @Sendable ([Int]) throws -> Double
     ) throws -> JackknifeEstimate {
         let partition = try requirePartition(set: set, units: units)
@@ -68,7 +68,7 @@ extension BlockJackknife {
     /// - Parameter units: the rows of each video, which are left out together; nil if every row is a unit of its own.
     /// - Throws: the errors of ``FrechetDistance``, and `.tooFewVectors` if fewer than two vectors remain.
     /// - Cost: one Fréchet distance for each block.
-    public func frechet(
+    package func frechet(
         _ features: FeatureMatrix, units: [Range<Int>]? = nil, against reference: FittedGaussian,
         divisor: CovarianceDivisor
     ) throws -> JackknifeEstimate {
@@ -96,7 +96,7 @@ extension BlockJackknife {
     /// - Parameter value: distance of the whole set; nil to compute it here.
     /// - Parameter sizes: number of units in each block of ``partition(_:)``.
     /// - Parameter blockMoments: returns the moments of the vectors in one block. It is called from several threads.
-    public func frechet(
+    package func frechet(
         _ moments: FeatureMoments, value: Double? = nil, sizes: [Int], against reference: FittedGaussian,
         divisor: CovarianceDivisor, blockMoments: @Sendable (Int) throws -> FeatureMoments
     ) throws -> JackknifeEstimate {
@@ -123,21 +123,21 @@ extension BlockJackknife {
 ///
 /// Source: Quenouille (1956), Tukey (1958); Busing, Meijer and van der Leeden (1999), "Delete-m jackknife for unequal
 /// m", for blocks of different sizes.
-public struct JackknifeEstimate: Sendable, Codable, Equatable {
+package struct JackknifeEstimate: Sendable, Codable, Equatable {
     /// The statistic of the whole set, θ.
-    public var value: Double
-    public var standardError: Double
+    package var value: Double
+    package var standardError: Double
     /// The value minus its bias of order 1/N. It may lie outside the range of the statistic.
-    public var corrected: Double
+    package var corrected: Double
     /// Number of blocks, g; for a statistic of two sets, the total of both.
-    public var blocks: Int
+    package var blocks: Int
     /// The values behind the estimate, for each set whose blocks were left out.
-    public var parts: [BlockValues]
+    package var parts: [BlockValues]
 
     /// - Parameter withoutBlocks: the statistic without each block.
     /// - Parameter sizes: number of units in each block.
     /// - Precondition: at least two blocks, and one size per value.
-    public init(value: Double, withoutBlocks: [Double], sizes: [Int]) {
+    package init(value: Double, withoutBlocks: [Double], sizes: [Int]) {
         precondition(withoutBlocks.count == sizes.count && sizes.count > 1, "at least two blocks")
         let total = Double(sizes.reduce(0, +))
         let count = Double(sizes.count)

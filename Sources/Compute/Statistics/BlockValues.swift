@@ -13,13 +13,13 @@
 ///
 /// Source: Efron and Stein (1981), "The jackknife estimate of variance", for the excess and its estimate from pairs.
 /// Differs: g pairs instead of all.
-public struct BlockValues: Sendable, Codable, Equatable {
+package struct BlockValues: Sendable, Codable, Equatable {
     /// The statistic of the whole set.
-    public var value: Double
+    package var value: Double
     /// The statistic without each block.
-    public var without: [Double]
+    package var without: [Double]
     /// Number of units, such as videos, in each block.
-    public var sizes: [Int]
+    package var sizes: [Int]
     /// The statistic without each block and the next one, the last with the first; nil for a plain jackknife.
     package var withoutPairs: [Double]?
     /// The share of all samples that is in one block, 1/n; nil for a plain jackknife.
@@ -28,7 +28,7 @@ public struct BlockValues: Sendable, Codable, Equatable {
     private enum CodingKeys: String, CodingKey { case value, without, sizes, withoutPairs, fraction }
 
     /// - Precondition: one size per value.
-    public init(value: Double, without: [Double], sizes: [Int]) {
+    package init(value: Double, without: [Double], sizes: [Int]) {
         precondition(without.count == sizes.count, "a size for every block")
         (self.value, self.without, self.sizes) = (value, without, sizes)
     }

@@ -11,14 +11,14 @@
 ///
 /// Source: Efron and Tibshirani (1993), An Introduction to the Bootstrap, section 12.5 (bootstrap-t). Differs: never
 /// narrower than Student's interval, and resamples lengthen a side at most to the span of the clusters' means.
-public struct ClusterBootstrap: Sendable {
+package struct ClusterBootstrap: Sendable {
     /// Number of resamples.
-    public var resamples: Int
+    package var resamples: Int
     /// Confidence level, such as 0.95.
-    public var level: Double
-    public var seed: UInt64
+    package var level: Double
+    package var seed: UInt64
 
-    public init(resamples: Int = 10_000, level: Double = 0.95, seed: UInt64 = 0) {
+    package init(resamples: Int = 10_000, level: Double = 0.95, seed: UInt64 = 0) {
         precondition(resamples > 0, "at least one resample")
         precondition(level > 0 && level < 1, "a level lies between 0 and 1")
         self.resamples = resamples
@@ -32,7 +32,7 @@ public struct ClusterBootstrap: Sendable {
     /// Interval of the mean over all values; nil if fewer than two clusters have values.
     ///
     /// Cost: resamples × clusters additions.
-    public func interval(ofMean clusters: [[Double]]) -> Interval? {
+    package func interval(ofMean clusters: [[Double]]) -> Interval? {
         guard let mean = ClusteredMean(clusters) else { return nil }
         let reach = reach(of: mean, degreesOfFreedom: mean.degreesOfFreedom)
         let student = StudentT.quantile(tail: (1 - level) / 2, degreesOfFreedom: mean.degreesOfFreedom)
@@ -204,7 +204,7 @@ public struct Summary: Sendable, Codable, Equatable {
     public var maximum: Double
 
     /// Returns nil for an empty list. The mean is computed first, then the squared distances to it.
-    public init?(_ values: [Double]) {
+    package init?(_ values: [Double]) {
         guard let minimum = values.min(), let maximum = values.max() else { return nil }
         let mean = values.reduce(0, +) / Double(values.count)
         let squares = values.reduce(0) { $0 + ($1 - mean) * ($1 - mean) }

@@ -2,7 +2,7 @@
 ///
 /// Statistics that need single vectors read them in blocks and hold only a few blocks at a time. Their memory grows
 /// only by a few numbers per vector.
-public protocol FeatureSource: Sendable {
+package protocol FeatureSource: Sendable {
     /// Name of the set in error messages.
     var name: String { get }
     /// Number of vectors, N.
@@ -20,7 +20,7 @@ public protocol FeatureSource: Sendable {
 
 extension FeatureSource {
     /// As many rows as fit into 32 MiB in Double.
-    public var blockRows: Int { max(1, (4 << 20) / columns) }
+    package var blockRows: Int { max(1, (4 << 20) / columns) }
 
     /// The numbers of all rows, block by block.
     var rowBlocks: [Range<Int>] {
@@ -49,17 +49,17 @@ extension FeatureSource {
 }
 
 /// Feature vectors of a set as a row-major matrix [N, D], with the set's name for error messages.
-public struct FeatureMatrix: FeatureSource, Equatable {
-    public let name: String
+package struct FeatureMatrix: FeatureSource, Equatable {
+    package let name: String
     /// Number of vectors, N.
-    public let rows: Int
+    package let rows: Int
     /// Length of a vector, D.
-    public let columns: Int
+    package let columns: Int
     /// The features in row-major order.
-    public let values: [Float]
+    package let values: [Float]
 
     /// - Precondition: `values` has `rows × columns` elements.
-    public init(name: String, rows: Int, columns: Int, values: [Float]) {
+    package init(name: String, rows: Int, columns: Int, values: [Float]) {
         precondition(rows >= 0 && columns > 0, "rows of at least one column")
         precondition(values.count == rows * columns, "\(values.count) values for [\(rows), \(columns)]")
         (self.name, self.rows, self.columns, self.values) = (name, rows, columns, values)
@@ -82,7 +82,7 @@ public struct FeatureMatrix: FeatureSource, Equatable {
         throw StatisticsError.nonFinite(set: name, vector: odd / columns, value: Double(values[odd]))
     }
 
-    public func doubles(_ indices: [Int]) -> [Double] {
+    package func doubles(_ indices: [Int]) -> [Double] {
         [Double](unsafeUninitializedCapacity: indices.count * columns) { buffer, count in
             for index in indices {
                 for value in row(index) {

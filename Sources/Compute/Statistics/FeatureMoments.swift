@@ -12,16 +12,16 @@ import Tensor
 /// Cost: D² additions and multiplications a vector; 8·D² bytes and a block of `blockRows` vectors.
 /// Source: Chan, Golub and LeVeque (1979), "Updating formulae and a pairwise algorithm for computing sample
 /// variances".
-public struct FeatureMoments: Sendable {
+package struct FeatureMoments: Sendable {
     /// Vectors of a block.
     static let blockRows = 256
 
     /// Name of the set in error messages.
-    public let name: String
+    package let name: String
     /// Length of a vector, D.
-    public let dimension: Int
+    package let dimension: Int
     /// Number of vectors added.
-    public private(set) var count = 0
+    package private(set) var count = 0
 
     /// N of what is folded.
     private var folded = 0.0
@@ -32,7 +32,7 @@ public struct FeatureMoments: Sendable {
     /// Vectors that wait for their block to fill.
     private var pending: [Double] = []
 
-    public init(name: String, dimension: Int) {
+    package init(name: String, dimension: Int) {
         precondition(dimension > 0, "vectors have at least one feature")
         (self.name, self.dimension) = (name, dimension)
         centre = [Double](repeating: 0, count: dimension)
@@ -40,13 +40,13 @@ public struct FeatureMoments: Sendable {
     }
 
     /// Moments of all rows of a matrix.
-    public init(_ features: FeatureMatrix) throws {
+    package init(_ features: FeatureMatrix) throws {
         self.init(name: features.name, dimension: features.columns)
         try add(features.values)
     }
 
     /// Moments of the rows with the given indices.
-    public init(_ features: FeatureMatrix, rows: some Sequence<Int>) throws {
+    package init(_ features: FeatureMatrix, rows: some Sequence<Int>) throws {
         self.init(name: features.name, dimension: features.columns)
         for row in rows { try add(features.row(row)) }
     }
@@ -154,7 +154,7 @@ extension FeatureMoments {
     }
 
     /// Mean of the vectors, m [D].
-    public var mean: [Double] { whole.centre }
+    package var mean: [Double] { whole.centre }
 
     /// Covariance matrix, M divided by N or N − 1, as a full symmetric [D, D] matrix.
     ///

@@ -11,24 +11,24 @@ import Tensor
 /// −10⁻⁶·(Tr S₁ + Tr S₂), are set to zero.
 /// Source: Dowson and Landau (1982); Heusel et al. (2017, FID); Unterthiner et al. (2018, FVD).
 /// Differs: reference tools compute the root of S₁S₂ with `sqrtm` or eigenvalues and lose half the digits if N ≤ D.
-public struct FrechetDistance: Sendable, Codable, Equatable {
-    public var value: Double
+package struct FrechetDistance: Sendable, Codable, Equatable {
+    package var value: Double
     /// Squared distance of the means, |m₁ − m₂|².
-    public var meanTerm: Double
+    package var meanTerm: Double
     /// Traces of the covariances, Tr S₁ and Tr S₂.
-    public var traces: [Double]
+    package var traces: [Double]
     /// Trace of the root of the covariances' product, Tr (S₁S₂)^½.
-    public var rootTrace: Double
+    package var rootTrace: Double
     /// Number of vectors on each side; nil if unknown.
-    public var counts: [Int?]
-    public var warnings: [StatisticsWarning]
+    package var counts: [Int?]
+    package var warnings: [StatisticsWarning]
 
     /// Distance between two fitted distributions.
     ///
     /// - Throws: `StatisticsError.dimensionMismatch`, `.negativeDistance`, `.noConvergence`.
     ///
     /// Cost: one product [R₁, D] × [D, R₂] and the singular values of the result.
-    public init(_ first: FittedGaussian, _ second: FittedGaussian) throws {
+    package init(_ first: FittedGaussian, _ second: FittedGaussian) throws {
         guard first.dimension == second.dimension else {
             throw StatisticsError.dimensionMismatch(
                 set: first.name, dimension: first.dimension, other: second.name,
@@ -55,7 +55,7 @@ public struct FrechetDistance: Sendable, Codable, Equatable {
     /// Distance between two sets of vectors, with the same divisor for both covariances.
     ///
     /// - Throws: `StatisticsError.tooFewVectors`, `.nonFinite`, and the errors for fitted distributions.
-    public init(_ first: FeatureMatrix, _ second: FeatureMatrix, divisor: CovarianceDivisor) throws {
+    package init(_ first: FeatureMatrix, _ second: FeatureMatrix, divisor: CovarianceDivisor) throws {
         try first.requireSameColumns(as: second)
         let fitted = try Parallel.map(2) { try FittedGaussian([first, second][$0], divisor: divisor) }
         try self.init(fitted[0], fitted[1])
@@ -105,29 +105,29 @@ public struct FrechetDistance: Sendable, Codable, Equatable {
 /// Shapes: mean [D], A [R, D] with R at most D.
 /// Cost: negligible with fewer than D vectors; otherwise D³/3 operations, or one symmetric eigenproblem of order D (about
 /// 10·D³).
-public struct FittedGaussian: Sendable {
+package struct FittedGaussian: Sendable {
     /// Name of the set in error messages.
-    public let name: String
+    package let name: String
     /// Number of vectors, N; nil if unknown.
-    public let count: Int?
-    public let mean: [Double]
+    package let count: Int?
+    package let mean: [Double]
     /// Trace of the covariance, Tr S.
-    public let trace: Double
+    package let trace: Double
     /// Divisor of the covariance; nil if unknown.
-    public let divisor: CovarianceDivisor?
+    package let divisor: CovarianceDivisor?
     let factor: [Double]
     /// Whether the factor is Cholesky's.
     private(set) var isTriangular = false
 
     /// Length of a vector, D.
-    public var dimension: Int { mean.count }
+    package var dimension: Int { mean.count }
     /// Number of rows of the factor, R.
-    public var rank: Int { factor.count / dimension }
+    package var rank: Int { factor.count / dimension }
 
     /// Fits a normal distribution to vectors in memory.
     ///
     /// - Throws: `StatisticsError.tooFewVectors` with fewer than two vectors, or `.nonFinite`.
-    public init(_ features: FeatureMatrix, divisor: CovarianceDivisor) throws {
+    package init(_ features: FeatureMatrix, divisor: CovarianceDivisor) throws {
         try features.requireRows(2, for: "a covariance")
         guard features.rows < features.columns else {
             try self.init(FeatureMoments(features), divisor: divisor)
@@ -159,7 +159,7 @@ public struct FittedGaussian: Sendable {
     /// Fits a normal distribution to accumulated moments.
     ///
     /// - Throws: `StatisticsError.tooFewVectors` with fewer than two vectors.
-    public init(_ moments: FeatureMoments, divisor: CovarianceDivisor) throws {
+    package init(_ moments: FeatureMoments, divisor: CovarianceDivisor) throws {
         try self.init(
             name: moments.name, mean: moments.mean, symmetric: moments.covariance(divisor),
             count: moments.count, divisor: divisor)
@@ -169,7 +169,7 @@ public struct FittedGaussian: Sendable {
     ///
     /// - Throws: `StatisticsError.unsuitableCovariance` if sizes do not match, a value is not finite, the matrix is not
     ///   symmetric (to 1e-6 of its largest element) or an eigenvalue is clearly negative.
-    public init(
+    package init(
         name: String, mean: [Double], covariance: [Double], count: Int? = nil,
         divisor: CovarianceDivisor? = nil
     ) throws {
@@ -233,7 +233,7 @@ public struct FittedGaussian: Sendable {
 }
 
 /// Whether a covariance is divided by N or N − 1. This changes the distances of small sets.
-public enum CovarianceDivisor: String, Sendable, Hashable, Codable, CaseIterable {
+package enum CovarianceDivisor: String, Sendable, Hashable, Codable, CaseIterable {
     /// N, as in StyleGAN-V, long-video-gan and cd-fvd. For weighted vectors, the sum of the weights.
     case count = "n"
     /// N − 1, as in pytorch-fid, clean-fid, torch-fidelity, TATS and TF-GAN.

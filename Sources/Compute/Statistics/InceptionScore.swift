@@ -12,26 +12,26 @@ import Tensor
 /// Shapes: logits or probabilities [N, C].
 /// Range: 1 to C, higher is better; not comparable across N, splits or classifiers.
 /// Source: Salimans et al. (2016); video forms of TGAN, TGANv2 and StyleGAN-V.
-public struct InceptionScore: Sendable, Codable, Equatable {
+package struct InceptionScore: Sendable, Codable, Equatable {
     /// Mean score of the splits.
-    public var mean: Double
+    package var mean: Double
     /// Standard deviation of the splits' scores (divisor n, not n − 1); 0 for one split.
-    public var standardDeviation: Double
+    package var standardDeviation: Double
     /// Score of each split.
-    public var splitScores: [Double]
+    package var splitScores: [Double]
     /// Number of samples, N.
-    public var count: Int
+    package var count: Int
 
     /// Score of classifier logits [N, C].
     ///
     /// - Throws: `StatisticsError.tooFewVectors` with fewer samples than splits, or `.nonFinite`.
-    public init(logits: FeatureMatrix, form: InceptionScoreForm) throws {
+    package init(logits: FeatureMatrix, form: InceptionScoreForm) throws {
         try logits.requireFinite()
         try self.init(logits, form) { sums, row in sums.add(logits: row) }
     }
 
     /// Score of class probabilities [N, C], for classifiers that end in a softmax.
-    public init(probabilities: FeatureMatrix, form: InceptionScoreForm) throws {
+    package init(probabilities: FeatureMatrix, form: InceptionScoreForm) throws {
         try probabilities.requireFinite()
         for row in 0..<probabilities.rows {
             let total = probabilities.row(row).reduce(0) { $0 + Double($1) }
@@ -50,7 +50,7 @@ public struct InceptionScore: Sendable, Codable, Equatable {
     ///
     /// - Parameter rows: indices of the samples to use, ascending; nil for all.
     /// - Throws: also errors of reading.
-    public init(reading logits: any FeatureSource, rows: [Int]? = nil, form: InceptionScoreForm) throws {
+    package init(reading logits: any FeatureSource, rows: [Int]? = nil, form: InceptionScoreForm) throws {
         precondition(form.splits > 0, "at least one split")
         let rows = rows ?? Array(0..<logits.rows)
         try StatisticsError.require(
@@ -200,9 +200,9 @@ private struct SplitSums {
 }
 
 /// The settings in which implementations of the Inception Score differ.
-public struct InceptionScoreForm: Sendable, Hashable, Codable {
+package struct InceptionScoreForm: Sendable, Hashable, Codable {
     /// The order in which samples are divided into splits.
-    public enum Order: Sendable, Hashable, Codable {
+    package enum Order: Sendable, Hashable, Codable {
         case asGiven
         /// Shuffled like numpy's `RandomState(seed)`, with the same result as its `shuffle` and `permutation`.
         case shuffled(seed: UInt32)
@@ -218,7 +218,7 @@ public struct InceptionScoreForm: Sendable, Hashable, Codable {
     }
 
     /// How logarithms of zero are avoided.
-    public enum Safeguard: Sendable, Hashable, Codable {
+    package enum Safeguard: Sendable, Hashable, Codable {
         /// p·log p is 0 at p = 0.
         case limit
         /// log(p + 1e-7) in both logarithms.
@@ -231,11 +231,11 @@ public struct InceptionScoreForm: Sendable, Hashable, Codable {
     }
 
     /// Number of splits, S.
-    public var splits: Int
-    public var order: Order
-    public var safeguard: Safeguard
+    package var splits: Int
+    package var order: Order
+    package var safeguard: Safeguard
 
-    public init(splits: Int, order: Order = .asGiven, safeguard: Safeguard = .limit) {
+    package init(splits: Int, order: Order = .asGiven, safeguard: Safeguard = .limit) {
         (self.splits, self.order, self.safeguard) = (splits, order, safeguard)
     }
 
@@ -252,13 +252,13 @@ public struct InceptionScoreForm: Sendable, Hashable, Codable {
     }
 
     /// StyleGAN-V's video score (C3D, 2,048 videos).
-    public static let styleGANV = InceptionScoreForm(splits: 10, order: .shuffled(seed: 42))
+    package static let styleGANV = InceptionScoreForm(splits: 10, order: .shuffled(seed: 42))
     /// torch-fidelity (Inception, logits without bias).
-    public static let torchFidelity = InceptionScoreForm(splits: 10, order: .shuffled(seed: 2020))
+    package static let torchFidelity = InceptionScoreForm(splits: 10, order: .shuffled(seed: 2020))
     /// TGAN (C3D).
-    public static let tgan = InceptionScoreForm(splits: 1, safeguard: .insideLogarithms)
+    package static let tgan = InceptionScoreForm(splits: 1, safeguard: .insideLogarithms)
     /// TGANv2 (C3D) with its default of ten splits.
-    public static let tganv2 = InceptionScoreForm(splits: 10, safeguard: .added)
+    package static let tganv2 = InceptionScoreForm(splits: 10, safeguard: .added)
     /// The image score of the StyleGAN family (Inception, logits without bias).
-    public static let styleGAN = InceptionScoreForm(splits: 10)
+    package static let styleGAN = InceptionScoreForm(splits: 10)
 }

@@ -7,7 +7,7 @@ public struct Interval: Sendable, Codable, Equatable {
     /// Confidence level, such as 0.95.
     public var level: Double
 
-    public init(lower: Double, upper: Double, level: Double) {
+    package init(lower: Double, upper: Double, level: Double) {
         self.lower = lower
         self.upper = upper
         self.level = level

@@ -2,7 +2,7 @@ import Foundation
 import Tensor
 
 /// A kernel, summed over pairs of two sets.
-public enum Kernel: Sendable, Hashable {
+package enum Kernel: Sendable, Hashable {
     /// That of KID, k(a, b) = (a·b/D + 1)³.
     case cubic
     /// That of CMMD, k(a, b) = scale·(exp(−|a − b|²/(2·width²)) − 1). The constant cancels in the distance; without it,

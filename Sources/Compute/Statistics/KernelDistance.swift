@@ -11,19 +11,19 @@ import Tensor
 /// Range: slightly below zero and above, lower is closer.
 /// Cost: (M + N)²·D operations in tiles; memory for two tiles per thread, whatever the size of the sets.
 /// Source: Bińkowski et al. (2018, KID); the same estimate as the "KVD" printed by TATS.
-public struct KernelDistance: Sendable, Codable, Equatable {
-    public var value: Double
+package struct KernelDistance: Sendable, Codable, Equatable {
+    package var value: Double
     /// Standard error by delete-block jackknife over both sets.
-    public var standardError: Double
+    package var standardError: Double
     /// Number of vectors in each set, M and N.
-    public var counts: [Int]
+    package var counts: [Int]
     /// Number of blocks in each set.
-    public var blocks: [Int]
+    package var blocks: [Int]
     /// The values without each block, for the first and the second set.
-    public var parts: [BlockValues]
+    package var parts: [BlockValues]
     /// The value for smaller numbers of units in the first set; nil with fewer than four units. If every unit is one
     /// vector, it varies only by noise, because the estimate is then unbiased.
-    public var curve: ExtrapolationCurve?
+    package var curve: ExtrapolationCurve?
 
     /// - Parameter kernel: `.gaussian` divides by M² and N², as CMMD does, and has a bias in small sets.
     /// - Parameter jackknife: divides both sets into blocks. The error and the curve are computed from kernel sums over
@@ -32,7 +32,7 @@ public struct KernelDistance: Sendable, Codable, Equatable {
     ///   is a unit of its own.
     /// - Throws: `StatisticsError.tooFewVectors` if a set has fewer than three units, `.dimensionMismatch`,
     ///   `.nonFinite`, and errors of reading.
-    public init(
+    package init(
         _ first: any FeatureSource, _ second: any FeatureSource, kernel: Kernel = .cubic,
         jackknife: BlockJackknife = BlockJackknife(),
         units: (first: [Range<Int>]?, second: [Range<Int>]?) = (nil, nil)

@@ -13,30 +13,30 @@ import Foundation
 /// always give the same p.
 ///
 /// Source: Fisher (1935), The Design of Experiments, section 21; Phipson and Smyth (2010) for the drawn form.
-public struct PairedPermutationTest: Sendable, Hashable, Codable {
+package struct PairedPermutationTest: Sendable, Hashable, Codable {
     /// Maximum number of clusters for which all sign patterns are tested.
-    public var exactLimit: Int
+    package var exactLimit: Int
     /// Number of random sign patterns for more clusters.
-    public var draws: Int
-    public var seed: UInt64
+    package var draws: Int
+    package var seed: UInt64
 
-    public init(exactLimit: Int = 18, draws: Int = 20_000, seed: UInt64 = 0) {
+    package init(exactLimit: Int = 18, draws: Int = 20_000, seed: UInt64 = 0) {
         precondition(
             (1...30).contains(exactLimit) && draws > 0, "1 to 30 clusters exactly, at least one draw")
         (self.exactLimit, self.draws, self.seed) = (exactLimit, draws, seed)
     }
 
     /// The result of a test.
-    public struct Outcome: Sendable, Codable, Equatable {
+    package struct Outcome: Sendable, Codable, Equatable {
         /// Mean difference over all pairs.
-        public var difference: Double
-        public var pairs: Int
+        package var difference: Double
+        package var pairs: Int
         /// Number of clusters that contain pairs.
-        public var clusters: Int
+        package var clusters: Int
         /// Two-sided p value.
-        public var pValue: Double
+        package var pValue: Double
         /// Whether all sign patterns were tested.
-        public var isExact: Bool
+        package var isExact: Bool
     }
 
     /// Tests whether the mean difference is zero.
@@ -44,7 +44,7 @@ public struct PairedPermutationTest: Sendable, Hashable, Codable {
     /// - Parameter clusters: the differences of the pairs in each cluster. All pairs have the same weight.
     /// - Returns: nil if there are no pairs.
     /// - Cost: 2^(clusters − 1) additions, or draws × clusters.
-    public func outcome(ofDifferences clusters: [[Double]]) -> Outcome? {
+    package func outcome(ofDifferences clusters: [[Double]]) -> Outcome? {
         let filled = clusters.filter { !$0.isEmpty }
         let pairs = filled.reduce(0) { $0 + $1.count }
         guard pairs > 0 else { return nil }
@@ -161,13 +161,13 @@ package struct EffectSize: Sendable, Codable, Equatable {
 }
 
 /// Holm's correction for multiple tests.
-public enum Holm {
+package enum Holm {
     /// Returns the adjusted p values in the given order. With the sorted p values p₍₁₎ ≤ p₍₂₎ ≤ … of m tests:
     ///
     ///     p̃₍ᵢ₎ = max over j ≤ i of min(1, (m − j + 1)·p₍ⱼ₎)
     ///
     /// Source: Holm (1979), "A simple sequentially rejective multiple test procedure".
-    public static func adjusted(_ pValues: [Double]) -> [Double] {
+    package static func adjusted(_ pValues: [Double]) -> [Double] {
         let order = pValues.indices.sorted { (pValues[$0], $0) < (pValues[$1], $1) }
         var adjusted = pValues
         var highest = 0.0
@@ -189,20 +189,20 @@ public enum Holm {
 ///     ν = v²/Σ (v_c²/ν_c)
 ///
 /// Source: Tukey (1958); Satterthwaite (1946) for ν.
-public struct PairedJackknife: Sendable, Codable, Equatable {
+package struct PairedJackknife: Sendable, Codable, Equatable {
     /// Difference of the two statistics, θ.
-    public var difference: Double
-    public var standardError: Double
+    package var difference: Double
+    package var standardError: Double
     /// Degrees of freedom, ν.
-    public var degreesOfFreedom: Double
+    package var degreesOfFreedom: Double
     /// Two-sided p value; 1 if the models do not differ in any block.
-    public var pValue: Double
+    package var pValue: Double
     /// Total number of blocks.
-    public var blocks: Int
+    package var blocks: Int
 
     /// - Parameter parts: the block values of both models, for each set whose blocks are left out.
     /// - Returns: nil if the blocks cannot be paired, or if the difference is not zero but does not vary at all.
-    public init?(_ parts: [(one: BlockValues, other: BlockValues)]) {
+    package init?(_ parts: [(one: BlockValues, other: BlockValues)]) {
         let differences = parts.compactMap { $0.one.difference(from: $0.other) }
         guard let first = differences.first, differences.count == parts.count,
             differences.allSatisfy({ $0.sizes.count > 1 })

@@ -8,36 +8,36 @@
 /// Range: 0 to 1, higher is better. A vector on the edge of a neighbourhood is inside.
 /// Cost and memory as `NeighbourhoodCoverage`.
 /// Source: Kynkäänniemi et al. (2019); torch-fidelity's `prc` with k = 3.
-public struct PrecisionRecall: Sendable, Codable, Equatable {
+package struct PrecisionRecall: Sendable, Codable, Equatable {
     /// Standard error of precision or recall, and its dependence on N.
-    public struct Trust: Sendable, Codable, Equatable {
+    package struct Trust: Sendable, Codable, Equatable {
         /// Standard error over the blocks of both sets; nil if a set without one of its blocks is too small for k
         /// neighbours.
-        public var jackknife: JackknifeEstimate?
+        package var jackknife: JackknifeEstimate?
         /// The value against 1/N of the generated set.
-        public var curve: ExtrapolationCurve?
+        package var curve: ExtrapolationCurve?
     }
 
     /// Share of generated vectors within the real neighbourhoods.
-    public var precision: Double
+    package var precision: Double
     /// Share of real vectors within the generated neighbourhoods.
-    public var recall: Double
+    package var recall: Double
     /// Harmonic mean of precision and recall; 0 if both are 0.
-    public var fScore: Double
+    package var fScore: Double
     /// Rank of the neighbour that sets the radius, k.
-    public var neighbours: Int
+    package var neighbours: Int
     /// For each generated vector, whether it lies within the real neighbourhoods.
-    public var coveredGenerated: [Bool]
+    package var coveredGenerated: [Bool]
     /// For each real vector, whether it lies within the generated neighbourhoods.
-    public var coveredReal: [Bool]
-    public var precisionTrust: Trust
-    public var recallTrust: Trust
+    package var coveredReal: [Bool]
+    package var precisionTrust: Trust
+    package var recallTrust: Trust
 
     /// - Parameter units: the rows of each video in the generated and the real set, which stay together; nil if every
     ///   row is a unit of its own.
     /// - Throws: `StatisticsError.tooFewVectors` if a set has at most k vectors, `.dimensionMismatch`, `.nonFinite`,
     ///   and errors of reading.
-    public init(
+    package init(
         generated: any FeatureSource, real: any FeatureSource, neighbours: Int = 3,
         jackknife: BlockJackknife = BlockJackknife(),
         units: (generated: [Range<Int>]?, real: [Range<Int>]?) = (nil, nil)

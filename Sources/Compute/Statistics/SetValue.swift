@@ -1,16 +1,16 @@
 /// The value of a set of videos, with its uncertainty and settings.
 public struct SetValue: Sendable, Codable, Equatable {
     /// The value for a smaller number of videos, used for extrapolation.
-    public struct Point: Sendable, Codable, Equatable {
+    package struct Point: Sendable, Codable, Equatable {
         /// Number of videos.
-        public var count: Int
-        public var value: Double
+        package var count: Int
+        package var value: Double
         /// Standard deviation over the subsets of this size.
-        public var spread: Double?
+        package var spread: Double?
 
         private enum CodingKeys: String, CodingKey { case count, value, spread }
 
-        public init(count: Int, value: Double, spread: Double? = nil) {
+        package init(count: Int, value: Double, spread: Double? = nil) {
             (self.count, self.value, self.spread) = (count, value, spread)
         }
     }
@@ -44,7 +44,7 @@ public struct SetValue: Sendable, Codable, Equatable {
     public var limitError: Double?
     /// Slope of that line.
     public var slope: Double?
-    public var points: [Point]
+    package var points: [Point]
     /// Additional numbers by name, such as the deviation between splits; nil if there are none.
     public var parts: [String: Double]?
     /// Warnings about the reliability of the value.
@@ -57,7 +57,7 @@ public struct SetValue: Sendable, Codable, Equatable {
     }
     package var cautions: [Caution]
     /// The value without each block of videos. Needed to compare sets of the same samples; nil in old stores.
-    public var blocks: [BlockValues]?
+    package var blocks: [BlockValues]?
     /// Number of independent samples behind the standard error, in the smaller of the set and its reference.
     package var samples: Int?
     /// Whether the value is a share of vectors, whose interval is Wilson's.
@@ -82,7 +82,7 @@ public struct SetValue: Sendable, Codable, Equatable {
             missingCorrection, calibration, unpairedKernel, looks
     }
 
-    public init(value: Double, videos: Int, vectors: Int) {
+    package init(value: Double, videos: Int, vectors: Int) {
         (self.value, self.videos, self.vectors) = (value, videos, vectors)
         (points, cautions) = ([], [])
         calibration = Self.currentCalibration

@@ -86,9 +86,9 @@ package struct SizeExtrapolation: Sendable, Hashable, Codable {
 }
 
 /// A distance at several set sizes, extrapolated to infinitely many samples by a line in 1/N.
-public struct ExtrapolationCurve: Sendable, Codable, Equatable {
+package struct ExtrapolationCurve: Sendable, Codable, Equatable {
     /// The distance at one size.
-    public struct Point: Sendable, Codable, Equatable {
+    package struct Point: Sendable, Codable, Equatable {
         /// Number of units, usually videos, in a sub-sample.
         package var units: Int
         package var value: Double
@@ -103,22 +103,22 @@ public struct ExtrapolationCurve: Sendable, Codable, Equatable {
     }
 
     /// The points in descending order of size, starting with the whole set.
-    public var points: [Point]
+    package var points: [Point]
     /// The line fitted to the points over 1/units. Its intercept is FVD∞ or FID∞.
     ///
     /// The intercept's error shows only how well the points fit a line. All sub-samples come from one set; the
     /// jackknife estimates the variation between sets.
-    public var fit: LinearFit
+    package var fit: LinearFit
 
     /// Returns nil unless there are two different sizes.
-    public init?(points: [Point]) {
+    package init?(points: [Point]) {
         guard let fit = LinearFit(points.map { (1 / Double($0.units), $0.value) }) else { return nil }
         (self.points, self.fit) = (points, fit)
     }
 }
 
 /// A least-squares line, y = intercept + slope·x.
-public struct LinearFit: Sendable, Codable, Equatable {
+package struct LinearFit: Sendable, Codable, Equatable {
     package var intercept: Double
     package var slope: Double
     /// Standard error of the intercept, s·√(1/n + x̄²/Σ(x − x̄)²) with s² = Σr²/(n − 2) from the residuals r; nil for

@@ -1,7 +1,7 @@
 import Tensor
 
 /// Why a statistic cannot be computed. Every text names the set, what was expected and what was found.
-public enum StatisticsError: UserFacingError, Sendable, Equatable {
+package enum StatisticsError: UserFacingError, Sendable, Equatable {
     case tooFewVectors(set: String, purpose: String, needed: Int, found: Int)
     case dimensionMismatch(set: String, dimension: Int, other: String, otherDimension: Int)
     case nonFinite(set: String, vector: Int, value: Double)
@@ -18,14 +18,14 @@ extension StatisticsError {
         throw StatisticsError.tooFewVectors(set: set, purpose: purpose, needed: needed, found: found)
     }
 
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .noConvergence, .noRoom: 1
         default: 65
         }
     }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .tooFewVectors(let set, let purpose, let needed, let found):
             "\(set): \(purpose) needs at least \(needed) vectors, found \(found). Use a larger set."
@@ -61,7 +61,7 @@ package func ifLargeEnough<Value>(_ statistic: () throws -> Value) throws -> Val
 }
 
 /// A warning about a statistic that is valid but unreliable.
-public enum StatisticsWarning: Sendable, Hashable, Codable, CustomStringConvertible {
+package enum StatisticsWarning: Sendable, Hashable, Codable, CustomStringConvertible {
     /// Fewer vectors than dimensions: the covariance is rank-deficient, and the distance is much higher than for large
     /// sets.
     case fewerVectorsThanDimensions(set: String, count: Int, dimension: Int)
@@ -71,9 +71,9 @@ public enum StatisticsWarning: Sendable, Hashable, Codable, CustomStringConverti
     case unknownCount(set: String)
 
     /// Sets with fewer vectors than this get a warning.
-    public static let fewVectors = 50
+    package static let fewVectors = 50
 
-    public var description: String { caution.description }
+    package var description: String { caution.description }
 
     package var caution: SetValue.Caution {
         switch self {
@@ -92,7 +92,7 @@ public enum StatisticsWarning: Sendable, Hashable, Codable, CustomStringConverti
     }
 
     /// Warnings for a set of `count` vectors (nil if unknown) of length `dimension`.
-    public static func about(set: String, count: Int?, dimension: Int) -> [StatisticsWarning] {
+    package static func about(set: String, count: Int?, dimension: Int) -> [StatisticsWarning] {
         guard let count else { return [.unknownCount(set: set)] }
         return
             (count < dimension

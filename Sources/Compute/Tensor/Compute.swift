@@ -4,22 +4,22 @@ import Foundation
 import Synchronization
 
 /// How operations run: threads, precision and instruction set. Results never depend on `threads`.
-public struct Compute: Sendable, Hashable {
+package struct Compute: Sendable, Hashable {
     /// Maximum number of worker threads for one operation.
-    public var threads: Int
+    package var threads: Int
     /// Precision of the matrix products in linear layers. Everything else always uses Float32.
-    public var precision: Precision
+    package var precision: Precision
     /// Whether 3×3 convolutions may use Winograd's algorithm. Its rounding error is about 3.5 times that of reordering
     /// sums.
-    public var allowsWinograd: Bool
+    package var allowsWinograd: Bool
     /// Instruction set of the kernels.
-    public var tier: KernelTier
+    package var tier: KernelTier
     /// Where the large networks run (see `DeviceFunction`); everything else runs on the processor.
-    public var device: Device
+    package var device: Device
     /// Whether a GPU may round the factors of Float32 products to TF32. Set only while a network runs that tolerates it.
     package var usesTF32 = false
 
-    public init(
+    package init(
         threads: Int = ProcessInfo.processInfo.activeProcessorCount, precision: Precision = .float32,
         allowsWinograd: Bool = true, tier: KernelTier = .standard, device: Device = .cpu
     ) {
@@ -30,12 +30,12 @@ public struct Compute: Sendable, Hashable {
     }
 
     /// The settings for operations in the current task.
-    @TaskLocal public static var current = Compute()
+    @TaskLocal package static var current = Compute()
 
     /// Returns these settings if this machine supports them. Opens the device.
     ///
     /// - Throws: `ComputeError` if the device or the processor does not support the precision, or the device's error.
-    public func checked() throws -> Compute {
+    package func checked() throws -> Compute {
         try checkPrecision()
         try device.runner?.open()
         return self
@@ -50,12 +50,12 @@ public struct Compute: Sendable, Hashable {
     private static let isTF32Overridden = ProcessInfo.processInfo.environment["NVIDIA_TF32_OVERRIDE"] == "0"
 
     /// Whether this machine has the device.
-    public var hasDevice: Bool { device.runner.map { (try? $0.open()) != nil } ?? true }
+    package var hasDevice: Bool { device.runner.map { (try? $0.open()) != nil } ?? true }
 
     /// Leaves the device closed: plans for another machine's are made here, too.
     ///
     /// - Throws: `ComputeError` if the device or the processor does not support the precision.
-    public func checkPrecision() throws {
+    package func checkPrecision() throws {
         let isKnown =
             switch precision {
             case .float32: true
@@ -69,7 +69,7 @@ public struct Compute: Sendable, Hashable {
 }
 
 /// The precision of matrix products on the processor, and of whole networks on a device.
-public enum Precision: String, Sendable, Codable, CaseIterable {
+package enum Precision: String, Sendable, Codable, CaseIterable {
     case float32 = "fp32"
     /// Only on devices.
     case float16 = "fp16"
@@ -78,24 +78,24 @@ public enum Precision: String, Sendable, Codable, CaseIterable {
 }
 
 /// Instruction sets that kernels are written for.
-public enum KernelTier: Int32, Sendable, CaseIterable, Comparable {
+package enum KernelTier: Int32, Sendable, CaseIterable, Comparable {
     case portable = 0
     case avx2 = 1
     case avx512 = 2
 
     /// The fastest tier of this processor.
-    public static let best = KernelTier(rawValue: ck_best_tier()) ?? .portable
+    package static let best = KernelTier(rawValue: ck_best_tier()) ?? .portable
 
     /// Whether this processor has bfloat16 dot products (only with `.avx512`).
-    public static let hasBFloat16 = ck_has_bf16() != 0
+    package static let hasBFloat16 = ck_has_bf16() != 0
 
     /// Environment variable that selects a tier, to compare processors or to get identical results on different ones.
-    public static let variable = "I2VBENCH_KERNELS"
+    package static let variable = "I2VBENCH_KERNELS"
 
     /// The tier that `environment` selects, or the fastest if it selects none.
     ///
     /// - Throws: `ComputeError.kernels` for an unknown tier, or one that this processor does not support.
-    public static func chosen(_ environment: [String: String]) throws -> KernelTier {
+    package static func chosen(_ environment: [String: String]) throws -> KernelTier {
         guard let name = environment[variable], !name.isEmpty else { return .best }
         guard let tier = allCases.first(where: { "\($0)" == name }), tier <= .best else {
             throw ComputeError.kernels(found: name, known: allCases.filter { $0 <= .best }.map { "\($0)" })
@@ -104,9 +104,9 @@ public enum KernelTier: Int32, Sendable, CaseIterable, Comparable {
     }
 
     /// The default tier of this process.
-    public static let standard = (try? chosen(ProcessInfo.processInfo.environment)) ?? .best
+    package static let standard = (try? chosen(ProcessInfo.processInfo.environment)) ?? .best
 
-    public static func < (left: KernelTier, right: KernelTier) -> Bool { left.rawValue < right.rawValue }
+    package static func < (left: KernelTier, right: KernelTier) -> Bool { left.rawValue < right.rawValue }
 }
 
 /// Runs tasks on `Compute.current.threads` threads.
@@ -178,11 +178,11 @@ private final class TaskCounter: Sendable {
 }
 
 /// A compute setting that this machine does not support.
-public enum ComputeError: UserFacingError, Hashable {
+package enum ComputeError: UserFacingError, Hashable {
     case precisionUnavailable(Precision, device: String, bestTier: KernelTier)
     case kernels(found: String, known: [String])
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .precisionUnavailable(.bfloat16, "cpu", let bestTier):
             "precision bf16 needs a processor with AVX512_BF16; this one has kernels up to \(bestTier) without it. "
@@ -196,7 +196,7 @@ public enum ComputeError: UserFacingError, Hashable {
         }
     }
 
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .precisionUnavailable: 1
         case .kernels: 64

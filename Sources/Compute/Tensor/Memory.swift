@@ -12,8 +12,8 @@ import Foundation
 /// same allowance. The largest idle blocks are returned to the system first.
 ///
 /// The whole process shares one pool.
-public final class MemoryPool: @unchecked Sendable {
-    public static let shared = MemoryPool()
+package final class MemoryPool: @unchecked Sendable {
+    package static let shared = MemoryPool()
 
     private static let slack = 64 << 18
     private static let keptWithoutUse = 1 << 28
@@ -33,15 +33,15 @@ public final class MemoryPool: @unchecked Sendable {
     package init() {}
 
     /// Bytes in live tensors, bytes in idle blocks, and the highest total of both so far.
-    public var statistics: (used: Int, idle: Int, peak: Int) {
+    package var statistics: (used: Int, idle: Int, peak: Int) {
         lock.withLock { (used * 4, idle * 4, peak * 4) }
     }
 
     /// Number of blocks handed out, and how many of them were newly allocated by the system.
-    public var counts: (requests: Int, allocations: Int) { lock.withLock { (requests, allocations) } }
+    package var counts: (requests: Int, allocations: Int) { lock.withLock { (requests, allocations) } }
 
     /// Returns all idle blocks to the system and resets the highest use.
-    public func trim() {
+    package func trim() {
         lock.withLock {
             release(downTo: 0)
             (mostUsed, leastUsed) = (used, used)

@@ -1,7 +1,7 @@
 import Foundation
 
 /// A source of standard normal numbers. It is always passed explicitly, because a sampler's result depends on it.
-public protocol NormalSource {
+package protocol NormalSource {
     /// The next `count` numbers, as one draw. The numbers may depend on how a stream is divided into draws.
     /// - Throws: if the source cannot provide this draw.
     mutating func normals(_ count: Int) throws -> [Float]
@@ -9,7 +9,7 @@ public protocol NormalSource {
 
 extension NormalSource {
     /// One draw as a tensor, filled in row-major order.
-    public mutating func normals(shape: [Int]) throws -> Tensor {
+    package mutating func normals(shape: [Int]) throws -> Tensor {
         Tensor(shape, try normals(shape.reduce(1, *)))
     }
 }

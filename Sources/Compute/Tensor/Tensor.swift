@@ -6,25 +6,25 @@ import Synchronization
 /// Feature maps are channels-last (`[B, H, W, C]`, `[B, F, H, W, C]`) and token sequences are `[B, T, D]`, so pixels
 /// can be used as tokens without a copy. Reshaped tensors and slices along the first axis share storage. Tensors are
 /// treated as immutable after an operation has returned them; write through `pointer` only before that.
-public struct Tensor: @unchecked Sendable {
-    public let shape: [Int]
+package struct Tensor: @unchecked Sendable {
+    package let shape: [Int]
     let storage: TensorStorage
     let offset: Int
 
     /// An uninitialised tensor.
-    public init(_ shape: [Int]) {
+    package init(_ shape: [Int]) {
         precondition(shape.allSatisfy { $0 >= 0 }, "negative extent in \(shape)")
         self.init(shape: shape, storage: TensorStorage(count: shape.reduce(1, *)), offset: 0)
     }
 
     /// A tensor whose elements all equal `value`.
-    public init(_ shape: [Int], filledWith value: Float) {
+    package init(_ shape: [Int], filledWith value: Float) {
         self.init(shape)
         pointer.update(repeating: value, count: count)
     }
 
     /// A tensor holding `values` in row-major order.
-    public init(_ shape: [Int], _ values: some Collection<Float>) {
+    package init(_ shape: [Int], _ values: some Collection<Float>) {
         precondition(values.count == shape.reduce(1, *), "\(values.count) values for shape \(shape)")
         self.init(shape)
         _ = UnsafeMutableBufferPointer(start: pointer, count: count).update(fromContentsOf: values)
@@ -35,14 +35,14 @@ public struct Tensor: @unchecked Sendable {
     }
 
     /// Number of elements.
-    public var count: Int { shape.reduce(1, *) }
+    package var count: Int { shape.reduce(1, *) }
 
     /// Number of axes.
-    public var rank: Int { shape.count }
+    package var rank: Int { shape.count }
 
     /// Pointer to the first element. It is valid as long as this tensor, or another one with the same storage, exists.
     /// - Precondition: the tensor holds numbers, so it was not recorded (see `Graph`).
-    public var pointer: UnsafeMutablePointer<Float> {
+    package var pointer: UnsafeMutablePointer<Float> {
         guard case .numbers = storage.content else {
             preconditionFailure("an operation that cannot be recorded read a tensor of shape \(shape)")
         }
@@ -50,10 +50,10 @@ public struct Tensor: @unchecked Sendable {
     }
 
     /// A copy of the elements in row-major order.
-    public var values: [Float] { Array(UnsafeBufferPointer(start: pointer, count: count)) }
+    package var values: [Float] { Array(UnsafeBufferPointer(start: pointer, count: count)) }
 
     /// Calls `body` with the elements in row-major order.
-    public func withElements<Result>(_ body: (UnsafeMutableBufferPointer<Float>) throws -> Result) rethrows
+    package func withElements<Result>(_ body: (UnsafeMutableBufferPointer<Float>) throws -> Result) rethrows
         -> Result
     {
         try withExtendedLifetime(storage) {
@@ -62,7 +62,7 @@ public struct Tensor: @unchecked Sendable {
     }
 
     /// The same elements with another shape. One extent may be -1 and is then inferred.
-    public func reshaped(_ newShape: [Int]) -> Tensor {
+    package func reshaped(_ newShape: [Int]) -> Tensor {
         var resolved = newShape
         if let hole = newShape.firstIndex(of: -1) {
             let known = newShape.reduce(1) { $1 == -1 ? $0 : $0 * $1 }
@@ -77,7 +77,7 @@ public struct Tensor: @unchecked Sendable {
     }
 
     /// Entries `range` of the first axis, sharing storage.
-    public subscript(_ range: Range<Int>) -> Tensor {
+    package subscript(_ range: Range<Int>) -> Tensor {
         precondition(
             rank > 0 && range.lowerBound >= 0 && range.upperBound <= shape[0], "\(range) outside \(shape)")
         if let graph { return graph.sliced(self, axis: 0, range) }
@@ -91,17 +91,17 @@ public struct Tensor: @unchecked Sendable {
     package func entry(_ index: Int) -> Tensor { self[index..<index + 1].reshaped(Array(shape.dropFirst())) }
 
     /// An independent copy.
-    public func copy() -> Tensor {
+    package func copy() -> Tensor {
         let result = Tensor(shape)
         result.pointer.update(from: pointer, count: count)
         return result
     }
 
     /// Extent of the last axis.
-    public var width: Int { shape.last ?? 1 }
+    package var width: Int { shape.last ?? 1 }
 
     /// Number of rows when all axes but the last are joined.
-    public var rows: Int { width == 0 ? 0 : count / width }
+    package var rows: Int { width == 0 ? 0 : count / width }
 }
 
 /// A block of Float32 memory that returns to the reuse pool when the last tensor over it goes away.

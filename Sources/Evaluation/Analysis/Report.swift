@@ -8,9 +8,9 @@ public struct Report: Sendable {
     }
     public var aggregates: Aggregates { analysis.aggregates }
     public var comparisons: Comparisons { shownComparisons?.value ?? Comparisons() }
-    public var curves: [MeanCurve] { selection.chosen(analysis.curves, by: \.system) }
+    package var curves: [MeanCurve] { selection.chosen(analysis.curves, by: \.system) }
     /// Makes the intervals.
-    public var bootstrap: ClusterBootstrap { analysis.bootstrap }
+    package var bootstrap: ClusterBootstrap { analysis.bootstrap }
     /// What the systems differ in.
     package var design: Design { shownDesign }
     /// nil for a single system.
@@ -39,7 +39,7 @@ public struct Report: Sendable {
     /// Whether values have at least the usual decimals of their metric, however wide their intervals are.
     package var keepsUsualDecimals = false
     /// Which numbers are bold.
-    public var bold = Bold.best
+    package var bold = Bold.best
     package var style = TableStyle.full
     package private(set) var selection = Selection()
 
@@ -52,7 +52,7 @@ public struct Report: Sendable {
     private let analysis: ReportAnalysis
 
     /// Which numbers of a column are bold.
-    public enum Bold: String, Sendable, CaseIterable {
+    package enum Bold: String, Sendable, CaseIterable {
         /// The best alone; those that are not significantly worse are in italics.
         case best
         /// The best, and those that are not significantly worse.
@@ -62,7 +62,7 @@ public struct Report: Sendable {
     /// Checks the content and derives every mean.
     ///
     /// Throws: ``ReportError`` when the content contradicts itself.
-    public init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) throws {
+    package init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) throws {
         try self.init(content, bootstrap: bootstrap, isRanked: true)
     }
 
@@ -143,7 +143,7 @@ public struct Report: Sendable {
     package var confidence: String { "\(NumberFormat.short(bootstrap.level * 100)) %" }
 
     /// The content under the names that tables and charts show.
-    public var shown: ReportContent {
+    package var shown: ReportContent {
         // A selection has named them already.
         guard selection == Selection() else { return content }
         var shown = content
@@ -187,14 +187,14 @@ public struct Report: Sendable {
 }
 
 /// Why a report cannot be made.
-public enum ReportError: Error, Equatable, CustomStringConvertible {
+package enum ReportError: Error, Equatable, CustomStringConvertible {
     case duplicate(kind: String, id: String)
     case unknown(kind: String, id: String, referredBy: String, known: [String])
     case inconsistent(metric: String, sample: String, expected: String, found: String)
     case incomparable(what: String, expected: String, found: String, advice: String)
     case unwritable(path: String, reason: String)
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .duplicate(let kind, let id):
             "report: the \(kind) “\(id)” is listed twice, expected once; remove one of the two."

@@ -72,7 +72,7 @@ extension ReportContent {
     /// A system that is in several runs has the scores of all of them. Different systems have different names.
     /// - Returns: nil for runs over different samples.
     /// - Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for a metric that was computed in different ways.
-    public static func joined(_ contents: [ReportContent]) throws -> ReportContent? {
+    package static func joined(_ contents: [ReportContent]) throws -> ReportContent? {
         let contents = withoutConflictingDefaults(contents)
         guard var joined = contents.first,
             contents.allSatisfy({

@@ -53,7 +53,7 @@ public struct Evaluation: Sendable {
     }
 
     /// Where missing weights are downloaded from; nil for the servers that the environment names.
-    public var downloads: DownloadSettings? {
+    package var downloads: DownloadSettings? {
         get { context.downloads }
         set { context.downloads = newValue }
     }
@@ -160,7 +160,7 @@ public struct EvaluationReport: Sendable {
     /// The folder with `report.html`, `report.md`, `report.json`, tables, the store and generated videos.
     public let folder: URL
     /// Every file and folder that was read, in the state that it was in.
-    public internal(set) var inputs: Set<FileStamp> = []
+    package internal(set) var inputs: Set<FileStamp> = []
     /// False if the command has left out the report's files.
     package var isWritten = true
 

@@ -16,11 +16,11 @@ import Running
 /// The same image, prompt, seed and settings always give the same file. `Compute.current` has the device and threads.
 public struct VideoGeneration {
     /// The generator, with its settings, cost and weights.
-    public let generator: any BundledGenerator
+    package let generator: any BundledGenerator
     /// The first frame. Without one, `painter` or a layout video gives it.
     public var image: RGBImage?
     /// Makes the first frame from the prompt if there is no image.
-    public var painter: TextToImageGenerator?
+    package var painter: TextToImageGenerator?
     public var prompt = ""
     public var negativePrompt = ""
     public var seed: UInt64 = 0
@@ -46,7 +46,7 @@ public struct VideoGeneration {
     /// - Throws: `GeneratorError` for an unknown generator or option, `CheckpointError` for missing weights,
     ///   `DownloadError`, `CancellationError`.
     public init(
-        _ id: String = ConsistI2VGenerator.id,
+        _ id: String = "consisti2v",
         setup: GeneratorSetup = GeneratorSetup(weights: .official, locator: .standard),
         isOffline: Bool = false, observer: any RunObserver = SilentObserver(),
         interruption: Interruption = Interruption()
@@ -73,7 +73,7 @@ public struct VideoGeneration {
     }
 
     /// The weights of the generator and of the painter.
-    public var weights: [WeightIdentity] { generator.identity.weights + (painter?.model.weights ?? []) }
+    package var weights: [WeightIdentity] { generator.identity.weights + (painter?.model.weights ?? []) }
 
     /// What a viewer must know of the weights: `synthetic weights`, `demo weights` and so on.
     public var weightsLabel: String {

@@ -40,7 +40,7 @@ extension SampleRecord {
     /// - Parameters:
     ///   - fromImage: whether videos are made from the sample's input image.
     ///   - firstFrame: reads that image where it is not a file; the suite does unless told otherwise.
-    public init(
+    package init(
         _ sample: Sample, position: Int, suite: any Suite, fromImage: Bool,
         firstFrame: ((Sample) throws -> RGBImage)? = nil
     ) throws {

@@ -41,7 +41,7 @@ public struct PlanResolver: Sendable {
     /// - Throws: `RunnerError.unknown` with the nearest names, `SuiteError`, `GeneratorError` and
     ///   `CheckpointError` for files that are there and cannot be used. A metric without weights is no error: the
     ///   plan says why it is unavailable.
-    public func resolve(_ configuration: RunConfiguration) throws -> ResolvedPlan {
+    package func resolve(_ configuration: RunConfiguration) throws -> ResolvedPlan {
         try Limits.check(configuration)
         let sources = try sources(configuration)
         let variants = try PlannedVariants(sources, configuration)
@@ -226,7 +226,7 @@ extension Collection {
 extension Compute {
     /// Precision and device, which change the last digits of results, such as `fp32` or `fp16-cuda`; threads and kernel
     /// tiers do so only within rounding of sums.
-    public var arithmeticLabel: String {
+    package var arithmeticLabel: String {
         precision.rawValue + (allowsWinograd ? "" : "-exact") + (device == .cpu ? "" : "-\(device.kind)")
     }
 

@@ -10,7 +10,7 @@ import Tensor
 import Workers
 
 /// A system of a plan, with what makes its videos.
-public struct PlannedSystem: Sendable {
+package struct PlannedSystem: Sendable {
     package enum Producer: Sendable {
         /// Loads a generator. Called once, and only if videos are missing.
         case generator(@Sendable () throws -> any VideoGenerator)
@@ -177,13 +177,13 @@ public struct ResolvedPlan: Sendable {
         set { boxedPlan = newValue }
     }
     @Boxed private var boxedPlan: RunPlan
-    public var suite: any Suite
+    package var suite: any Suite
     package var members: [SampleRecord]
     package var sources: [PlannedSystem]
     /// Those that can be computed.
-    public var metrics: [any Metric]
+    package var metrics: [any Metric]
     package var features: FeatureExtractors
-    public var encoding: VideoEncoding
+    package var encoding: VideoEncoding
     package var reference = ReferenceSource.none
     /// nil unless a metric compares each video with its real clip.
     package var pairs: VideoPairs?

@@ -23,7 +23,7 @@ public struct RunConfiguration: Sendable {
     }
 
     /// The command-line value for "no generator".
-    public static let noGenerator = "none"
+    package static let noGenerator = "none"
 
     public var task: Task
     /// Ids of the generators. Empty for a plan that only scores imported systems.
@@ -35,7 +35,7 @@ public struct RunConfiguration: Sendable {
     /// The variant that the others are compared with, by any of its names; nil for the usual one.
     package var baseline: String?
     /// What each generator is compared with, such as itself without some of its parts.
-    public var study: Study {
+    package var study: Study {
         get { Study(requestedStudy) }
         set { requestedStudy = RequestedStudy(newValue) }
     }
@@ -73,7 +73,7 @@ public struct RunConfiguration: Sendable {
     /// Restricts samples to these categories; empty for all.
     public var categories: [String] = []
     public var encoding = VideoEncoding.standard
-    public var compute = Compute()
+    package var compute = Compute()
     public var negativePrompt: String?
     /// Options that override the suite's sampler settings. Each applies to every generator that has it.
     public var generatorOptions = GeneratorOptionValues()
@@ -208,7 +208,7 @@ extension ChosenGenerator {
 }
 
 /// Which systems one generator adds to the tables.
-public enum Study: Sendable, Hashable {
+package enum Study: Sendable, Hashable {
     case single
     /// The generator with parts switched off, one system per combination.
     case ablation([Ablation])
@@ -222,7 +222,7 @@ extension Study {
     /// names that tables print work too, in any letter case: `FrameInit`, `T.Cond`, `w/o FrameInit & T.Cond.`.
     ///
     /// - Throws: `RunnerError.option` for other words and for a row that is there twice.
-    public static func ablation(_ text: String) throws -> Study {
+    package static func ablation(_ text: String) throws -> Study {
         .ablation(try AblationRows(text).variants(of: ConsistI2VGenerator.descriptor.components))
     }
 
@@ -255,19 +255,19 @@ package enum RequestedStudy: Sendable, Hashable {
 /// A grid search over FrameInit settings: every number of noise steps with every stop frequency.
 ///
 /// Source: arXiv 2402.04324, figure 7.
-public struct FrameInitGrid: Sendable, Hashable {
+package struct FrameInitGrid: Sendable, Hashable {
     /// Numbers of noise steps τ, from 0 (no noise) to 1000 (noise only).
-    public var steps: [Int]
+    package var steps: [Int]
     /// Stop frequencies D₀, from 0 (nothing passes) to 1.
-    public var stopFrequencies: [Double]
+    package var stopFrequencies: [Double]
     /// Whether to add a system without FrameInit.
-    public var includesBaseline: Bool
+    package var includesBaseline: Bool
 
     /// The last step of the training schedule, and the name that the paper gives it.
     static let allSteps = 1000
 
     /// - Throws: `RunnerError.option` for values out of range, twice given, or none.
-    public init(steps: [Int], stopFrequencies: [Double], includesBaseline: Bool = false) throws {
+    package init(steps: [Int], stopFrequencies: [Double], includesBaseline: Bool = false) throws {
         try Self.check(steps, "--tau", expected: "whole numbers from 0 to \(Self.allSteps)") {
             (0...Self.allSteps).contains($0)
         }
@@ -292,7 +292,7 @@ public struct FrameInitGrid: Sendable, Hashable {
     }
 
     /// All pairs of τ and D₀, row by row.
-    public var points: [GridPoint] {
+    package var points: [GridPoint] {
         steps.flatMap { steps in
             stopFrequencies.map { GridPoint(steps: steps, stopFrequency: $0) }
         } + (includesBaseline ? [GridPoint(steps: nil, stopFrequency: nil)] : [])

@@ -5,17 +5,17 @@ import Media
 import Store
 
 /// What a run needs from its environment.
-public struct RunEnvironment: Sendable {
+package struct RunEnvironment: Sendable {
     /// Opens finished videos.
-    public var decoder: MediaDecoder
-    public var machine: MachineDescription
+    package var decoder: MediaDecoder
+    package var machine: MachineDescription
     /// Seconds of a monotonic clock.
-    public var uptime: @Sendable () -> Double
-    public var codeVersion: String
+    package var uptime: @Sendable () -> Double
+    package var codeVersion: String
     /// Remembers which networks a device computes correctly.
     package var cache = WeightLocator.standard.cache
 
-    public init(
+    package init(
         decoder: MediaDecoder = MediaDecoder(),
         machine: MachineDescription = .current(),
         uptime: @escaping @Sendable () -> Double = { ProcessInfo.processInfo.systemUptime },
@@ -29,7 +29,7 @@ public struct RunEnvironment: Sendable {
 }
 
 /// The machine that numbers were computed on. Timings depend on it.
-public struct MachineDescription: Sendable, Hashable, Codable {
+package struct MachineDescription: Sendable, Hashable, Codable {
     package var processor: String
     package var cores: Int
     /// Main memory in bytes.
@@ -62,7 +62,7 @@ public struct MachineDescription: Sendable, Hashable, Codable {
     }
 
     /// This machine.
-    public static func current() -> MachineDescription {
+    package static func current() -> MachineDescription {
         MachineDescription(
             processor: field("model name", separator: ":", in: "/proc/cpuinfo") ?? armProcessor
                 ?? "unknown processor",
@@ -115,7 +115,7 @@ extension Store {
 }
 
 extension MachineDescription: CustomStringConvertible {
-    public var description: String {
+    package var description: String {
         let gibibytes = String(format: "%.1f", Double(memory) / 1_073_741_824)
         return (accelerator.map { "\($0); " } ?? "")
             + "\(processor), \(cores) cores, \(gibibytes) GiB, \(system)"

@@ -3,7 +3,7 @@ import Foundation
 import Tensor
 
 /// What is wrong with a test set: its suite, its tables, or the files that they name.
-public enum SuiteError: Error, Sendable, Equatable {
+package enum SuiteError: Error, Sendable, Equatable {
     case unknownSuite(id: String, known: [String])
     case needsData(suite: String)
     case needsDataset(suite: String, homepage: String)
@@ -34,7 +34,7 @@ public enum SuiteError: Error, Sendable, Equatable {
     case otherSuite(file: String, expected: String, found: String)
     case tooShort(file: String, expected: Int, found: Int)
 
-    public struct MissingFile: Sendable, Equatable {
+    package struct MissingFile: Sendable, Equatable {
         var line: Int
         var column: String
         var path: String
@@ -47,7 +47,7 @@ extension SuiteError: UserFacingError, ReasonedError {
         return .about(file, "expected at least \(expected) frames, found \(found); generate a longer video")
     }
 
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .unknownSuite, .needsData, .needsDataset, .takesNoData, .notADataset, .alreadyFrozen,
             .unknownProtocol, .badSystemName, .unclearColumns:
@@ -57,7 +57,7 @@ extension SuiteError: UserFacingError, ReasonedError {
         }
     }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .unknownSuite(let id, let known):
             "unknown test set “\(id)”; \(Self.suggestion(id, known))known: \(known.joined(separator: ", "))"

@@ -52,9 +52,6 @@ public final class LiveView: Sendable {
         }
     }
 
-    @available(*, deprecated, message: "Links always have a secret; use init(folder:).")
-    public convenience init(folder: String, isPublic: Bool) throws { try self.init(folder: folder) }
-
     private var stores: [String] {
         known.withLock { known in
             known += foundStores.filter { !known.contains($0) }

@@ -6,7 +6,7 @@ import Store
 import Studies
 
 /// Shows a study to its raters, as a server or as files for any static host.
-public struct StudyServer: Sendable {
+package struct StudyServer: Sendable {
     private let store: StudyStore
     private let study: BlindStudy
     private let tokens: [String]
@@ -21,7 +21,7 @@ public struct StudyServer: Sendable {
 
     /// - Parameter folder: of the study.
     /// - Throws: `StoreError`.
-    public init(folder: URL) throws {
+    package init(folder: URL) throws {
         store = try StudyStore(path: folder.appendingPathComponent(StudyMaker.File.study).path)
         study = try CanonicalJSON.value(BlindStudy.self, store.plan())
         tokens = try store.tokens()
@@ -30,11 +30,11 @@ public struct StudyServer: Sendable {
     }
 
     /// The end of every rater's link.
-    public var links: [String] { tokens.map { "?rater=\($0)" } }
+    package var links: [String] { tokens.map { "?rater=\($0)" } }
 
     /// - Parameter started: called with the server's address.
     /// - Throws: `ServerError`.
-    public func run(_ server: WebServer, started: @escaping @Sendable (String) -> Void) async throws {
+    package func run(_ server: WebServer, started: @escaping @Sendable (String) -> Void) async throws {
         try await server.run(started: started, answer: answer)
     }
 
@@ -76,7 +76,7 @@ public struct StudyServer: Sendable {
     /// Writes the study as files for any static host.
     ///
     /// - Throws: `RunnerError.unwritable`; `RunnerError.option` for a folder with somebody else's page.
-    public func export(to folder: URL) throws {
+    package func export(to folder: URL) throws {
         func has(_ name: String) -> Bool { FileManager.default.fileExists(atPath: "\(folder.path)/\(name)") }
         guard !has("index.html") || has("study.js") else {
             throw RunnerError.option(
@@ -124,7 +124,7 @@ public struct StudyServer: Sendable {
     ///
     /// - Returns: the rater's number from 1, and how many answers there were.
     /// - Throws: `RunnerError.option` for a file that is none of this study.
-    public func take(_ file: String) throws -> (rater: Int, answers: Int) {
+    package func take(_ file: String) throws -> (rater: Int, answers: Int) {
         func wrong(_ found: String) -> RunnerError {
             .option(
                 file, expected: "an answer file saved from the study’s page", found: found,

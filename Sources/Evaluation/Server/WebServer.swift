@@ -190,13 +190,13 @@ public struct WebServer: Sendable {
 }
 
 /// Why pages cannot be shown.
-public enum ServerError: UserFacingError, Equatable {
+package enum ServerError: UserFacingError, Equatable {
     case address(String)
     case port(UInt16, found: String)
 
-    public var exitCode: Int32 { 1 }
+    package var exitCode: Int32 { 1 }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .address(let address):
             "--listen: expected an IP address such as 127.0.0.1 or 0.0.0.0, found “\(address)”."

@@ -257,15 +257,15 @@ struct Death {
 }
 
 /// A process that is using a store.
-public struct WorkingProcess: Sendable, Hashable, Codable {
+package struct WorkingProcess: Sendable, Hashable, Codable {
     /// Name of its machine or container.
-    public var host: String
+    package var host: String
     /// The kernel's boot id, which distinguishes machines with the same name.
-    public var boot: String
+    package var boot: String
     /// Its process namespace, because containers number processes separately.
-    public var space: String
+    package var space: String
     /// Process id.
-    public var number: Int32
+    package var number: Int32
 
     static var current: WorkingProcess {
         let boot = try? String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)
@@ -283,7 +283,7 @@ public struct WorkingProcess: Sendable, Hashable, Codable {
 
 extension WorkingProcess: CustomStringConvertible {
     /// A description such as `process 16168 on this machine, which is stopped`.
-    public var description: String {
+    package var description: String {
         let own = WorkingProcess.current
         if !isOnMachine(of: own) { return "process \(number) on the machine “\(host)”" }
         if space != own.space { return "process \(number) in another container on this machine" }

@@ -1,29 +1,29 @@
 /// A resolved plan, ready to be stored.
-public struct RunRequest: Sendable, Hashable {
+package struct RunRequest: Sendable, Hashable {
     /// Hash that identifies the plan.
-    public var planHash: String
+    package var planHash: String
     /// The plan as JSON.
-    public var plan: String
-    public var suite: SuiteRecord
+    package var plan: String
+    package var suite: SuiteRecord
     /// The samples that the run covers, in the suite's order.
-    public var samples: [SampleRecord]
+    package var samples: [SampleRecord]
     /// The systems, in the order of the plan.
-    public var systems: [System]
+    package var systems: [System]
     /// How video files are written, such as `h264-crf10`.
-    public var encoding: String
+    package var encoding: String
     /// Settings that change the last digits of generated videos, such as `fp32`.
-    public var arithmetic: String
+    package var arithmetic: String
     /// The metrics, in the order of the plan.
-    public var metrics: [MetricInfo]
+    package var metrics: [MetricInfo]
     /// Version of the program.
-    public var codeVersion: String
+    package var codeVersion: String
     /// Processor, cores, memory and operating system as JSON.
-    public var machine: String
+    package var machine: String
     package var role = ExperimentRole.alone
 
     var availableColumns: [String] { metrics.filter { $0.unavailable == nil }.map(\.column) }
 
-    public init(
+    package init(
         planHash: String, plan: String, suite: SuiteRecord, samples: [SampleRecord],
         systems: [System], encoding: String, arithmetic: String, metrics: [MetricInfo], codeVersion: String,
         machine: String
@@ -36,40 +36,40 @@ public struct RunRequest: Sendable, Hashable {
 }
 
 /// One run of a plan, and its progress.
-public struct RunRecord: Sendable, Hashable, Codable {
+package struct RunRecord: Sendable, Hashable, Codable {
     /// State in which the last process left the run.
-    public enum State: String, Sendable, Codable { case running, interrupted, partial, finished }
+    package enum State: String, Sendable, Codable { case running, interrupted, partial, finished }
 
-    public var id: Int64
+    package var id: Int64
     /// Hash that identifies the plan.
-    public var planHash: String
+    package var planHash: String
     /// The plan as JSON.
-    public var plan: String
-    public var suite: SuiteRecord
+    package var plan: String
+    package var suite: SuiteRecord
     /// Version of the program.
-    public var codeVersion: String
+    package var codeVersion: String
     /// Processor, cores, memory and operating system as JSON.
-    public var machine: String
-    public var state: State
+    package var machine: String
+    package var state: State
     /// Start time in ISO 8601 format.
-    public var started: String
+    package var started: String
     /// End time in ISO 8601 format; nil until the run has ended.
-    public var finished: String?
+    package var finished: String?
 }
 
 /// One version of a test set.
-public struct SuiteRecord: Sendable, Hashable, Codable {
-    public var name: String
-    public var version: String
+package struct SuiteRecord: Sendable, Hashable, Codable {
+    package var name: String
+    package var version: String
     /// SHA-256 over the samples and the protocol.
-    public var hash: String
-    public var title: String
-    public var frames: Int
-    public var width: Int
-    public var height: Int
-    public var framesPerSecond: Double
+    package var hash: String
+    package var title: String
+    package var frames: Int
+    package var width: Int
+    package var height: Int
+    package var framesPerSecond: Double
 
-    public init(
+    package init(
         name: String, version: String, hash: String, title: String, frames: Int, width: Int, height: Int,
         framesPerSecond: Double
     ) {
@@ -80,29 +80,29 @@ public struct SuiteRecord: Sendable, Hashable, Codable {
 }
 
 /// One video of a run: a sample, a system and a seed.
-public struct RunUnit: Sendable, Hashable {
+package struct RunUnit: Sendable, Hashable {
     /// Progress of the video.
-    public enum Status: String, Sendable, Codable { case planned, finished, failed }
+    package enum Status: String, Sendable, Codable { case planned, finished, failed }
 
     /// Row id of the video.
-    public var video: Int64
+    package var video: Int64
     /// Position of the system in the run.
-    public var system: Int
+    package var system: Int
     /// Id of the sample.
-    public var sample: String
-    public var seed: Int
-    public var status: Status
+    package var sample: String
+    package var seed: Int
+    package var status: Status
     /// Why the video failed; nil otherwise.
-    public var cause: Reason?
+    package var cause: Reason?
     /// The cause in words.
-    public var reason: String? {
+    package var reason: String? {
         get { cause?.description }
         set { cause = newValue.map(Reason.other) }
     }
     /// The video file; nil if there is none yet.
-    public var file: VideoFile?
+    package var file: VideoFile?
     /// Whether the system never had this video, which is no failure of a file.
-    public var isAbsent = false
+    package var isAbsent = false
     /// What metrics read beside it; nil in runs of earlier formats, whose videos have the inputs of their samples.
     /// Boxed, because it would be two thirds of a unit, and a run has several lists of all its units.
     @Boxed package var inputs: RecordedInputs? = nil
@@ -133,7 +133,7 @@ extension RunUnit {
     }
 
     /// A video that no run was asked for.
-    public init(absent sample: String, system: Int, seed: Int, cause: Reason) {
+    package init(absent sample: String, system: Int, seed: Int, cause: Reason) {
         self.init(
             video: 0, system: system, sample: sample, seed: seed, status: .failed, cause: cause,
             isAbsent: true)
@@ -141,20 +141,20 @@ extension RunUnit {
 }
 
 /// A finished video file on disk.
-public struct VideoFile: Sendable, Hashable, Codable {
+package struct VideoFile: Sendable, Hashable, Codable {
     /// SHA-256 of the file's bytes.
-    public var sha256: String
+    package var sha256: String
     /// Path, absolute or relative to the store's folder.
-    public var path: String
-    public var frames: Int
-    public var width: Int
-    public var height: Int
-    public var framesPerSecond: Double
+    package var path: String
+    package var frames: Int
+    package var width: Int
+    package var height: Int
+    package var framesPerSecond: Double
     /// Properties that affect the file's scores, such as a variable frame rate.
-    public var traits: [FileTrait]
+    package var traits: [FileTrait]
 
     /// The same in words.
-    public var notes: [String] {
+    package var notes: [String] {
         get { traits.map(\.description) }
         set { traits = newValue.map(FileTrait.init(words:)) }
     }
@@ -163,7 +163,7 @@ public struct VideoFile: Sendable, Hashable, Codable {
         case sha256, path, frames, width, height, framesPerSecond, traits = "notes"
     }
 
-    public init(
+    package init(
         sha256: String, path: String, frames: Int, width: Int, height: Int, framesPerSecond: Double,
         traits: [FileTrait] = []
     ) {
@@ -173,52 +173,52 @@ public struct VideoFile: Sendable, Hashable, Codable {
 }
 
 /// The program version and kernels that computed a result. Other kernels can change the last digits.
-public struct EngineRecord: Sendable, Hashable, Codable {
+package struct EngineRecord: Sendable, Hashable, Codable {
     /// Program version and commit.
-    public var code: String
+    package var code: String
     /// `portable`, `avx2` or `avx512`; combined, such as `avx2+avx512`, if a score uses features from both.
-    public var kernels: String
+    package var kernels: String
 
-    public init(code: String, kernels: String) { (self.code, self.kernels) = (code, kernels) }
+    package init(code: String, kernels: String) { (self.code, self.kernels) = (code, kernels) }
 }
 
 /// The run that produced a result, with its code and device.
-public struct Origin: Sendable, Hashable {
+package struct Origin: Sendable, Hashable {
     /// Id of the run. If it replaces a video, other finished runs keep the previous results.
-    public var run: Int64?
-    public var engine: EngineRecord?
+    package var run: Int64?
+    package var engine: EngineRecord?
 
-    public init(run: Int64? = nil, engine: EngineRecord? = nil) { (self.run, self.engine) = (run, engine) }
+    package init(run: Int64? = nil, engine: EngineRecord? = nil) { (self.run, self.engine) = (run, engine) }
 }
 
 /// One metric's value for one video.
-public struct ScoreRecord: Sendable, Hashable, Codable {
+package struct ScoreRecord: Sendable, Hashable, Codable {
     /// Result of a metric for one video.
-    public enum Status: String, Sendable, Codable { case finished, failed, skipped }
+    package enum Status: String, Sendable, Codable { case finished, failed, skipped }
 
     /// Id of the metric.
-    public var metric: String
+    package var metric: String
     /// Version of the metric.
-    public var version: Int
+    package var version: Int
     /// Hash of the weights that the value depends on.
-    public var weights: String
+    package var weights: String
     /// Origin of the weights.
-    public var provenance: String
-    public var status: Status
+    package var provenance: String
+    package var status: Status
     /// Why there is no value; nil if there is one.
-    public var cause: Reason?
+    package var cause: Reason?
     /// The cause in words.
-    public var reason: String? {
+    package var reason: String? {
         get { cause?.description }
         set { cause = newValue.map(Reason.other) }
     }
-    public var value: Double?
+    package var value: Double?
     /// Components of the value by name, such as the values of single frames.
-    public var parts: [String: [Double]]
+    package var parts: [String: [Double]]
     /// Number of values in the part that was counted when the score was read.
     package var terms: Int?
     /// The program version and kernels that computed it; nil if unknown.
-    public var engine: EngineRecord?
+    package var engine: EngineRecord?
     /// `ScoreKey.digest`; nil for a score that belongs to its video row alone, such as a failure or an imported value.
     package var key: String?
 
@@ -226,7 +226,7 @@ public struct ScoreRecord: Sendable, Hashable, Codable {
         case metric, version, weights, provenance, status, cause = "reason", value, parts, terms, engine
     }
 
-    public init(
+    package init(
         metric: String, version: Int, weights: String, provenance: String, status: Status,
         reason: String? = nil, value: Double? = nil, parts: [String: [Double]] = [:],
         engine: EngineRecord? = nil
@@ -237,7 +237,7 @@ public struct ScoreRecord: Sendable, Hashable, Codable {
     }
 
     /// Creates a score for a metric of the run's plan.
-    public init(
+    package init(
         _ metric: MetricInfo, status: Status, reason: String? = nil, value: Double? = nil,
         parts: [String: [Double]] = [:], engine: EngineRecord? = nil
     ) {
@@ -255,25 +255,25 @@ public struct ScoreRecord: Sendable, Hashable, Codable {
 }
 
 /// One metric's value for a set of videos.
-public struct SetScore: Sendable, Hashable, Codable {
+package struct SetScore: Sendable, Hashable, Codable {
     /// Position of the system in the run.
-    public var system: Int
+    package var system: Int
     /// Id of the metric.
-    public var metric: String
+    package var metric: String
     /// Number of videos with a value.
-    public var count: Int
+    package var count: Int
     /// Number of reference videos, for metrics that compare two sets.
-    public var referenceCount: Int?
-    public var value: Double
-    public var standardError: Double?
+    package var referenceCount: Int?
+    package var value: Double
+    package var standardError: Double?
     /// The value minus its estimated bias.
-    public var biasCorrected: Double?
+    package var biasCorrected: Double?
     /// Further details of the value, as JSON.
-    public var details: String
+    package var details: String
     /// The program version and kernels that computed it; nil if unknown.
-    public var engine: EngineRecord?
+    package var engine: EngineRecord?
 
-    public init(
+    package init(
         system: Int, metric: String, count: Int, referenceCount: Int? = nil, value: Double,
         standardError: Double? = nil, biasCorrected: Double? = nil, details: String,
         engine: EngineRecord? = nil
@@ -285,21 +285,21 @@ public struct SetScore: Sendable, Hashable, Codable {
 }
 
 /// Why a metric has no value for a set of videos.
-public struct SetFailure: Sendable, Hashable {
+package struct SetFailure: Sendable, Hashable {
     /// Position of the system in the run.
-    public var system: Int
+    package var system: Int
     /// Id of the metric.
-    public var metric: String
+    package var metric: String
     /// Whether there is nothing to compare with, so that the missing value is not an error.
-    public var isOmission: Bool
-    public var cause: Reason
+    package var isOmission: Bool
+    package var cause: Reason
     /// The cause in words.
-    public var reason: String {
+    package var reason: String {
         get { cause.description }
         set { cause = .other(newValue) }
     }
 
-    public init(system: Int, metric: String, isOmission: Bool, cause: Reason) {
+    package init(system: Int, metric: String, isOmission: Bool, cause: Reason) {
         (self.system, self.metric, self.isOmission, self.cause) = (system, metric, isOmission, cause)
     }
 }

@@ -1,11 +1,11 @@
 internal import Foundation
 internal import GRDB
 internal import Synchronization
-public import Hashing
+package import Hashing
 
 extension Store {
     /// Returns all extractors that have features in the store.
-    public func extractors() throws -> [ExtractorRecord] {
+    package func extractors() throws -> [ExtractorRecord] {
         try fetch("SELECT * FROM extractor ORDER BY id") {
             ExtractorRecord(
                 hash: $0["hash"], name: $0["name"], version: $0["version"], weightsName: $0["weights_name"],
@@ -16,7 +16,7 @@ extension Store {
     /// Stores features that do not belong to a video of a run, such as those of reference videos.
     ///
     /// - Parameter traits: properties of files that affect scores, such as a variable frame rate, by SHA-256.
-    public func keep(
+    package func keep(
         _ features: [FeatureRecord], extractors: [ExtractorRecord], traits: [String: [FileTrait]] = [:]
     ) throws {
         try write { database in
@@ -32,7 +32,7 @@ extension Store {
     /// Properties of a file that affect its scores, such as a variable frame rate.
     ///
     /// - Parameter content: SHA-256 of the file.
-    public func traits(content: String) throws -> [FileTrait] {
+    package func traits(content: String) throws -> [FileTrait] {
         try fetch(
             """
             SELECT notes FROM file_note WHERE content_sha256 = :content
@@ -72,14 +72,14 @@ extension Store {
     }
 
     /// Number of stored features, and the total size of their elements in bytes.
-    public func featureTotals() throws -> (count: Int, bytes: Int) {
+    package func featureTotals() throws -> (count: Int, bytes: Int) {
         try fetch("SELECT count(*) AS n, coalesce(sum(length(elements)), 0) AS bytes FROM feature") {
             (count: $0["n"] as Int, bytes: $0["bytes"] as Int)
         }[0]
     }
 
     /// File digests in the store at `path`, which need not be open. Empty if there is no store of the current version.
-    public static func digests(at path: String) -> [FileStamp: String] {
+    package static func digests(at path: String) -> [FileStamp: String] {
         guard let queue = try? StoreFile(path, busySeconds: 1).openForReuse() else { return [:] }
         defer { try? queue.close() }
         let found = try? queue.read { database in
@@ -91,7 +91,7 @@ extension Store {
     }
 
     /// Stores file digests for later processes.
-    public func keep(_ digests: [FileStamp: String]) throws {
+    package func keep(_ digests: [FileStamp: String]) throws {
         guard !digests.isEmpty else { return }
         try write { database in
             for (stamp, digest) in digests {
@@ -104,35 +104,35 @@ extension Store {
 }
 
 /// Features of one video, image or prompt.
-public struct FeatureRecord: Sendable, Hashable {
+package struct FeatureRecord: Sendable, Hashable {
     /// What the features describe.
-    public enum Kind: String, Sendable, Codable { case frames, firstFrame = "first_frame", prompt }
+    package enum Kind: String, Sendable, Codable { case frames, firstFrame = "first_frame", prompt }
 
     /// Identifies a feature. The same address always has the same values.
-    public struct Address: Sendable, Hashable {
+    package struct Address: Sendable, Hashable {
         /// Hash of the extractor, including its weights.
-        public var extractor: String
+        package var extractor: String
         /// Id of the preprocessing.
-        public var preprocessing: String
-        public var kind: Kind
+        package var preprocessing: String
+        package var kind: Kind
         /// SHA-256 of the video file, the image or the prompt's UTF-8 bytes.
-        public var content: String
+        package var content: String
 
-        public init(extractor: String, preprocessing: String, kind: Kind, content: String) {
+        package init(extractor: String, preprocessing: String, kind: Kind, content: String) {
             (self.extractor, self.preprocessing) = (extractor, preprocessing)
             (self.kind, self.content) = (kind, content)
         }
     }
 
-    public var address: Address
+    package var address: Address
     /// `rows * columns` elements in row-major order.
-    public var elements: [Float]
-    public var rows: Int
-    public var columns: Int
+    package var elements: [Float]
+    package var rows: Int
+    package var columns: Int
     /// The program version and kernels that computed it; nil if unknown.
-    public var engine: EngineRecord?
+    package var engine: EngineRecord?
 
-    public init(
+    package init(
         address: Address, elements: [Float], rows: Int, columns: Int, engine: EngineRecord? = nil
     ) {
         self.engine = engine
@@ -142,20 +142,20 @@ public struct FeatureRecord: Sendable, Hashable {
 }
 
 /// A network, with its weights and all settings that affect its features.
-public struct ExtractorRecord: Sendable, Hashable, Codable {
+package struct ExtractorRecord: Sendable, Hashable, Codable {
     /// SHA-256 over name, version, weights and arithmetic.
-    public var hash: String
-    public var name: String
-    public var version: Int
-    public var weightsName: String
+    package var hash: String
+    package var name: String
+    package var version: Int
+    package var weightsName: String
     /// SHA-256 of the weights.
-    public var weightsHash: String
+    package var weightsHash: String
     /// Origin of the weights.
-    public var provenance: String
+    package var provenance: String
     /// Precision of the matrix products, and other settings that change the last digits.
-    public var arithmetic: String
+    package var arithmetic: String
 
-    public init(
+    package init(
         hash: String, name: String, version: Int, weightsName: String, weightsHash: String,
         provenance: String, arithmetic: String
     ) {

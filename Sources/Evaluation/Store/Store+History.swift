@@ -4,7 +4,7 @@ internal import GRDB
 extension Store {
     /// The program versions and kernels that computed a run's results. There are several if the run was continued with
     /// another version or on another processor.
-    public func engines(run: Int64) throws -> [EngineRecord] {
+    package func engines(run: Int64) throws -> [EngineRecord] {
         try fetch(
             """
             SELECT code, kernels FROM engine WHERE id IN (
@@ -22,7 +22,7 @@ extension Store {
     }
 
     /// The program version that made or first read each video of a run, by the video's id.
-    public func makers(run: Int64) throws -> [Int64: EngineRecord] {
+    package func makers(run: Int64) throws -> [Int64: EngineRecord] {
         let makers = try fetch(
             """
             SELECT video.id, code, kernels FROM run_video
@@ -87,32 +87,11 @@ extension Store {
         ) { (status: ScoreRecord.Status(rawValue: $0["status"]), count: $0["count"] as Int) }
         .reduce(into: [:]) { if let status = $1.status { $0[status] = $1.count } }
     }
-
-    /// Lets stored scores count for a metric whose weights had another identity when they were computed.
-    ///
-    /// - Parameter former: earlier values of `metric.identity` for the same weights.
-    public func takeScores(for metric: MetricInfo, computedWith former: [String]) throws {
-        for weights in former {
-            let found = try fetch(
-                """
-                SELECT score.*, code, kernels FROM score LEFT JOIN engine ON engine.id = score.engine
-                WHERE metric = ? AND version = ? AND weights = ? AND status <> 'failed'
-                """, arguments: [metric.id, metric.version, weights]
-            ) { (video: $0["video"] as Int64, score: try Self.score($0, as: metric)) }
-            guard !found.isEmpty else { continue }
-            try write { database in
-                for var row in found {
-                    row.score.key = nil
-                    try Self.show(row.score, video: row.video, run: nil, in: database)
-                }
-            }
-        }
-    }
 }
 
 extension Store {
     /// Files whose decoding crashed a process, by SHA-256.
-    public func crashes() throws -> [String: Crash] {
+    package func crashes() throws -> [String: Crash] {
         let crashes = try fetch("SELECT * FROM crash") {
             ($0["content_sha256"] as String, Crash(signal: $0["signal"], code: $0["code"]))
         }
@@ -120,16 +99,16 @@ extension Store {
     }
 
     /// A crash while a file was decoded.
-    public struct Crash: Sendable, Hashable {
+    package struct Crash: Sendable, Hashable {
         /// The signal that ended the process; nil if it was killed from outside, for example because memory ran out, or
         /// if it was decoding other files as well.
-        public var signal: Int32?
+        package var signal: Int32?
         /// Version of the program.
-        public var code: String
+        package var code: String
     }
 
     /// Deletes the list of crashes of a store, if there is one, so that these files are decoded again.
-    public static func forgetCrashes(at path: String) throws {
+    package static func forgetCrashes(at path: String) throws {
         guard FileManager.default.fileExists(atPath: path) else { return }
         let store = try Store(path: path)
         try store.write { try $0.execute(sql: "DELETE FROM crash") }

@@ -8,7 +8,7 @@ extension Store {
     ///
     /// - Throws: `StoreError.differs` if both stores have a finished video of the same sample, generator and seed with
     ///   different contents, or scores with different values.
-    public func join(_ other: String) throws {
+    package func join(_ other: String) throws {
         try inCurrentFormat(other) { try join($0, called: other, withEndedRuns: false) }
     }
 
@@ -130,7 +130,7 @@ extension Store {
     /// - Parameters:
     ///   - contents: SHA-256 of the files.
     ///   - kernels: those that made the features; others would give mixtures whose last digits differ.
-    public func takeFeatures(of contents: Set<String>, madeBy kernels: String, from other: String) throws {
+    package func takeFeatures(of contents: Set<String>, madeBy kernels: String, from other: String) throws {
         Self.taking.lock()
         defer { Self.taking.unlock() }
         try attached(other) { try $0.copyFeatures(of: contents, madeBy: kernels) }
@@ -488,26 +488,26 @@ private struct AttachedRows {
 
 extension Store {
     /// The shard that the store belongs to; nil if it is for a whole plan.
-    public func shard() throws -> ShardRecord? {
+    package func shard() throws -> ShardRecord? {
         try fetch("SELECT * FROM shard") {
             ShardRecord(position: $0["position"], count: $0["count"], finished: $0["finished"])
         }.first
     }
 
     /// Records the shard as unfinished.
-    public func begin(shard position: Int, of count: Int) throws {
+    package func begin(shard position: Int, of count: Int) throws {
         try write {
             try $0.insert(or: .replace, into: "shard", ["id": 1, "position": position, "count": count])
         }
     }
 
     /// Records that all videos of the shard were processed.
-    public func finishShard() throws {
+    package func finishShard() throws {
         try write { try $0.execute(sql: "UPDATE shard SET finished = ?", arguments: [self.now()]) }
     }
 
     /// Number of finished videos and scores.
-    public func progress() throws -> (videos: Int, scores: Int) {
+    package func progress() throws -> (videos: Int, scores: Int) {
         try read { database in
             (
                 try Int.fetchOne(database, sql: "SELECT count(*) FROM video WHERE status = 'finished'") ?? 0,
@@ -518,7 +518,7 @@ extension Store {
 
     /// Writes a copy of all finished results to `path`. Other processes may continue to write to this store. An
     /// existing copy is replaced atomically.
-    public func copy(to path: String) throws { _ = try copy(to: path) { true } }
+    package func copy(to path: String) throws { _ = try copy(to: path) { true } }
 
     /// Takes a snapshot, and then puts it at `path` if `isReady` agrees. Returns whether it did.
     package func copy(to path: String, if isReady: () throws -> Bool) throws -> Bool {
@@ -537,15 +537,15 @@ extension Store {
 }
 
 /// Which shard of a plan a store holds.
-public struct ShardRecord: Sendable, Hashable, Codable {
+package struct ShardRecord: Sendable, Hashable, Codable {
     /// Number of the shard, starting at 1.
-    public var position: Int
+    package var position: Int
     /// Total number of shards.
-    public var count: Int
+    package var count: Int
     /// Time when all videos of the shard had been processed; nil before that.
-    public var finished: String?
+    package var finished: String?
 
-    public init(position: Int, count: Int, finished: String? = nil) {
+    package init(position: Int, count: Int, finished: String? = nil) {
         (self.position, self.count, self.finished) = (position, count, finished)
     }
 }

@@ -7,7 +7,7 @@ extension Store {
     ///
     /// Videos that another run has already generated are shared. A finished run keeps its plan, videos, state and times.
     /// - Returns: the id of the run.
-    public func register(_ request: RunRequest) throws -> Int64 {
+    package func register(_ request: RunRequest) throws -> Int64 {
         try write { database in
             try Self.correctWeightLabels(for: request, in: database)
             try database.insert(or: .ignore, into: "location", ["folder": self.folder])
@@ -207,7 +207,7 @@ extension Store {
     }
 
     /// Records the state in which this process leaves the run, unless it was finished before.
-    public func finish(run: Int64, state: RunRecord.State) throws {
+    package func finish(run: Int64, state: RunRecord.State) throws {
         try write { database in
             try database.execute(
                 sql: "UPDATE run SET state = ?, finished = ? WHERE id = ? AND state <> 'finished'",
@@ -218,7 +218,7 @@ extension Store {
 
 extension Store {
     /// All runs, oldest first.
-    public func runs() throws -> [RunRecord] {
+    package func runs() throws -> [RunRecord] {
         try settled(fetch(runQuery + " ORDER BY run.id", Self.run))
     }
 
@@ -235,7 +235,7 @@ extension Store {
 
     /// Returns the run with this id.
     /// - Throws: `StoreError.noSuchRun` with the ids of the existing runs.
-    public func run(_ id: Int64) throws -> RunRecord {
+    package func run(_ id: Int64) throws -> RunRecord {
         let found = try fetch(runQuery + " WHERE run.id = ?", arguments: [id], Self.run)
         guard let found = settled(found).first else {
             throw StoreError.noSuchRun(path: path, run: String(id), known: try runs().map(\.id))
@@ -244,7 +244,7 @@ extension Store {
     }
 
     /// The samples of a run, in the suite's order.
-    public func samples(run: Int64) throws -> [SampleRecord] {
+    package func samples(run: Int64) throws -> [SampleRecord] {
         try fetch(
             """
             SELECT sample.*, run_sample.position FROM run_sample JOIN sample ON sample.id = run_sample.sample
@@ -261,7 +261,7 @@ extension Store {
     }
 
     /// All videos of a run, sorted by system, sample and seed.
-    public func units(run: Int64) throws -> [RunUnit] {
+    package func units(run: Int64) throws -> [RunUnit] {
         try fetch(
             """
             SELECT run_video.*, sample.name, video.*
@@ -280,7 +280,7 @@ extension Store {
     }
 
     /// The videos of a plan that the store has, whichever run made them.
-    public func units(of request: RunRequest) throws -> [RunUnit] {
+    package func units(of request: RunRequest) throws -> [RunUnit] {
         let samples = Set(request.samples.map(\.hash))
         return try request.systems.enumerated().flatMap { position, system in
             let seeds = Set(system.storedSeeds)

@@ -2,15 +2,15 @@ internal import Foundation
 internal import GRDB
 
 /// All results of scoring one video, stored in one transaction.
-public struct ScoredVideo: Sendable {
+package struct ScoredVideo: Sendable {
     /// The file, if it was read for the first time.
-    public var file: VideoFile?
-    public var extractors: [ExtractorRecord]
-    public var features: [FeatureRecord]
-    public var scores: [ScoreRecord]
-    public var timings: [Timing]
+    package var file: VideoFile?
+    package var extractors: [ExtractorRecord]
+    package var features: [FeatureRecord]
+    package var scores: [ScoreRecord]
+    package var timings: [Timing]
 
-    public init(
+    package init(
         file: VideoFile? = nil, extractors: [ExtractorRecord] = [], features: [FeatureRecord] = [],
         scores: [ScoreRecord] = [],
         timings: [Timing] = []
@@ -22,7 +22,7 @@ public struct ScoredVideo: Sendable {
 
 extension Store {
     /// Stores the features and scores of one video, and releases the claim on it.
-    public func finish(scoring video: Int64, _ result: ScoredVideo, origin: Origin = Origin()) throws {
+    package func finish(scoring video: Int64, _ result: ScoredVideo, origin: Origin = Origin()) throws {
         try write { database in
             var video = video
             if let file = result.file {
@@ -65,7 +65,7 @@ extension Store {
     }
 
     /// Returns the feature at `address`, or nil if it has not been computed.
-    public func feature(_ address: FeatureRecord.Address) throws -> FeatureRecord? {
+    package func feature(_ address: FeatureRecord.Address) throws -> FeatureRecord? {
         try fetch(
             "SELECT row_count, column_count, elements, code, kernels \(Self.featureAtAddress)",
             arguments: address.arguments
@@ -81,7 +81,7 @@ extension Store {
     }
 
     /// Returns those of `addresses` that have a stored feature.
-    public func present(_ addresses: [FeatureRecord.Address]) throws -> Set<FeatureRecord.Address> {
+    package func present(_ addresses: [FeatureRecord.Address]) throws -> Set<FeatureRecord.Address> {
         try read { database in
             let statement = try database.cachedStatement(sql: "SELECT 1 \(Self.featureAtAddress)")
             return Set(try addresses.filter { try Int.fetchOne(statement, arguments: $0.arguments) != nil })
@@ -95,7 +95,7 @@ extension Store {
         """
 
     /// The metrics of each video that have a value in any run, or a reason in the file to have none; see `MetricInfo.column`.
-    public func settledMetrics(videos: [Int64]) throws -> [Int64: Set<String>] {
+    package func settledMetrics(videos: [Int64]) throws -> [Int64: Set<String>] {
         try fetch(
             """
             SELECT video, metric || ' ' || version || ' ' || weights AS name FROM score
@@ -158,7 +158,7 @@ extension Store {
     /// - Parameters:
     ///   - terms: the parts whose values are counted, by metric.
     ///   - part: the only part that comes with a score: all of them would take most of the time.
-    public func scores(run: Int64, terms: [String: String] = [:], part: String? = nil) throws
+    package func scores(run: Int64, terms: [String: String] = [:], part: String? = nil) throws
         -> [Int64: [ScoreRecord]]
     {
         try scores(run: run, terms: terms, part: part, carried: false, withKeys: false)
@@ -247,7 +247,7 @@ extension FeatureRecord.Address {
 
 extension Store {
     /// Replaces all set values and failures of a run.
-    public func save(_ scores: [SetScore], failures: [SetFailure] = [], run: Int64) throws {
+    package func save(_ scores: [SetScore], failures: [SetFailure] = [], run: Int64) throws {
         guard try Set(setScores(run: run)) != Set(scores) || Set(setFailures(run: run)) != Set(failures)
         else { return }
         try write { database in
@@ -317,7 +317,7 @@ extension Store {
     }
 
     /// The set values of a run.
-    public func setScores(run: Int64) throws -> [SetScore] {
+    package func setScores(run: Int64) throws -> [SetScore] {
         try fetch(
             """
             SELECT set_score.*, code, kernels FROM set_score LEFT JOIN engine ON engine.id = set_score.engine
@@ -362,7 +362,7 @@ extension Store {
     }
 
     /// Metrics without a set value, with the reason, sorted by system and metric.
-    public func setFailures(run: Int64) throws -> [SetFailure] {
+    package func setFailures(run: Int64) throws -> [SetFailure] {
         try fetch(
             "SELECT * FROM set_failure WHERE run = ? ORDER BY variant, metric", arguments: [run]
         ) {

@@ -27,7 +27,7 @@ extension Store {
     }
 
     /// Mean duration in seconds of all stages whose name starts with `prefix`, over all videos in the store.
-    public func meanSeconds(ofStages prefix: String) throws -> [String: Double] {
+    package func meanSeconds(ofStages prefix: String) throws -> [String: Double] {
         let means = try fetch(
             "SELECT stage, avg(seconds) AS mean FROM timing WHERE substr(stage, 1, ?) = ? GROUP BY stage",
             arguments: [prefix.count, prefix]
@@ -36,7 +36,7 @@ extension Store {
     }
 
     /// Seconds that a stage took, by video.
-    public func seconds(ofStage stage: String) throws -> [Int64: Double] {
+    package func seconds(ofStage stage: String) throws -> [Int64: Double] {
         let seconds = try fetch("SELECT video, seconds FROM timing WHERE stage = ?", arguments: [stage]) {
             ($0["video"] as Int64, $0["seconds"] as Double)
         }
@@ -70,7 +70,7 @@ extension Store {
     }
 
     /// Time and memory of every stage, by video of the run.
-    public func timings(run: Int64) throws -> [Int64: [Timing]] {
+    package func timings(run: Int64) throws -> [Int64: [Timing]] {
         let found = try fetch(
             """
             SELECT timing.*, 1 AS videos FROM timing

@@ -3,25 +3,25 @@ internal import GRDB
 
 extension Store {
     /// The result of pruning. All sizes are in bytes.
-    public struct Pruning: Sendable, Hashable, Codable {
+    package struct Pruning: Sendable, Hashable, Codable {
         /// Number of removed features.
-        public var removed: Int
+        package var removed: Int
         /// Size of the removed features.
-        public var freed: Int
+        package var freed: Int
         /// Number of remaining features.
-        public var kept: Int
+        package var kept: Int
         /// Size of the remaining features.
-        public var bytes: Int
+        package var bytes: Int
         /// Unused space in the file, which is left if the disk has no room to rewrite the file. New results will fill
         /// it.
-        public var unused: Int
+        package var unused: Int
     }
 
     /// Removes the oldest features until the rest takes at most `limit` bytes, and reduces the size of the file.
     ///
     /// It works in small steps, so that it also succeeds on an almost full disk. Scores and set values are kept.
     /// Removed features are computed again when needed.
-    public func prune(to limit: Int) throws -> Pruning {
+    package func prune(to limit: Int) throws -> Pruning {
         let before = try featureTotals()
         var freed = 0
         try inPortions { portion in
@@ -110,7 +110,7 @@ extension Store {
 extension Store {
     /// Checks the file and returns all problems: errors of SQLite's integrity check, broken references and missing
     /// video files.
-    public func problems() throws -> [String] {
+    package func problems() throws -> [String] {
         let (integrity, references, files) = try read { database in
             (
                 try String.fetchAll(database, sql: "PRAGMA integrity_check"),
@@ -140,7 +140,7 @@ extension Store {
     }
 
     /// Version of the SQLite library in use.
-    public static var libraryVersion: String {
+    package static var libraryVersion: String {
         get throws { SQLiteLibrary.version }
     }
 }

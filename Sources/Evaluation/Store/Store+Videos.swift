@@ -3,7 +3,7 @@ internal import GRDB
 
 extension Store {
     /// The result of claiming a video for this process.
-    public enum Claim: Sendable, Hashable {
+    package enum Claim: Sendable, Hashable {
         /// This process may work on the video until it releases it.
         case granted
         /// Another running process has claimed the video; nil if that process has just ended.
@@ -11,7 +11,7 @@ extension Store {
     }
 
     /// Whether a file is recorded for another video than the given one.
-    public func holds(_ path: String, forOtherThan video: Int64) throws -> Bool {
+    package func holds(_ path: String, forOtherThan video: Int64) throws -> Bool {
         try read { database in
             try Bool.fetchOne(
                 database,
@@ -21,7 +21,7 @@ extension Store {
     }
 
     /// The path of a run's finished video, by its row id.
-    public func path(ofVideo id: Int64, run: Int64) throws -> String? {
+    package func path(ofVideo id: Int64, run: Int64) throws -> String? {
         try read { database in
             try String.fetchOne(
                 database,
@@ -33,7 +33,7 @@ extension Store {
     }
 
     /// Current status of a video, the reason if it failed, and its file if it is finished.
-    public func outcome(video: Int64) throws -> (status: RunUnit.Status, cause: Reason?, file: VideoFile?) {
+    package func outcome(video: Int64) throws -> (status: RunUnit.Status, cause: Reason?, file: VideoFile?) {
         let found = try fetch("SELECT * FROM video WHERE id = ?", arguments: [video]) { row in
             (
                 RunUnit.Status(rawValue: row["status"]) ?? .planned,
@@ -46,10 +46,10 @@ extension Store {
     }
 
     /// A finished video file with this SHA-256, from any run.
-    public func file(sha256: String) throws -> VideoFile? { try files(sha256: [sha256])[sha256] }
+    package func file(sha256: String) throws -> VideoFile? { try files(sha256: [sha256])[sha256] }
 
     /// The same for several, by SHA-256, in one look at the store.
-    public func files(sha256 contents: some Sequence<String>) throws -> [String: VideoFile] {
+    package func files(sha256 contents: some Sequence<String>) throws -> [String: VideoFile] {
         try read { database in
             let statement = try database.cachedStatement(
                 sql: "SELECT * FROM video WHERE sha256 = ? ORDER BY id LIMIT 1")
@@ -62,27 +62,27 @@ extension Store {
     /// Claims a video for this process, unless another running process has it.
     ///
     /// - Precondition: the store is open for writing.
-    public func claim(video: Int64) -> Claim {
+    package func claim(video: Int64) -> Claim {
         guard let claims else { preconditionFailure("a store that is only read has no claims") }
         return claims.claim(video) ? .granted : .held(by: claims.holder(of: video))
     }
 
     /// Releases the claim on a video without storing a result.
-    public func release(video: Int64) { claims?.release(video) }
+    package func release(video: Int64) { claims?.release(video) }
 
     /// Runs `body`, which decodes a file, and records the file for as long as it runs. If the process crashes, the next
     /// one can tell which file caused it.
     ///
     /// - Parameter content: SHA-256 of the file.
     /// - Parameter code: version of the program.
-    public func noting<Result>(content: String, code: String, _ body: () throws -> Result) rethrows -> Result
+    package func noting<Result>(content: String, code: String, _ body: () throws -> Result) rethrows -> Result
     {
         guard let claims else { return try body() }
         return try claims.noting(content, code: code, body)
     }
 
     /// Records the finished file of a video. Scores belong to its contents: another file has none yet.
-    public func finish(video: Int64, file: VideoFile, timings: [Timing], origin: Origin = Origin()) throws {
+    package func finish(video: Int64, file: VideoFile, timings: [Timing], origin: Origin = Origin()) throws {
         try write { database in
             var answer = video
             let known = try String.fetchOne(
@@ -104,7 +104,7 @@ extension Store {
     }
 
     /// Records why a video could not be generated or read. The next run tries again.
-    public func fail(video: Int64, cause: Reason, origin: Origin = Origin()) throws {
+    package func fail(video: Int64, cause: Reason, origin: Origin = Origin()) throws {
         try write { database in
             let answer = try Self.renew(video, for: origin.run, in: database)
             try database.execute(

@@ -20,7 +20,7 @@ public final class Store: Sendable {
     }
 
     /// Path of the file.
-    public let path: String
+    package let path: String
     let folder: String
     /// Other folders that the store was used in before it was moved or copied.
     private let formerFolders: [String]
@@ -175,7 +175,7 @@ public final class Store: Sendable {
     }
 
     /// Closes the file and releases all claims.
-    public func close() throws {
+    package func close() throws {
         defer { claims?.leave() }
         try StoreError.translating(path, busySeconds) { try database.close() }
     }
@@ -227,25 +227,25 @@ extension Store {
     }
 
     /// The copy of a store that an earlier version left; nil where there is none, or none any more.
-    public var copyBeforeUpgrade: String? {
+    package var copyBeforeUpgrade: String? {
         let copy = Self.copyBeforeUpgrade(of: path)
         return FileManager.default.fileExists(atPath: copy) ? copy : nil
     }
 
     /// Tells people that this version has upgraded the store; nil where it has not, or has finished a run since.
-    public var upgradeNote: String? {
+    package var upgradeNote: String? {
         copyBeforeUpgrade.map {
             "note: \(path) was upgraded from an earlier version; the old file is kept as \($0) until a run has finished"
         }
     }
 
     /// Deletes that copy: this version has finished a run with the store.
-    public func discardCopyBeforeUpgrade() {
+    package func discardCopyBeforeUpgrade() {
         if let copyBeforeUpgrade { try? FileManager.default.removeItem(atPath: copyBeforeUpgrade) }
     }
 
     /// Returns the paths of the stores in a results folder and in the folders in it.
-    public static func paths(in folder: String) -> [String] {
+    package static func paths(in folder: String) -> [String] {
         let names = FolderAlias.otherNames(in: folder)
         return (["store.sqlite"] + names.map { "\($0)/store.sqlite" }).map { "\(folder)/\($0)" }
             .filter { FileManager.default.fileExists(atPath: $0) }
@@ -253,7 +253,7 @@ extension Store {
 
     /// Returns the absolute path of a video recorded in this store. A file that has moved together with the store is found at its
     /// new place.
-    public func absolute(_ path: String) -> String {
+    package func absolute(_ path: String) -> String {
         guard path.hasPrefix("/") else { return folder + "/" + path }
         guard !formerFolders.isEmpty, !FileManager.default.fileExists(atPath: path) else { return path }
         return moved(path) ?? path
@@ -270,7 +270,7 @@ extension Store {
     }
 
     /// Returns `path` as the store records it: relative if it is inside the store's folder, otherwise absolute.
-    public func recorded(_ path: String) -> String {
+    package func recorded(_ path: String) -> String {
         // A stamp finds the full path of most files without a `URL`, which takes far longer.
         let full = FileStamp.current(path).path
         return full.hasPrefix(folder + "/") ? String(full.dropFirst(folder.count + 1)) : full

@@ -1,7 +1,7 @@
 internal import GRDB
 
 /// Why a store cannot be used. Every text names the file, what was expected, what was found and what to do.
-public enum StoreError: Error, Sendable, Equatable {
+package enum StoreError: Error, Sendable, Equatable {
     case absent(path: String)
     /// The file is not an SQLite database, or belongs to another program.
     case notAStore(path: String, found: String)
@@ -24,7 +24,7 @@ public enum StoreError: Error, Sendable, Equatable {
 }
 
 extension StoreError: CustomStringConvertible {
-    public var description: String {
+    package var description: String {
         switch self {
         case .absent(let path):
             "\(path): no such database. `i2vbench runs` lists results; folders of videos are compared with `i2vbench score A B`."

@@ -6,18 +6,18 @@ import Tensor
 ///
 /// Opening a file reads names, types and shapes, and checks that every tensor lies inside the file. Elements are read
 /// on demand. Code in the file is never executed.
-public final class Checkpoint: Sendable {
+package final class Checkpoint: Sendable {
     /// The file that was opened; for a folder, the one found inside.
-    public let path: String
-    public let container: CheckpointContainer
+    package let path: String
+    package let container: CheckpointContainer
     /// Wrapper keys and prefixes removed from tensor names, outermost first: `state_dict`, `model`, `module.`.
-    public let wrapper: [String]
+    package let wrapper: [String]
     /// Every tensor, in file order.
-    public let tensors: [TensorDescription]
+    package let tensors: [TensorDescription]
     /// Values that are not tensors, with the keys that lead to them.
-    public let values: [(path: [String], value: PlainValue)]
+    package let values: [(path: [String], value: PlainValue)]
     /// Text metadata of a safetensors header; the configuration of adapters in an archive that has them.
-    public let metadata: [String: String]
+    package let metadata: [String: String]
 
     private let stored: [StoredTensor]
     private let positions: [String: Int]
@@ -30,13 +30,13 @@ public final class Checkpoint: Sendable {
     /// Cost: independent of the size of the tensors, except for checkpoints inside a zip archive.
     /// - Parameter folders: where to look for other files that the checkpoint needs, after its own folder.
     /// - Throws: `CheckpointError` naming the file, what was expected and what was found.
-    public static func open(_ path: String, folders: [URL] = []) throws -> Checkpoint {
+    package static func open(_ path: String, folders: [URL] = []) throws -> Checkpoint {
         let file = try resolve(path)
         return try Checkpoint(path: file, contents: ContainerSniffer.read(MappedFile(file), folders: folders))
     }
 
     /// Names of the weight file in a component folder, in order of preference.
-    public static let componentFileNames = [
+    package static let componentFileNames = [
         "diffusion_pytorch_model.safetensors", "model.safetensors",
         "diffusion_pytorch_model.safetensors.index.json", "model.safetensors.index.json",
         "diffusion_pytorch_model.bin", "pytorch_model.bin", "diffusion_pytorch_model.bin.index.json",
@@ -94,43 +94,43 @@ public final class Checkpoint: Sendable {
     }
 
     /// The tensors of the state dict, without optimizer states and the like.
-    public var weights: [TensorDescription] { tensors.filter(\.isWeight) }
+    package var weights: [TensorDescription] { tensors.filter(\.isWeight) }
 
-    public var fileByteCount: Int { files.reduce(0) { $0 + $1.count } }
+    package var fileByteCount: Int { files.reduce(0) { $0 + $1.count } }
 
     /// The description of a tensor; nil if no tensor has this name.
-    public func description(of name: String) -> TensorDescription? { positions[name].map { tensors[$0] } }
+    package func description(of name: String) -> TensorDescription? { positions[name].map { tensors[$0] } }
 
     /// Calls `body` with the elements of a tensor, row-major and little-endian, in their stored type.
     ///
     /// Contiguous tensors in uncompressed containers are not copied.
-    public func withBytes<Result>(of name: String, _ body: (UnsafeRawBufferPointer) throws -> Result) throws
+    package func withBytes<Result>(of name: String, _ body: (UnsafeRawBufferPointer) throws -> Result) throws
         -> Result
     {
         try tensor(named: name).withContiguousBytes(body)
     }
 
     /// Every tensor of the state dict in its stored type, all in memory.
-    public func rawTensors() throws -> [String: RawTensor] {
+    package func rawTensors() throws -> [String: RawTensor] {
         try weights.reduce(into: [:]) { $0[$1.name] = try raw($1.name) }
     }
 
     /// A tensor in its stored type.
-    public func raw(_ name: String) throws -> RawTensor {
+    package func raw(_ name: String) throws -> RawTensor {
         let tensor = try tensor(named: name)
         return try RawTensor(
             type: tensor.type, shape: tensor.shape, bytes: tensor.withContiguousBytes { Array($0) })
     }
 
     /// A tensor converted to Float32. Doubles and large integers are rounded, other values stay exact.
-    public func tensor(_ name: String) throws -> Tensor {
+    package func tensor(_ name: String) throws -> Tensor {
         try tensor(named: name).floats(file: path, name: name)
     }
 
     /// The elements of an integer tensor.
     ///
     /// - Throws: `CheckpointError.unsupportedType` for other types and for values beyond `Int64.max`.
-    public func integers(_ name: String) throws -> [Int64] {
+    package func integers(_ name: String) throws -> [Int64] {
         let tensor = try tensor(named: name)
         let values = try tensor.withContiguousBytes { ElementConversion.integers($0, tensor.type) }
         guard let values else {
@@ -143,7 +143,7 @@ public final class Checkpoint: Sendable {
     /// Reads every tensor once and compares it with the container's checksum, if there is one.
     ///
     /// Cost: one pass over the file; memory use does not grow.
-    public func verify() throws {
+    package func verify() throws {
         for tensor in stored {
             try tensor.region.withBytes { _ in }
             tensor.region.release()
@@ -162,7 +162,7 @@ public final class Checkpoint: Sendable {
     }
 }
 
-public enum CheckpointContainer: String, Sendable, Codable, CaseIterable {
+package enum CheckpointContainer: String, Sendable, Codable, CaseIterable {
     case safetensors
     /// Several files and a `*.index.json` that maps tensors to files.
     case sharded
@@ -180,23 +180,23 @@ public enum CheckpointContainer: String, Sendable, Codable, CaseIterable {
 }
 
 /// Name, type and shape of a stored tensor.
-public struct TensorDescription: Sendable, Hashable {
+package struct TensorDescription: Sendable, Hashable {
     /// State-dict name, without wrapper keys and the `module.` prefix.
-    public let name: String
+    package let name: String
     /// Path inside the file: keys joined by slashes, or the dotted attribute path in TorchScript.
-    public let path: String
-    public let type: ElementType
-    public let shape: [Int]
+    package let path: String
+    package let type: ElementType
+    package let shape: [Int]
     /// Whether the tensor belongs to the state dict. Optimizer states do not.
-    public let isWeight: Bool
+    package let isWeight: Bool
 
-    public var count: Int { shape.reduce(1, *) }
+    package var count: Int { shape.reduce(1, *) }
 
-    public var byteCount: Int { count * type.byteCount }
+    package var byteCount: Int { count * type.byteCount }
 }
 
 /// A value in a checkpoint that is not a tensor, such as an epoch or a learning rate.
-public enum PlainValue: Sendable, Hashable {
+package enum PlainValue: Sendable, Hashable {
     case none
     case boolean(Bool)
     case integer(Int64)
@@ -212,32 +212,32 @@ public enum PlainValue: Sendable, Hashable {
 }
 
 /// A tensor in its stored type, fully read.
-public struct RawTensor: Sendable, Hashable {
-    public let type: ElementType
-    public let shape: [Int]
+package struct RawTensor: Sendable, Hashable {
+    package let type: ElementType
+    package let shape: [Int]
     /// Little-endian elements, row-major.
-    public let bytes: [UInt8]
+    package let bytes: [UInt8]
 
     /// - Precondition: `bytes` holds exactly the elements of `shape`.
-    public init(type: ElementType, shape: [Int], bytes: [UInt8]) {
+    package init(type: ElementType, shape: [Int], bytes: [UInt8]) {
         precondition(bytes.count == shape.reduce(1, *) * type.byteCount, "\(bytes.count) bytes for \(shape)")
         (self.type, self.shape, self.bytes) = (type, shape, bytes)
     }
 
-    public init(_ tensor: Tensor) {
+    package init(_ tensor: Tensor) {
         self.init(
             type: .float32, shape: tensor.shape,
             bytes: tensor.withElements { Array(UnsafeRawBufferPointer($0)) })
     }
 
-    public init(_ integers: [Int64], shape: [Int]) {
+    package init(_ integers: [Int64], shape: [Int]) {
         self.init(type: .int64, shape: shape, bytes: integers.withUnsafeBytes { Array($0) })
     }
 
-    public var count: Int { shape.reduce(1, *) }
+    package var count: Int { shape.reduce(1, *) }
 
     /// The elements as Float32, or nil for complex types.
-    public var floats: Tensor? {
+    package var floats: Tensor? {
         guard !type.isComplex else { return nil }
         let result = Tensor(shape)
         bytes.withUnsafeBytes { ElementConversion.widen($0, type, into: result.pointer) }
@@ -245,10 +245,10 @@ public struct RawTensor: Sendable, Hashable {
     }
 
     /// The elements as Double, or nil for complex types.
-    public var doubles: [Double]? { bytes.withUnsafeBytes { ElementConversion.doubles($0, type) } }
+    package var doubles: [Double]? { bytes.withUnsafeBytes { ElementConversion.doubles($0, type) } }
 
     /// The elements of an integer tensor, or nil for other types and for values beyond `Int64.max`.
-    public var integers: [Int64]? { bytes.withUnsafeBytes { ElementConversion.integers($0, type) } }
+    package var integers: [Int64]? { bytes.withUnsafeBytes { ElementConversion.integers($0, type) } }
 }
 
 /// The state-dict names of the tensors in a file: what networks ask for.

@@ -3,7 +3,7 @@ import Foundation
 import Records
 import Tensor
 
-public enum CheckpointError: UserFacingError, Sendable, Equatable {
+package enum CheckpointError: UserFacingError, Sendable, Equatable {
     case mismatch(network: String, source: String, missing: [String], misshapen: [String], unknown: [String])
     /// A file or folder of the user's holds other weights than the network's; `found` names them.
     case otherWeights(network: String, path: String, found: String)
@@ -20,7 +20,7 @@ public enum CheckpointError: UserFacingError, Sendable, Equatable {
     case unpublished(network: String)
     case unknownNetwork(id: String, known: [String])
 
-    public var endsRun: Bool { true }
+    package var endsRun: Bool { true }
 
     /// Weights that are not there, so that a run can go on without the network: what is the matter, and what to do. nil for other
     /// errors.
@@ -48,7 +48,7 @@ public enum CheckpointError: UserFacingError, Sendable, Equatable {
 }
 
 extension CheckpointError {
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .mismatch, .unreadable, .malformed, .refused, .missingTensor, .unsupportedType: 65
         case .unavailable, .otherWeights, .unpublished, .absent: 69
@@ -57,7 +57,7 @@ extension CheckpointError {
         }
     }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .mismatch(let network, let source, let missing, let misshapen, let unknown):
             let parts = [

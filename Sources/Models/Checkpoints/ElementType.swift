@@ -3,7 +3,7 @@ import Tensor
 /// The element types of stored tensors.
 ///
 /// Raw values are PyTorch's names of the types.
-public enum ElementType: String, Sendable, Codable, Hashable, CaseIterable {
+package enum ElementType: String, Sendable, Codable, Hashable, CaseIterable {
     case float32, float16, bfloat16, float64
     case int8, int16, int32, int64
     case uint8, uint16, uint32, uint64

@@ -138,7 +138,7 @@ package struct StructuralBinding: Sendable {
 
 extension CheckpointWeights {
     /// Names and shapes of the floating-point tensors in file order.
-    public var outline: [(name: String, shape: [Int])] {
+    package var outline: [(name: String, shape: [Int])] {
         checkpoint.weights.filter { !$0.type.isInteger && !$0.type.isComplex }.map { ($0.name, $0.shape) }
     }
 }

@@ -4,7 +4,7 @@ import Hashing
 import Tensor
 
 /// A source of tensors by state-dict name.
-public protocol WeightSource: Sendable {
+package protocol WeightSource: Sendable {
     /// Origin, name and hash of the weights.
     var identity: WeightIdentity { get }
     /// Names of all floating-point and integer tensors; nil if any name can be requested.
@@ -34,7 +34,7 @@ extension WeightSource {
 ///
 /// A missing or misshapen tensor does not stop the construction. Zeros replace it, and `loadWeights` throws one error
 /// that lists all problems.
-public struct WeightScope: Sendable {
+package struct WeightScope: Sendable {
     let ledger: WeightLedger
     let prefix: String
 

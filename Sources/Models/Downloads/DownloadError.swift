@@ -22,7 +22,7 @@ public enum DownloadError: UserFacingError, Sendable, Equatable {
         /// Whether the server had answered and then failed, so that a later command can probably resume.
         package var isOutage = false
 
-        public init(source: String, reason: String, isUnreachable: Bool = false) {
+        package init(source: String, reason: String, isUnreachable: Bool = false) {
             (self.source, self.reason, self.isUnreachable) = (source, reason, isUnreachable)
         }
     }

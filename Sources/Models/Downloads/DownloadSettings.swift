@@ -2,26 +2,26 @@ import Checkpoints
 import Foundation
 
 /// Download servers, limits and retries.
-public struct DownloadSettings: Sendable {
+package struct DownloadSettings: Sendable {
     /// Address of the Hugging Face Hub, without a trailing slash.
-    public var endpoint: String
+    package var endpoint: String
     /// Access token for the hub. It is sent to no other server.
-    public var token: String?
+    package var token: String?
     /// Name of the environment variable that disables downloads, if one does.
-    public var offlineVariable: String?
+    package var offlineVariable: String?
     /// Addresses of folders with the layout of the cache, as `i2vbench weights export` creates them. They are tried
     /// first.
-    public var mirrors: [String]
-    public var retry = RetryPolicy()
+    package var mirrors: [String]
+    package var retry = RetryPolicy()
     /// Seconds without data after which a connection counts as lost.
-    public var stallSeconds: Int
+    package var stallSeconds: Int
     /// File of trusted certificates that replaces the system's.
-    public var certificates: String?
+    package var certificates: String?
     /// Returns the free disk space at a path, in bytes.
-    public var availableBytes: @Sendable (String) -> Int? = { FileSystem.availableBytes($0) }
+    package var availableBytes: @Sendable (String) -> Int? = { FileSystem.availableBytes($0) }
 
     /// The variable that forbids downloads, if one is on.
-    public static func offlineVariable(in environment: [String: String]) -> String? {
+    package static func offlineVariable(in environment: [String: String]) -> String? {
         // As in Python, the first one that is set decides.
         let decisive = ["HF_HUB_OFFLINE", "TRANSFORMERS_OFFLINE"].first { environment[$0]?.isEmpty == false }
         return decisive.flatMap { isOn(environment[$0]) ? $0 : nil }
@@ -38,7 +38,7 @@ public struct DownloadSettings: Sendable {
     ///   `REQUESTS_CA_BUNDLE`). `I2VBENCH_MIRROR` lists mirrors, separated by spaces. libcurl reads the proxy variables
     ///   `https_proxy` and `no_proxy`.
     /// - Throws: `DownloadError.setting` naming the invalid variable.
-    public init(environment: [String: String], hub: HubCache) throws {
+    package init(environment: [String: String], hub: HubCache) throws {
         func value(_ name: String) -> String? {
             environment[name].flatMap { $0.isEmpty ? nil : $0 }
         }
@@ -80,12 +80,12 @@ public struct DownloadSettings: Sendable {
         return found == places[0] ? nil : found
     }
 
-    public static var libraryVersion: String { HTTPTransport.version }
+    package static var libraryVersion: String { HTTPTransport.version }
 
     /// Checks an http or https address and removes trailing slashes.
     ///
     /// - Parameter name: name of the setting for the error message.
-    public static func folderAddress(_ text: String, name: String) throws -> String {
+    package static func folderAddress(_ text: String, name: String) throws -> String {
         let trimmed = String(text.reversed().drop { $0 == "/" }.reversed())
         guard (try? WebAddress(trimmed)) != nil else {
             throw DownloadError.setting(name: name, value: text, expected: "an http or https address")
@@ -116,16 +116,16 @@ public struct DownloadSettings: Sendable {
 }
 
 /// How often and after what delay a failed download is retried.
-public struct RetryPolicy: Sendable {
+package struct RetryPolicy: Sendable {
     /// Maximum number of consecutive attempts that receive no data.
-    public var limit = 5
+    package var limit = 5
     /// Delay in seconds after a lost connection. It doubles with every attempt that receives no data.
-    public var firstDelay = 1.0
-    public var longestDelay = 60.0
+    package var firstDelay = 1.0
+    package var longestDelay = 60.0
     /// Upper limit of a delay that a server asks for; the hub counts requests over five minutes.
-    public var longestAskedDelay = 330.0
+    package var longestAskedDelay = 330.0
 
-    public init() {}
+    package init() {}
 
     func delay(fruitless: Int, asked: Double?) -> Double {
         asked.map { min(longestAskedDelay, $0) }

@@ -3,7 +3,7 @@ import Foundation
 import Synchronization
 
 /// Remembers which servers answer, so that a command waits for a silent one only once.
-public final class ServerWatch: Sendable {
+package final class ServerWatch: Sendable {
     private enum State {
         /// It has sent an answer, so a failure is probably an outage that passes.
         case answers
@@ -14,7 +14,7 @@ public final class ServerWatch: Sendable {
 
     private let states = Mutex<[String: State]>([:])
 
-    public init() {}
+    package init() {}
 
     /// Why a server is left alone; nil for one that answers or was not asked yet.
     func silence(of address: WebAddress) -> TransferFailure? {
@@ -94,7 +94,7 @@ extension WeightFetcher {
     /// Finds out which servers answer before files are asked of them, so that dead ones cost seconds in all.
     ///
     /// - Parameter onWait: told which servers are waited for, if it takes more than a second.
-    public func survey(
+    package func survey(
         _ files: [OfficialFile], seconds: Int = 8, onWait: ([String]) -> Void
     ) throws {
         let addresses = files.flatMap(sources).compactMap { try? WebAddress(address($0.origin)) }

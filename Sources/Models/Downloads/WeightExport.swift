@@ -7,13 +7,13 @@ import Hashing
 ///
 /// The bundle contains a manifest, a list for `sha256sum --check`, and every file under its path in the cache. A folder
 /// also works as `--weights FOLDER`, and on any web server as `--mirror ADDRESS`.
-public struct WeightExport {
+package struct WeightExport {
     let locator: WeightLocator
     let isCancelled: () -> Bool
     let report: (_ id: String) -> Void
 
     /// - Parameter report: called with the id of each file before it is copied.
-    public init(
+    package init(
         locator: WeightLocator, isCancelled: @escaping () -> Bool = { false },
         report: @escaping (_ id: String) -> Void = { _ in }
     ) {
@@ -24,7 +24,7 @@ public struct WeightExport {
     ///
     /// - Throws: `DownloadError.absent` naming every missing file, `.bundle` for a file that differs from the published
     ///   one, `.unreadable`, `.unwritable`, `.noSpace`.
-    public func write(_ files: [OfficialFile], to path: String) throws -> Int {
+    package func write(_ files: [OfficialFile], to path: String) throws -> Int {
         let missing = files.filter { locator.officialFile(for: $0) == nil }
         guard missing.isEmpty else { throw DownloadError.absent(ids: missing.map(\.id)) }
         let entries = try files.map { file in

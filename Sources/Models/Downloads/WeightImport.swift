@@ -4,7 +4,7 @@ import Foundation
 import Hashing
 
 /// Imports weights from an exported archive or folder.
-public struct WeightImport {
+package struct WeightImport {
     let locator: WeightLocator
     let registry: [OfficialFile]
     let isCancelled: () -> Bool
@@ -13,7 +13,7 @@ public struct WeightImport {
     /// - Parameters:
     ///   - registry: the files that may be imported.
     ///   - report: called with the id of each file before it is copied.
-    public init(
+    package init(
         locator: WeightLocator, registry: [OfficialFile] = OfficialFile.all,
         isCancelled: @escaping () -> Bool = { false }, report: @escaping (_ id: String) -> Void = { _ in }
     ) {
@@ -24,7 +24,7 @@ public struct WeightImport {
     /// Imports every file of the bundle. Identical files that are already present are kept.
     ///
     /// A file gets its final name only when its hash matches the manifest and the registry.
-    public func read(_ path: String) throws -> [FetchedFile] {
+    package func read(_ path: String) throws -> [FetchedFile] {
         let reader = try BundleReader(path)
         let entries = try reader.manifest().files
         let known = Dictionary(uniqueKeysWithValues: registry.map { ($0.id, $0) })

@@ -4,11 +4,11 @@ import Records
 import Tensor
 
 /// What a generator can do, and what is known of its videos before they are made.
-public struct GeneratorAbilities: Sendable {
+package struct GeneratorAbilities: Sendable {
     /// Display name with its settings; nil for the id.
     package var title: String?
     /// The estimated cost of one video; nil if unknown.
-    public var cost: GenerationCost?
+    package var cost: GenerationCost?
     /// The form of its videos, where they cost nothing that could be estimated; nil if unknown.
     package var format: VideoFormat?
     /// Hands on frames as soon as they are final; nil for a generator that cannot.
@@ -49,7 +49,7 @@ public struct GeneratorAbilities: Sendable {
         package var make: @Sendable (Setting) throws -> any VideoGenerator
     }
 
-    public init(cost: GenerationCost? = nil) { self.cost = cost }
+    package init(cost: GenerationCost? = nil) { self.cost = cost }
 }
 
 extension GeneratorAbilities {
@@ -89,7 +89,7 @@ extension GeneratorAbilities {
 }
 
 /// The estimated cost of one video.
-public struct GenerationCost: Sendable, Hashable {
+package struct GenerationCost: Sendable, Hashable {
     /// Floating-point operations of one denoiser forward pass for one video, as the reference executes it. Counts all
     /// matrix products, with two operations per multiply-add.
     package var flopsPerForward: Double
@@ -152,7 +152,7 @@ extension GenerationCost {
 }
 
 /// A generator that is faster when it generates several videos at once.
-public protocol BatchGenerator: VideoGenerator {
+package protocol BatchGenerator: VideoGenerator {
     /// Generates the videos of all requests, with the same bytes as one by one. Seconds of a stage are divided among
     /// the videos.
     /// - Parameter progress: as in `generate(_:progress:)`, for all videos together.
@@ -162,7 +162,7 @@ public protocol BatchGenerator: VideoGenerator {
 
 extension BatchGenerator {
     /// One request that fails would stop the others; then each video is made, and may fail, by itself.
-    public func generate(
+    package func generate(
         _ requests: [GenerationRequest], in context: GenerationContext,
         finished: (Int, Result<GeneratedVideo, any Error>) throws -> Void
     ) throws {
@@ -193,7 +193,7 @@ public enum BatchSize: Sendable, Hashable {
     case copies(Int)
 
     /// - Parameter text: `auto` or a number from 1. The result is nil for anything else.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         if text == "auto" {
             self = .automatic
         } else if let count = Int(text), (1...1024).contains(count) {
@@ -206,7 +206,7 @@ public enum BatchSize: Sendable, Hashable {
 
 /// A generator that outputs frames as soon as they are final. Long videos need little memory, and an interrupted
 /// video can be resumed.
-public protocol StreamingGenerator: VideoGenerator {
+package protocol StreamingGenerator: VideoGenerator {
     /// Generates one video and passes on its frames.
     ///
     /// - Parameters:
@@ -234,7 +234,7 @@ public protocol StreamingGenerator: VideoGenerator {
 }
 
 extension StreamingGenerator {
-    public func generate(_ request: GenerationRequest, progress: (Int, Int) throws -> Void) throws
+    package func generate(_ request: GenerationRequest, progress: (Int, Int) throws -> Void) throws
         -> GeneratedVideo
     {
         var frames: [RGBImage] = []

@@ -2,21 +2,21 @@ import Checkpoints
 import Records
 
 /// All generators, by name.
-public enum GeneratorRegistry {
+package enum GeneratorRegistry {
     /// All generators, one per line.
-    public static let all: [any BundledGenerator.Type] = [
+    package static let all: [any BundledGenerator.Type] = [
         ConsistI2VGenerator.self,
         LookBackGenerator.self,
         StillGenerator.self,
     ]
 
     /// Ids of all generators, sorted.
-    public static var ids: [String] { all.map { $0.id }.sorted() }
+    package static var ids: [String] { all.map { $0.id }.sorted() }
 
     /// The type of the generator `id`.
     ///
     /// - Throws: `GeneratorError.unknownGenerator`.
-    public static func generator(_ id: String) throws -> any BundledGenerator.Type {
+    package static func generator(_ id: String) throws -> any BundledGenerator.Type {
         guard let found = all.first(where: { $0.id == id }) else {
             throw GeneratorError.unknownGenerator(id: id, known: ids)
         }
@@ -26,7 +26,7 @@ public enum GeneratorRegistry {
     /// Builds the generator `id`. Weights are opened now, but read only for the first video.
     /// - Throws: `GeneratorError` for an unknown id, unknown options or settings out of range, `CheckpointError` for
     ///   missing weights.
-    public static func make(_ id: String, _ setup: GeneratorSetup) throws -> any BundledGenerator {
+    package static func make(_ id: String, _ setup: GeneratorSetup) throws -> any BundledGenerator {
         let generator = try generator(id)
         try generator.check(setup.options)
         return try GeneratedFirstFrame.isRequested(by: setup.options)
@@ -61,12 +61,12 @@ public enum GeneratorRegistry {
 
     /// Checks options for a generator: unknown names, values of the wrong type and contradictions.
     /// - Throws: `GeneratorError`.
-    public static func check(_ options: GeneratorOptionValues, for id: String) throws {
+    package static func check(_ options: GeneratorOptionValues, for id: String) throws {
         try generator(id).check(options)
     }
 
     /// All options of all generators, each with the ids of the generators that have it. Choices are merged.
-    public static var options: [(option: GeneratorOption, generators: [String])] {
+    package static var options: [(option: GeneratorOption, generators: [String])] {
         let declared = all.flatMap { generator in generator.options.map { ($0, generator.id) } }
         return declared.reduce(into: []) { found, next in
             if let index = found.firstIndex(where: { $0.option.name == next.0.name }) {
@@ -87,19 +87,19 @@ package struct NeededModel: Sendable, Hashable {
 }
 
 /// The description of a generator for listings and tables.
-public struct GeneratorDescriptor: Sendable, Hashable {
+package struct GeneratorDescriptor: Sendable, Hashable {
     /// Id on the command line and in the store, such as `consisti2v`.
-    public let id: String
+    package let id: String
     /// Display name in tables.
-    public let title: String
+    package let title: String
     /// One line for listings.
-    public let summary: String
+    package let summary: String
     /// The publication that describes the generator.
-    public let source: String
+    package let source: String
     /// Ids of its networks in `NetworkRegistry`.
-    public let networks: [String]
+    package let networks: [String]
     /// Whether a text prompt is required.
-    public private(set) var needsPrompt = true
+    package private(set) var needsPrompt = true
     /// The parts that an ablation can switch off.
     package private(set) var components: [ModelComponent] = []
     /// Whether it is no model, but shows what a metric gives for doing nothing.
@@ -110,7 +110,7 @@ public struct GeneratorDescriptor: Sendable, Hashable {
 ///
 /// The options of the command line, its help and completions, `list generators`, plans and error messages all follow
 /// from the declarations in the generator's settings.
-public protocol BundledGenerator: VideoGenerator {
+package protocol BundledGenerator: VideoGenerator {
     associatedtype Settings: GeneratorSettings
 
     static var descriptor: GeneratorDescriptor { get }
@@ -125,10 +125,10 @@ public protocol BundledGenerator: VideoGenerator {
 }
 
 extension BundledGenerator {
-    public static var id: String { descriptor.id }
+    package static var id: String { descriptor.id }
 
     /// All options of the generator.
-    public static var options: [GeneratorOption] {
+    package static var options: [GeneratorOption] {
         Settings.options.map(\.declaration) + (descriptor.isControl ? [] : GeneratedFirstFrame.options)
     }
 
@@ -137,9 +137,9 @@ extension BundledGenerator {
         try TextToVideoGenerator<Self>(setup)
     }
 
-    public var title: String { Self.descriptor.title }
+    package var title: String { Self.descriptor.title }
 
-    public var abilities: GeneratorAbilities { ownAbilities }
+    package var abilities: GeneratorAbilities { ownAbilities }
 
     /// What every generator of this package tells.
     var ownAbilities: GeneratorAbilities {
@@ -168,19 +168,19 @@ extension BundledGenerator {
 
 /// The input for building a generator: weights, size and options.
 public struct GeneratorSetup: Sendable {
-    public var weights: WeightChoice
+    package var weights: WeightChoice
     /// Finds published weights.
-    public var locator: WeightLocator
+    package var locator: WeightLocator
     /// Size of a model with synthetic weights; nil for the full size. Ignored for other weights.
-    public var size: GeneratorSize?
+    package var size: GeneratorSize?
     /// Size, length and frame rate that a suite prescribes, if any.
-    public var format: VideoFormat?
+    package var format: VideoFormat?
     /// Options that a suite prescribes for all generators. Unknown ones are ignored.
-    public var prescribed: GeneratorOptionValues
+    package var prescribed: GeneratorOptionValues
     /// Options of the user. They override everything else, and unknown ones are an error.
-    public var options: GeneratorOptionValues
+    package var options: GeneratorOptionValues
     /// How many guidance copies share a forward pass. Pixels do not depend on it.
-    public var batch: BatchSize
+    package var batch: BatchSize
     /// Whether the generator only resolves settings for the authors' code, which can run U-Nets that ours cannot.
     package var runsAuthorsCode = false
 
@@ -195,7 +195,7 @@ public struct GeneratorSetup: Sendable {
     }
 
     /// Maximum width of formats for demo-size models.
-    public static let demoWidth = 64
+    package static let demoWidth = 64
 
     /// Settings in this order, later over earlier: what fits the model, the suite's protocol and sampler, the user's.
     ///

@@ -1,5 +1,5 @@
 /// The settings that decide a generator's videos, apart from weights and request.
-public protocol GeneratorSettings: Encodable, Sendable, Hashable {
+package protocol GeneratorSettings: Encodable, Sendable, Hashable {
     init()
     var frames: Int { get set }
     var width: Int { get set }
@@ -14,12 +14,12 @@ public protocol GeneratorSettings: Encodable, Sendable, Hashable {
 }
 
 extension GeneratorSettings {
-    public static func validate(_ values: GeneratorOptionValues) throws {}
+    package static func validate(_ values: GeneratorOptionValues) throws {}
 
-    public var warnings: [String] { [] }
+    package var warnings: [String] { [] }
 
     /// Size, length and frame rate of the video.
-    public var format: VideoFormat {
+    package var format: VideoFormat {
         get {
             VideoFormat(frames: frames, width: width, height: height, framesPerSecond: framesPerSecond)
         }
@@ -39,7 +39,7 @@ extension GeneratorSettings {
     }
 
     /// Applies option values to these settings. Unknown names are ignored.
-    public mutating func apply(_ values: GeneratorOptionValues) {
+    package mutating func apply(_ values: GeneratorOptionValues) {
         for option in Self.options {
             if let value = values[option.declaration.name] { option.apply(&self, value) }
         }
@@ -53,7 +53,7 @@ public struct VideoFormat: Sendable, Hashable {
     public var height: Int
     public var framesPerSecond: Double
 
-    public init(frames: Int, width: Int, height: Int, framesPerSecond: Double) {
+    package init(frames: Int, width: Int, height: Int, framesPerSecond: Double) {
         (self.frames, self.width, self.height) = (frames, width, height)
         self.framesPerSecond = framesPerSecond
     }
@@ -103,7 +103,7 @@ func require(_ value: Double, in range: ClosedRange<Int>, _ name: String, _ advi
 }
 
 /// An option, and how it changes a generator's settings.
-public struct SettingOption<Settings: GeneratorSettings>: Sendable {
+package struct SettingOption<Settings: GeneratorSettings>: Sendable {
     package let declaration: GeneratorOption
     let apply: @Sendable (inout Settings, OptionValue) -> Void
 
@@ -151,9 +151,9 @@ public struct SettingOption<Settings: GeneratorSettings>: Sendable {
 }
 
 /// The declaration of a generator's option, used by the command line, help, listings and error messages.
-public struct GeneratorOption: Sendable, Hashable {
+package struct GeneratorOption: Sendable, Hashable {
     /// Type of an option's value.
-    public enum Kind: Sendable, Hashable {
+    package enum Kind: Sendable, Hashable {
         case integer, number, text
         case path
         case flag
@@ -161,14 +161,14 @@ public struct GeneratorOption: Sendable, Hashable {
     }
 
     /// Name on the command line, without dashes, such as `text-guidance`.
-    public let name: String
+    package let name: String
     /// A one-sentence description.
-    public let help: String
-    public let kind: Kind
+    package let help: String
+    package let kind: Kind
     /// The value used if the option is not given, as text; nil for flags and for options without a default.
-    public let defaultValue: String?
+    package let defaultValue: String?
 
-    public init(_ name: String, _ kind: Kind, help: String, defaultValue: String? = nil) {
+    package init(_ name: String, _ kind: Kind, help: String, defaultValue: String? = nil) {
         (self.name, self.kind, self.help, self.defaultValue) = (name, kind, help, defaultValue)
     }
 
@@ -205,7 +205,7 @@ public struct GeneratorOption: Sendable, Hashable {
 }
 
 extension GeneratorOption.Kind: CustomStringConvertible {
-    public var description: String {
+    package var description: String {
         switch self {
         case .integer: "a whole number"
         case .number: "a number"
@@ -222,12 +222,12 @@ public typealias GeneratorOptionValues = [String: OptionValue]
 
 extension GeneratorOptionValues {
     /// - Parameter values: nil for options that are not given.
-    public init(_ values: KeyValuePairs<String, OptionValue?>) {
+    package init(_ values: KeyValuePairs<String, OptionValue?>) {
         self.init(uniqueKeysWithValues: values.compactMap { name, value in value.map { (name, $0) } })
     }
 
     /// Names of the options that were given, sorted.
-    public var names: [String] { keys.sorted() }
+    package var names: [String] { keys.sorted() }
 
     /// The values of those options that are in `known`.
     package func among(_ known: [GeneratorOption]) -> GeneratorOptionValues {

@@ -5,7 +5,7 @@ import Tensor
 
 /// All settings that decide a generated first frame, apart from weights, prompt and seed. Defaults are those of Stable
 /// Diffusion's pipeline.
-public struct TextToImageSettings: Sendable, Hashable {
+package struct TextToImageSettings: Sendable, Hashable {
     package var steps = 50
     package var guidance = 7.5
     /// Width in pixels; nil for the size that the model was trained for.
@@ -13,7 +13,7 @@ public struct TextToImageSettings: Sendable, Hashable {
     /// Height in pixels; nil for the size that the model was trained for.
     package var height: Int?
 
-    public init() {}
+    package init() {}
 }
 
 /// Stable Diffusion: generates a first frame from text.
@@ -22,15 +22,15 @@ public struct TextToImageSettings: Sendable, Hashable {
 /// `scheduler_config.json` names (DDIM or PNDM) with text guidance → VAE → bytes, rounded half to even.
 /// Source: arXiv 2112.10752; StableDiffusionPipeline (diffusers). ConsistI2V takes its first frames from 2.1-base
 /// (arXiv 2402.04324, appendix F).
-public struct TextToImageGenerator: Sendable {
-    public typealias Model = DiffusionModel<StableDiffusionUNet>
+package struct TextToImageGenerator: Sendable {
+    package typealias Model = DiffusionModel<StableDiffusionUNet>
 
-    public let model: Model
-    public let settings: TextToImageSettings
+    package let model: Model
+    package let settings: TextToImageSettings
 
     /// - Throws: `GeneratorError.setting` for the first setting that is out of range, or if the model's networks do not
     ///   fit together.
-    public init(model: Model, settings: TextToImageSettings = TextToImageSettings()) throws {
+    package init(model: Model, settings: TextToImageSettings = TextToImageSettings()) throws {
         (self.model, self.settings) = (model, settings)
         try Self.requireFit(model.configuration)
         _ = try model.schedule.timesteps(settings.steps)
@@ -45,7 +45,7 @@ public struct TextToImageGenerator: Sendable {
     }
 
     /// Number of denoiser predictions per image.
-    public var steps: Int {
+    package var steps: Int {
         settings.steps + (model.configuration.scheduler.isMultistep && settings.steps > 1 ? 1 : 0)
     }
 
@@ -73,15 +73,15 @@ public struct TextToImageGenerator: Sendable {
         }
     }
 
-    public var width: Int { settings.width ?? trainedSize }
-    public var height: Int { settings.height ?? trainedSize }
+    package var width: Int { settings.width ?? trainedSize }
+    package var height: Int { settings.height ?? trainedSize }
 
     private var trainedSize: Int {
         model.configuration.unet.sampleSize * model.configuration.autoencoder.reduction
     }
 
     /// Everything that decides the pixels, apart from the request.
-    public var identity: GeneratorIdentity {
+    package var identity: GeneratorIdentity {
         GeneratorIdentity(
             id: "stable_diffusion", version: 1,
             settings: model.summary.merging([
@@ -133,17 +133,17 @@ public struct TextToImageGenerator: Sendable {
 }
 
 extension StableDiffusionUNet: DiffusionUNet {
-    public static let modelTitle = "Stable Diffusion"
+    package static let modelTitle = "Stable Diffusion"
 
     /// Stable Diffusion 2.1-base with its own noise schedule, which differs from ConsistI2V's.
-    public static var fullConfiguration: DiffusionConfiguration<StableDiffusionUNetConfig> {
+    package static var fullConfiguration: DiffusionConfiguration<StableDiffusionUNetConfig> {
         DiffusionConfiguration(unet: StableDiffusionUNetConfig(), scheduler: .stableDiffusion)
     }
 
-    public static let demoFolder = "text_to_image"
+    package static let demoFolder = "text_to_image"
 
     /// The VAE and the text encoder are shared with the demo-size video model.
-    public static func demoFolder(of component: DiffusionComponent) -> String {
+    package static func demoFolder(of component: DiffusionComponent) -> String {
         component == .unet ? "text_to_image/unet" : "\(ConsistI2VUNet.demoFolder)/\(component.rawValue)"
     }
 }

@@ -4,30 +4,30 @@ import Tensor
 @_exported import Workers
 
 /// A request for one video: first frame, prompt and seed.
-public struct GenerationRequest: Sendable {
-    public var firstFrame: RGBImage
-    public var prompt: String
-    public var negativePrompt: String
-    public var seed: UInt64
+package struct GenerationRequest: Sendable {
+    package var firstFrame: RGBImage
+    package var prompt: String
+    package var negativePrompt: String
+    package var seed: UInt64
 
-    public init(firstFrame: RGBImage, prompt: String, negativePrompt: String = "", seed: UInt64) {
+    package init(firstFrame: RGBImage, prompt: String, negativePrompt: String = "", seed: UInt64) {
         (self.firstFrame, self.seed) = (firstFrame, seed)
         (self.prompt, self.negativePrompt) = (prompt, negativePrompt)
     }
 }
 
 /// A generated video and its cost.
-public struct GeneratedVideo: Sendable {
+package struct GeneratedVideo: Sendable {
     /// Empty if there is a file.
-    public var frames: [RGBImage]
+    package var frames: [RGBImage]
     /// The video as its model's own program has written it, to be kept as it is.
-    public var file: FinishedFile?
-    public var framesPerSecond: Double
+    package var file: FinishedFile?
+    package var framesPerSecond: Double
     /// Seconds of each stage (`encode`, `text`, `load`, `denoise`, `decode`).
-    public var seconds: [String: Double]
+    package var seconds: [String: Double]
     /// Floating-point operations of one U-Net forward pass. Counts all matrix products, with two operations per
     /// multiply-add.
-    public var flopsPerForward: Double
+    package var flopsPerForward: Double
     /// Seconds in all; videos that were made together share them.
     package var duration = 0.0
     package var assumptions: [Assumption] = []
@@ -40,7 +40,7 @@ public struct GeneratedVideo: Sendable {
         package var warning: String
     }
 
-    public init(
+    package init(
         frames: [RGBImage], framesPerSecond: Double, seconds: [String: Double] = [:],
         flopsPerForward: Double = 0
     ) {
@@ -50,16 +50,16 @@ public struct GeneratedVideo: Sendable {
 }
 
 /// A video file that needs no encoding.
-public struct FinishedFile: Sendable {
-    public var path: String
+package struct FinishedFile: Sendable {
+    package var path: String
     /// Number of frames.
-    public var frames: Int
-    public var width: Int
-    public var height: Int
+    package var frames: Int
+    package var width: Int
+    package var height: Int
 }
 
 /// Generates videos from a first frame and a prompt. The same request gives the same bytes, on any number of threads.
-public protocol VideoGenerator: Sendable {
+package protocol VideoGenerator: Sendable {
     /// Name, version, settings and weights of the generator.
     var identity: GeneratorIdentity { get }
     var abilities: GeneratorAbilities { get }
@@ -85,15 +85,15 @@ public protocol VideoGenerator: Sendable {
 }
 
 /// What a generator needs besides the requests.
-public struct GenerationContext {
+package struct GenerationContext {
     /// Folder for files on their way.
-    public var folder: String
+    package var folder: String
     /// File that takes the messages of programs.
-    public var log: String?
+    package var log: String?
     /// Called several times a second by generators that wait for programs; what it throws ends these.
-    public var check: () throws -> Void
+    package var check: () throws -> Void
     /// As in `generate(_:progress:)`, for all videos in hand.
-    public var progress: (Int, Int) throws -> Void
+    package var progress: (Int, Int) throws -> Void
     /// Called when videos have failed together, before each is tried by itself.
     package var batchFailed: ((any Error) -> Void)?
 
@@ -106,15 +106,15 @@ public struct GenerationContext {
 }
 
 /// Throws `GeneratorError.setting` for a first frame that a generator's settings cannot use.
-public typealias FirstFrameCheck = @Sendable (_ width: Int, _ height: Int) throws -> Void
+package typealias FirstFrameCheck = @Sendable (_ width: Int, _ height: Int) throws -> Void
 
 extension VideoGenerator {
-    public var abilities: GeneratorAbilities { GeneratorAbilities() }
-    public var firstFrameCheck: FirstFrameCheck? { nil }
-    public var videosAtOnce: Int { 1 }
-    public func rest() {}
+    package var abilities: GeneratorAbilities { GeneratorAbilities() }
+    package var firstFrameCheck: FirstFrameCheck? { nil }
+    package var videosAtOnce: Int { 1 }
+    package func rest() {}
 
-    public func generate(
+    package func generate(
         _ requests: [GenerationRequest], in context: GenerationContext,
         finished: (Int, Result<GeneratedVideo, any Error>) throws -> Void
     ) throws {
@@ -155,7 +155,7 @@ struct StageClock {
 }
 
 /// Why a video cannot be generated. Every text names the setting, file or id, what was expected and what was found.
-public enum GeneratorError: Error, Sendable, Equatable {
+package enum GeneratorError: Error, Sendable, Equatable {
     case setting(_ name: String, expected: String, found: String, advice: String)
     /// The noise schedule is not supported.
     case schedulerConfig(key: String, expected: String, found: String)
@@ -168,7 +168,7 @@ public enum GeneratorError: Error, Sendable, Equatable {
 }
 
 extension GeneratorError: UserFacingError {
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .setting, .unknownGenerator, .unknownOption, .contradiction: 64
         case .schedulerConfig, .modelFile: 65
@@ -176,7 +176,7 @@ extension GeneratorError: UserFacingError {
         }
     }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .setting(let name, let expected, let found, let advice):
             "\(name): expected \(expected), found \(found). \(advice)"

@@ -4,20 +4,20 @@ import Media
 import Tensor
 
 /// Configuration of C3D. Defaults are those of the network trained on Sports-1M and UCF-101.
-public struct C3DConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct C3DConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { C3D.name }
 
-    @ConfigKey("num_classes") public var classes = 101
+    @ConfigKey("num_classes") package var classes = 101
     /// Frames of a clip.
-    @ConfigKey("num_frames") public var frames = 16
+    @ConfigKey("num_frames") package var frames = 16
     /// Height and width of the frames.
-    @ConfigKey("image_size") public var imageSize = 112
+    @ConfigKey("image_size") package var imageSize = 112
     /// Channels of the five stages of convolutions.
-    @ConfigKey("stage_widths") public var stageWidths = [64, 128, 256, 512, 512]
+    @ConfigKey("stage_widths") package var stageWidths = [64, 128, 256, 512, 512]
     /// Width of the two hidden layers of the classifier.
-    @ConfigKey("hidden_width") public var hiddenWidth = 4096
+    @ConfigKey("hidden_width") package var hiddenWidth = 4096
 
-    public init() {}
+    package init() {}
 
     /// Extents of the last pool: four halvings in time, five in space, of which the last rounds up.
     var lastGrid: (frames: Int, side: Int) { (frames / 16, (imageSize / 16 + 1) / 2) }
@@ -36,22 +36,22 @@ public struct C3DConfig: Codable, Hashable, Sendable, NetworkConfig {
 /// The mean clip that is subtracted from C3D's inputs, cut to the network's input size.
 ///
 /// Shapes: `[T, H, W, 3]`, blue first, 0…255.
-public struct C3DMean: Sendable {
+package struct C3DMean: Sendable {
     /// Id of the published file that contains the mean.
-    public static let fileID = "c3d_mean"
+    package static let fileID = "c3d_mean"
     /// Name of the array in the file.
-    public static let tensorName = "mean"
+    package static let tensorName = "mean"
     /// Shape of the published array: channels, frames, height, width.
-    public static let publishedShape = [3, 16, 128, 171]
+    package static let publishedShape = [3, 16, 128, 171]
     /// First row and column of the window that TGANv2 cuts out. It is not centred horizontally.
-    public static let offset = 8
+    package static let offset = 8
 
     /// The mean, `[T, H, W, 3]`.
-    public let volume: Tensor
+    package let volume: Tensor
 
     /// - Parameter array: `[3, T, H, W]`. Larger arrays are cut to TGANv2's window.
     /// - Throws: `NetworkError.input` when it is smaller than the network's input.
-    public init(_ array: Tensor, config: C3DConfig = C3DConfig()) throws {
+    package init(_ array: Tensor, config: C3DConfig = C3DConfig()) throws {
         let (frames, side) = (config.frames, config.imageSize)
         let shape = array.shape
         guard shape.count == 4, shape[0] == 3, shape[1] == frames,
@@ -73,7 +73,7 @@ public struct C3DMean: Sendable {
     /// Reads the array `mean` of the published file, or the mean volume inside a TorchScript archive of the network.
     ///
     /// - Throws: `CheckpointError.mismatch` if there is no mean of the published shape.
-    public init(from source: any WeightSource, config: C3DConfig = C3DConfig()) throws {
+    package init(from source: any WeightSource, config: C3DConfig = C3DConfig()) throws {
         let weights =
             source.shape(of: Self.tensorName) == nil ? try C3D.renamed(source, config: config) : source
         let (cut, found) = (Self.cutShape(config), weights.shape(of: Self.tensorName))
@@ -102,18 +102,18 @@ public struct C3DMean: Sendable {
 /// Eight 3×3×3 convolutions with bias and ReLU, five max pools, three fully connected layers.
 /// Shapes: `[B, 16, 112, 112, 3]`, blue first, 0…256 minus the mean volume (`C3DMean`), to `fc8` `[B, 101]`.
 /// Source: Tran et al. 2015 (arXiv 1412.0767), the UCF-101 network of TGANv2.
-public struct C3D: Network {
-    public static let name = "c3d_ucf101"
+package struct C3D: Network {
+    package static let name = "c3d_ucf101"
 
     /// The output for a batch of clips.
-    public struct Output: Sendable {
+    package struct Output: Sendable {
         /// Activations of the hidden layers, `[B, 4096]`; `fc7` is the feature of TGANv2's Fréchet distance.
-        public let fc6, fc7: Tensor
+        package let fc6, fc7: Tensor
         /// Class scores before the softmax, `[B, 101]`.
-        public let fc8: Tensor
+        package let fc8: Tensor
     }
 
-    public let config: C3DConfig
+    package let config: C3DConfig
     private let stages: [[(name: String, convolution: Convolution3D)]]
     private let fc6, fc7, fc8: Linear
     private let graph = DeviceGraph()
@@ -122,7 +122,7 @@ public struct C3D: Network {
         ["conv1a"], ["conv2a"], ["conv3a", "conv3b"], ["conv4a", "conv4b"], ["conv5a", "conv5b"],
     ]
 
-    public init(_ config: C3DConfig, weights scope: WeightScope) throws {
+    package init(_ config: C3DConfig, weights scope: WeightScope) throws {
         try config.validate()
         self.config = config
         var input = 3
@@ -142,7 +142,7 @@ public struct C3D: Network {
     }
 
     /// TGANv2's archive holds Chainer's names (`conv1a/W`, `conv1a/b`); scripted archives are bound by structure.
-    public static func renamed(_ source: any WeightSource, config: C3DConfig) throws -> any WeightSource {
+    package static func renamed(_ source: any WeightSource, config: C3DConfig) throws -> any WeightSource {
         let layers = stageNames.joined() + ["fc6", "fc7", "fc8"]
         guard let names = source.names, names.contains("conv1a/W") else {
             return try boundByStructure(
@@ -158,7 +158,7 @@ public struct C3D: Network {
 
     /// - Parameter clips: prepared clips: resized, blue first, without the mean.
     /// - Throws: `NetworkError.input` for clips whose size does not match the configuration.
-    public func callAsFunction(_ clips: Tensor, trace: Trace? = nil) throws -> Output {
+    package func callAsFunction(_ clips: Tensor, trace: Trace? = nil) throws -> Output {
         let (frames, side) = (config.frames, config.imageSize)
         try Self.check(
             clips, "B, T, H, W, C", clips.shape.dropFirst() == [frames, side, side, 3],
@@ -196,7 +196,7 @@ public struct C3D: Network {
     /// Prepares videos `[B, T, H, W, 3]`, RGB in -1…1, as TGANv2 does.
     ///
     /// - Throws: `NetworkError.input` if the number of frames differs from the mean's.
-    public static func prepared(_ videos: Tensor, mean: C3DMean) throws -> Tensor {
+    package static func prepared(_ videos: Tensor, mean: C3DMean) throws -> Tensor {
         let (frames, side) = (mean.volume.shape[0], mean.volume.shape[1])
         try check(
             videos, "B, T, H, W, C", videos.rank == 5 && videos.shape[1] == frames && videos.width == 3,
@@ -208,7 +208,7 @@ public struct C3D: Network {
     }
 
     /// Softmax of class scores `[B, classes]`, in double precision.
-    public static func probabilities(_ scores: Tensor) -> Tensor {
+    package static func probabilities(_ scores: Tensor) -> Tensor {
         let result = Tensor(scores.shape)
         for row in 0..<scores.rows {
             let start = row * scores.width

@@ -2,27 +2,27 @@ import Checkpoints
 import Tensor
 
 /// Configuration of CLIP, in the names of the reference's constructor. Defaults are those of ViT-B/32.
-public struct CLIPConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct CLIPConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network = CLIP.name
 
     /// Width of the common embedding space of images and texts.
-    @ConfigKey("embed_dim") public var embeddingWidth = 512
-    @ConfigKey("image_resolution") public var imageResolution = 224
-    @ConfigKey("vision_layers") public var visionLayers = 12
+    @ConfigKey("embed_dim") package var embeddingWidth = 512
+    @ConfigKey("image_resolution") package var imageResolution = 224
+    @ConfigKey("vision_layers") package var visionLayers = 12
     /// Attention heads of the image tower have 64 channels each.
-    @ConfigKey("vision_width") public var visionWidth = 768
-    @ConfigKey("vision_patch_size") public var visionPatchSize = 32
+    @ConfigKey("vision_width") package var visionWidth = 768
+    @ConfigKey("vision_patch_size") package var visionPatchSize = 32
     /// Number of tokens per text.
-    @ConfigKey("context_length") public var contextLength = 77
-    @ConfigKey("vocab_size") public var vocabularySize = 49408
-    @ConfigKey("transformer_width") public var textWidth = 512
-    @ConfigKey("transformer_heads") public var textHeads = 8
-    @ConfigKey("transformer_layers") public var textLayers = 12
+    @ConfigKey("context_length") package var contextLength = 77
+    @ConfigKey("vocab_size") package var vocabularySize = 49408
+    @ConfigKey("transformer_width") package var textWidth = 512
+    @ConfigKey("transformer_heads") package var textHeads = 8
+    @ConfigKey("transformer_layers") package var textLayers = 12
 
-    public init() {}
+    package init() {}
 
     /// The small model for 64×64 video that the demo uses.
-    public static var demo: CLIPConfig {
+    package static var demo: CLIPConfig {
         var config = CLIPConfig()
         (config.embeddingWidth, config.imageResolution) = (64, 64)
         (config.visionLayers, config.visionWidth, config.visionPatchSize) = (3, 128, 16)
@@ -31,7 +31,7 @@ public struct CLIPConfig: Codable, Hashable, Sendable, NetworkConfig {
     }
 
     /// ViT-L/14.
-    public static func large(resolution: Int = 224) -> CLIPConfig {
+    package static func large(resolution: Int = 224) -> CLIPConfig {
         var config = CLIPConfig()
         (config.embeddingWidth, config.imageResolution) = (768, resolution)
         (config.visionLayers, config.visionWidth, config.visionPatchSize) = (24, 1024, 14)
@@ -90,7 +90,7 @@ struct CLIPVisionTower: Sendable {
 /// CLIP's image tower.
 ///
 /// Shapes: `[B, R, R, 3]` (normalised, R the configured resolution) to features `[B, D]`, not of unit length.
-public struct CLIPImageEncoder: Sendable {
+package struct CLIPImageEncoder: Sendable {
     private let tower: CLIPVisionTower
     private let graph = DeviceGraph()
 
@@ -117,7 +117,7 @@ public struct CLIPImageEncoder: Sendable {
 /// Token and position embeddings, causal transformer, `ln_final`, the row of the first highest id (the end of the
 /// text), projection. Tokens after the end of the longest text are skipped, because they cannot influence the result.
 /// Shapes: N rows of T ids (T the configured context length) to features `[N, D]`, not of unit length.
-public struct CLIPTextEncoder: Sendable {
+package struct CLIPTextEncoder: Sendable {
     private let embedding: TokenEmbedding
     private let blocks: [PreNormBlock]
     private let normFinal: LayerNorm
@@ -178,14 +178,14 @@ extension PreNormBlock {
 ///
 /// Source: Radford et al. 2021 (arXiv 2103.00020), ViT-B/32 as published by OpenAI.
 /// Differs: Float32 or TF32; the published code runs in half precision on a GPU.
-public struct CLIP: Network {
-    public static let name = "clip_vit_b32"
+package struct CLIP: Network {
+    package static let name = "clip_vit_b32"
 
-    public let config: CLIPConfig
-    public let image: CLIPImageEncoder
-    public let text: CLIPTextEncoder
+    package let config: CLIPConfig
+    package let image: CLIPImageEncoder
+    package let text: CLIPTextEncoder
 
-    public init(_ config: CLIPConfig, weights: WeightScope) throws {
+    package init(_ config: CLIPConfig, weights: WeightScope) throws {
         try config.validate()
         self.config = config
         image = try CLIPImageEncoder(config, weights: weights("visual"))
@@ -194,7 +194,7 @@ public struct CLIP: Network {
     }
 
     /// Sizes that the published archive stores as tensors, and masks.
-    public static func isOptional(_ tensor: String) -> Bool {
+    package static func isOptional(_ tensor: String) -> Bool {
         ["input_resolution", "context_length", "vocab_size"].contains(tensor) || tensor.hasSuffix("attn_mask")
     }
 }

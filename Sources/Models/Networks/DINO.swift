@@ -2,22 +2,22 @@ import Checkpoints
 import Tensor
 
 /// Configuration of DINO's vision transformer, in the names of the reference's constructor; defaults are ViT-B/16's.
-public struct DINOConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct DINOConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { DINO.name }
 
     /// Side of the images that the position table was trained for.
-    @ConfigKey("img_size") public var imageSize = 224
-    @ConfigKey("patch_size") public var patchSize = 16
-    @ConfigKey("embed_dim") public var width = 768
-    @ConfigKey("depth") public var depth = 12
-    @ConfigKey("num_heads") public var heads = 12
+    @ConfigKey("img_size") package var imageSize = 224
+    @ConfigKey("patch_size") package var patchSize = 16
+    @ConfigKey("embed_dim") package var width = 768
+    @ConfigKey("depth") package var depth = 12
+    @ConfigKey("num_heads") package var heads = 12
     /// The value that the factors of LayerScale had before training; nil for a network without them.
     @ConfigKey("init_values") package var layerScale: Double? = nil
 
-    public init() {}
+    package init() {}
 
     /// The small model for 64×64 video that the demo uses.
-    public static var demo: DINOConfig {
+    package static var demo: DINOConfig {
         var config = DINOConfig()
         (config.imageSize, config.patchSize) = (64, 8)
         (config.width, config.depth, config.heads) = (96, 3, 2)
@@ -34,7 +34,7 @@ public struct DINOConfig: Codable, Hashable, Sendable, NetworkConfig {
     }
 
     /// Patches along each side of the trained position grid.
-    public var gridSide: Int { imageSize / patchSize }
+    package var gridSide: Int { imageSize / patchSize }
 
     func validate() throws {
         try requirePositive($patchSize)
@@ -97,10 +97,10 @@ struct PositionGrid: Sendable {
 /// Patches, class token and (interpolated) positions, pre-norm transformer with exact GELU, final norm, class token.
 /// Shapes: `[B, H, W, 3]` (normalised, any size of at least one patch) to `[B, D]`, not of unit length.
 /// Source: Caron et al. 2021 (arXiv 2104.14294), ViT-B/16.
-public struct DINO: Network {
-    public static let name = "dino_vitb16"
+package struct DINO: Network {
+    package static let name = "dino_vitb16"
 
-    public let config: DINOConfig
+    package let config: DINOConfig
     private let patches: PatchEmbedding
     private let classToken: Tensor
     private let positions: PositionGrid
@@ -109,7 +109,7 @@ public struct DINO: Network {
     /// One graph for the size of each video in flight, and one for the square crops of all.
     private let graph = DeviceGraph(capacity: DeviceGraph.videosInFlight + 1)
 
-    public init(_ config: DINOConfig, weights scope: WeightScope) throws {
+    package init(_ config: DINOConfig, weights scope: WeightScope) throws {
         try config.validate()
         self.config = config
         let width = config.width
@@ -150,7 +150,7 @@ public struct DINO: Network {
     }
 
     /// - Throws: `NetworkError.input` for images smaller than a patch.
-    public func callAsFunction(_ images: Tensor, trace: Trace? = nil) throws -> Tensor {
+    package func callAsFunction(_ images: Tensor, trace: Trace? = nil) throws -> Tensor {
         let (shape, patch) = (images.shape, config.patchSize)
         try Self.check(
             images, "B, H, W, C",

@@ -4,19 +4,19 @@ import Media
 import Tensor
 
 /// Configuration of DreamSim's ensemble: that of its vision transformers, which are alike, and of their adapters.
-public struct DreamSimConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct DreamSimConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { DreamSim.name }
 
-    public var backbone = DINOConfig()
+    package var backbone = DINOConfig()
     /// Width of the projected features of CLIP and OpenCLIP.
-    @ConfigKey("proj_dim") public var projectionWidth = 512
+    @ConfigKey("proj_dim") package var projectionWidth = 512
     /// Adapters to merge. The published archive brings its own; nil for weights that are merged already.
-    @ConfigKey("adapters") public var adapters: LowRankAdapters? = nil
+    @ConfigKey("adapters") package var adapters: LowRankAdapters? = nil
 
-    public init() {}
+    package init() {}
 
     /// The small ensemble that the demo uses.
-    public static var demo: DreamSimConfig {
+    package static var demo: DreamSimConfig {
         var config = DreamSimConfig()
         config.backbone = .demo
         config.projectionWidth = 64
@@ -37,7 +37,7 @@ public struct DreamSimConfig: Codable, Hashable, Sendable, NetworkConfig {
 /// Low-rank adapters (LoRA) of linear layers: `W' = W + (lora_alpha / r) · B A`.
 ///
 /// Source: Hu et al. 2021 (arXiv 2106.09685), as the package peft stores and merges them.
-public struct LowRankAdapters: Codable, Sendable, Hashable {
+package struct LowRankAdapters: Codable, Sendable, Hashable {
     package var rank: Int
     package var alpha: Double
 
@@ -182,13 +182,13 @@ private struct DreamSimBranch: Sendable {
 /// by their norm. DreamSim's distance is 1 minus the cosine of two embeddings.
 /// Shapes: `[B, R, R, 3]` (values 0…1, R = 224) to `[B, 1792]`, of unit length.
 /// Source: Fu et al. 2023 (arXiv 2306.09344), release 0.2.
-public struct DreamSim: Network {
-    public static let name = "dreamsim"
+package struct DreamSim: Network {
+    package static let name = "dreamsim"
 
-    public let config: DreamSimConfig
+    package let config: DreamSimConfig
     private let branches: [DreamSimBranch]
 
-    public init(_ config: DreamSimConfig, weights: WeightScope) throws {
+    package init(_ config: DreamSimConfig, weights: WeightScope) throws {
         try config.validate()
         self.config = config
         branches = try DreamSimBranch.Kind.allCases.enumerated().map { index, kind in
@@ -202,7 +202,7 @@ public struct DreamSim: Network {
     /// product.
     ///
     /// - Throws: `CheckpointError` for unsupported adapters.
-    public static func completed(_ config: DreamSimConfig, by source: any WeightSource) throws
+    package static func completed(_ config: DreamSimConfig, by source: any WeightSource) throws
         -> DreamSimConfig
     {
         var config = config
@@ -217,7 +217,7 @@ public struct DreamSim: Network {
     }
 
     /// - Throws: `NetworkError.input` for images of another size than the configured one.
-    public func callAsFunction(_ images: Tensor, trace: Trace? = nil) throws -> Tensor {
+    package func callAsFunction(_ images: Tensor, trace: Trace? = nil) throws -> Tensor {
         let side = config.backbone.imageSize
         try Self.check(
             images, "B, H, W, C", images.shape.dropFirst() == [side, side, 3],

@@ -2,11 +2,11 @@ import Checkpoints
 import Tensor
 
 /// Configuration of I3D. Defaults are those of the Kinetics-400 network as TATS and VideoGPT run it.
-public struct I3DConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct I3DConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { I3D.name }
 
     /// The output that serves as the feature of a clip.
-    public enum Feature: String, Codable, Sendable, CaseIterable {
+    package enum Feature: String, Codable, Sendable, CaseIterable {
         /// Class scores before the softmax, averaged over time. Fréchet video distance is computed from them.
         case logits
         /// The pooled activations before the classifier, averaged over time.
@@ -14,19 +14,19 @@ public struct I3DConfig: Codable, Hashable, Sendable, NetworkConfig {
     }
 
     /// ε of batch normalisation: 1e-5 in TATS, VideoGPT and cd-fvd; 1e-3 in the original TensorFlow graph.
-    @ConfigKey("bn_eps") public var batchNormEpsilon = 1e-5
+    @ConfigKey("bn_eps") package var batchNormEpsilon = 1e-5
     /// The output that serves as the feature of a clip.
-    @ConfigKey("feature") public var feature = Feature.logits
-    @ConfigKey("num_classes") public var classes = 400
+    @ConfigKey("feature") package var feature = Feature.logits
+    @ConfigKey("num_classes") package var classes = 400
     /// Factor on every channel count.
-    @ConfigKey("width_multiplier") public var widthMultiplier = 1.0
+    @ConfigKey("width_multiplier") package var widthMultiplier = 1.0
     /// Window of the last average pool: frames, height, width.
-    @ConfigKey("pool_size") public var poolSize = [2, 7, 7]
+    @ConfigKey("pool_size") package var poolSize = [2, 7, 7]
 
-    public init() {}
+    package init() {}
 
     /// The network of the original TensorFlow graph, which StyleGAN-V's port follows.
-    public static var tensorFlow: I3DConfig {
+    package static var tensorFlow: I3DConfig {
         var config = I3DConfig()
         config.batchNormEpsilon = 1e-3
         return config
@@ -105,18 +105,18 @@ struct I3DMixedBlock: Sendable {
 /// Source: Carreira and Zisserman 2017 (arXiv 1705.07750), RGB, Kinetics-400.
 /// Differs: max pools pad with minus infinity as in TensorFlow, where the PyTorch ports pad with zeros; what they pool
 /// is never negative, so the results are the same.
-public struct I3D: Network {
-    public static let name = "i3d_k400"
+package struct I3D: Network {
+    package static let name = "i3d_k400"
 
     /// The output for a batch of clips.
-    public struct Output: Sendable {
+    package struct Output: Sendable {
         /// Class scores before the softmax, averaged over time, `[B, classes]`.
-        public let logits: Tensor
+        package let logits: Tensor
         /// Pooled activations, `[B, D, T']`.
-        public let averagePool: Tensor
+        package let averagePool: Tensor
     }
 
-    public let config: I3DConfig
+    package let config: I3DConfig
     private let stem1a, stem2b, stem2c: ConvolutionUnit3D
     private let blocks: [(name: String, block: I3DMixedBlock)]
     private let classifier: Linear
@@ -131,7 +131,7 @@ public struct I3D: Network {
         "Mixed_5c": [384, 192, 384, 48, 128, 128],
     ]
 
-    public init(_ config: I3DConfig, weights scope: WeightScope) throws {
+    package init(_ config: I3DConfig, weights scope: WeightScope) throws {
         try config.validate()
         self.config = config
         func stem(_ name: String, _ input: Int, _ output: Int, kernel: Int, stride: Int = 1) throws
@@ -160,27 +160,27 @@ public struct I3D: Network {
             bias: try logits.tensor("bias", [config.classes]))
     }
 
-    public static func renamed(_ source: any WeightSource, config: I3DConfig) throws -> any WeightSource {
+    package static func renamed(_ source: any WeightSource, config: I3DConfig) throws -> any WeightSource {
         try boundByStructure(source, config: config)
     }
 
     /// The configured feature of every clip, averaged over time: `[B, classes]` or `[B, D]`.
     ///
     /// - Throws: `NetworkError.input` for clips of an unsupported size (see `takes`).
-    public func features(_ clips: Tensor) throws -> Tensor {
+    package func features(_ clips: Tensor) throws -> Tensor {
         let output = try self(clips)
         return config.feature == .logits ? output.logits : output.averagePool.meanOfLastAxis()
     }
 
     /// - Throws: `NetworkError.input` for clips of an unsupported size (see `takes`).
-    public func callAsFunction(_ clips: Tensor, trace: Trace? = nil) throws -> Output {
+    package func callAsFunction(_ clips: Tensor, trace: Trace? = nil) throws -> Output {
         if clips.rank == 5 { try requirePoolable(Extent3D(clips.shape[1], clips.shape[2], clips.shape[3])) }
         let outputs = try graph([clips]) { classify(try activations($0[0], trace: trace)) }
         return Output(logits: outputs[0], averagePool: outputs[1])
     }
 
     /// Activations before the last pool, `[B, T', H', W', D]`, for clips of any size.
-    public func activations(_ clips: Tensor, trace: Trace? = nil) throws -> Tensor {
+    package func activations(_ clips: Tensor, trace: Trace? = nil) throws -> Tensor {
         try Self.require(
             clips.rank == 5 && clips.width == 3 && clips.count > 0, "clips B×T×H×W×3",
             found: "shape \(clips.shape)")
@@ -205,7 +205,7 @@ public struct I3D: Network {
     ///
     /// The window of the last pool must have the height and width of the activations, and at most their number of
     /// frames.
-    public func takes(_ extent: Extent3D) -> Bool {
+    package func takes(_ extent: Extent3D) -> Bool {
         let grid = Self.grid(extent)
         return grid.frames >= config.poolSize[0]
             && [grid.height, grid.width] == Array(config.poolSize[1...])

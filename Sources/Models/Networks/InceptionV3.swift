@@ -3,17 +3,17 @@ import Media
 import Tensor
 
 /// Configuration of the Inception v3 of Fréchet inception distance. Defaults are the published network's.
-public struct InceptionV3Config: Codable, Hashable, Sendable, NetworkConfig {
+package struct InceptionV3Config: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { InceptionV3.name }
 
-    @ConfigKey("num_classes") public var classes = 1008
-    @ConfigKey("bn_eps") public var batchNormEpsilon = 1e-3
+    @ConfigKey("num_classes") package var classes = 1008
+    @ConfigKey("bn_eps") package var batchNormEpsilon = 1e-3
     /// Factor on every channel count.
-    @ConfigKey("width_multiplier") public var widthMultiplier = 1.0
+    @ConfigKey("width_multiplier") package var widthMultiplier = 1.0
     /// Height and width that images are resized to.
-    @ConfigKey("image_size") public var imageSize = 299
+    @ConfigKey("image_size") package var imageSize = 299
 
-    public init() {}
+    package init() {}
 
     /// A channel count of the published network under the width multiplier.
     func width(_ channels: Int) -> Int { max(1, Int((Double(channels) * widthMultiplier).rounded())) }
@@ -219,22 +219,22 @@ extension [InceptionBlock.Plan] {
 /// Source: Szegedy et al. 2016 (arXiv 1512.00567), as pytorch-fid and torch-fidelity run it.
 /// Differs from torchvision's network: average pools do not count padding, the last block pools by maximum, there are
 /// 1008 classes and no auxiliary head.
-public struct InceptionV3: Network {
-    public static let name = "inception_v3_fid"
+package struct InceptionV3: Network {
+    package static let name = "inception_v3_fid"
     /// Smaller images leave nothing for the last blocks.
     static let smallestSide = 75
 
     /// The output for a batch of images.
-    public struct Output: Sendable {
+    package struct Output: Sendable {
         /// The feature of Fréchet inception distance, `[B, 2048]`.
-        public let pool3: Tensor
+        package let pool3: Tensor
         /// Class scores before the softmax, `[B, 1008]`.
-        public let logits: Tensor
+        package let logits: Tensor
         /// Class scores without the classifier's bias, as used for torch-fidelity's Inception Score.
-        public let unbiasedLogits: Tensor
+        package let unbiasedLogits: Tensor
     }
 
-    public let config: InceptionV3Config
+    package let config: InceptionV3Config
     /// Units after each of which a 3×3 pool halves the image.
     private let stem: [[InceptionUnit]]
     private let blocks: [InceptionBlock]
@@ -242,7 +242,7 @@ public struct InceptionV3: Network {
     private let unbiased: Linear
     private let graph = DeviceGraph()
 
-    public init(_ config: InceptionV3Config, weights scope: WeightScope) throws {
+    package init(_ config: InceptionV3Config, weights scope: WeightScope) throws {
         try config.validate()
         self.config = config
         let first = try InceptionUnit.chain(scope, Self.stem[0], input: 3, config)
@@ -258,7 +258,7 @@ public struct InceptionV3: Network {
         unbiased = Linear(weight: weight, bias: nil)
     }
 
-    public static func renamed(_ source: any WeightSource, config: InceptionV3Config) throws
+    package static func renamed(_ source: any WeightSource, config: InceptionV3Config) throws
         -> any WeightSource
     {
         try boundByStructure(source, config: config)
@@ -280,7 +280,7 @@ public struct InceptionV3: Network {
     /// The features of Fréchet inception distance, `[B, 2048]`.
     ///
     /// - Throws: `NetworkError.input` for images that are too small.
-    public func features(_ images: Tensor) throws -> Tensor {
+    package func features(_ images: Tensor) throws -> Tensor {
         try check(images)
         return try graph([images], batch: DeviceGraph.imageBatch, variant: "pool3") {
             [pool3($0[0], trace: nil)]
@@ -288,7 +288,7 @@ public struct InceptionV3: Network {
     }
 
     /// - Throws: `NetworkError.input` for images that are too small.
-    public func callAsFunction(_ images: Tensor, trace: Trace? = nil) throws -> Output {
+    package func callAsFunction(_ images: Tensor, trace: Trace? = nil) throws -> Output {
         try check(images)
         let outputs = try graph([images], batch: DeviceGraph.imageBatch, variant: "logits") {
             let vectors = pool3($0[0], trace: trace)

@@ -3,18 +3,18 @@ import Media
 import Tensor
 
 /// Configuration of MUSIQ, in the names of the reference's constructor. Defaults are those of the published models.
-public struct MUSIQConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct MUSIQConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { MUSIQ.name }
 
-    @ConfigKey("hidden_size") public var width = 384
-    @ConfigKey("mlp_dim") public var mlpWidth = 1152
-    @ConfigKey("num_heads") public var heads = 6
-    @ConfigKey("num_layers") public var depth = 14
+    @ConfigKey("hidden_size") package var width = 384
+    @ConfigKey("mlp_dim") package var mlpWidth = 1152
+    @ConfigKey("num_heads") package var heads = 6
+    @ConfigKey("num_layers") package var depth = 14
 
-    public init() {}
+    package init() {}
 
     /// The small model that the demo uses.
-    public static var demo: MUSIQConfig {
+    package static var demo: MUSIQConfig {
         var config = MUSIQConfig()
         (config.width, config.mlpWidth, config.heads, config.depth) = (128, 384, 2, 2)
         return config
@@ -168,10 +168,10 @@ private struct PatchStem: Sendable {
 /// Shapes: `[B, H, W, 3]` (values 0…1, any size) to `[B]`. Range: not clamped.
 /// Source: Ke et al. 2021 (arXiv 2108.05997), as the toolbox pyiqa runs it.
 /// Differs: the reference fills up short sequences with masked tokens, which changes nothing.
-public struct MUSIQ: Network {
-    public static let name = "musiq_spaq"
+package struct MUSIQ: Network {
+    package static let name = "musiq_spaq"
 
-    public let config: MUSIQConfig
+    package let config: MUSIQConfig
     private let stem: PatchStem
     private let embedding: Linear
     /// `[100, D]`.
@@ -184,7 +184,7 @@ public struct MUSIQ: Network {
     private let head: Linear
     private let graph = DeviceGraph()
 
-    public init(_ config: MUSIQConfig, weights scope: WeightScope) throws {
+    package init(_ config: MUSIQConfig, weights scope: WeightScope) throws {
         try config.validate()
         self.config = config
         let (width, cells) = (config.width, MultiscalePatches.cells * MultiscalePatches.cells)
@@ -209,7 +209,7 @@ public struct MUSIQ: Network {
     /// The score of every image. The trace records the stages of the first one.
     ///
     /// - Throws: `NetworkError.input` for images so long that nothing is left of their short side at the first scale.
-    public func callAsFunction(_ images: Tensor, trace: Trace? = nil) throws -> Tensor {
+    package func callAsFunction(_ images: Tensor, trace: Trace? = nil) throws -> Tensor {
         let shape = images.shape
         let isImage = shape.count == 4 && shape[3] == 3 && images.count > 0
         let first: (height: Int, width: Int) =

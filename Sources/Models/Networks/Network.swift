@@ -5,7 +5,7 @@ import Tensor
 /// A neural network with a configuration and weights. The default configuration is that of the published model.
 ///
 /// Conforming types define their own `callAsFunction`, because inputs and outputs differ too much for a common one.
-public protocol Network: Sendable {
+package protocol Network: Sendable {
     /// Configuration in the keys of the checkpoint's own JSON (or of the reference's constructor).
     associatedtype Config: Codable & Sendable
 
@@ -29,7 +29,7 @@ extension Network {
     /// The network with the weights of `source`.
     /// - Parameter optional: whether a tensor may be present although the network does not use it.
     /// - Throws: `CheckpointError.mismatch` listing every missing, misshapen and unknown tensor.
-    public static func load(
+    package static func load(
         _ config: Config, from source: any WeightSource, optional: (String) -> Bool = Self.isOptional
     ) throws -> Self {
         let config = try completed(config, by: source)
@@ -40,14 +40,14 @@ extension Network {
     }
 
     /// Adds nothing, because most files hold tensors only.
-    public static func completed(_ config: Config, by source: any WeightSource) throws -> Config { config }
+    package static func completed(_ config: Config, by source: any WeightSource) throws -> Config { config }
 
     /// Keeps all names, because most published files use the network's own.
-    public static func renamed(_ source: any WeightSource, config: Config) throws -> any WeightSource {
+    package static func renamed(_ source: any WeightSource, config: Config) throws -> any WeightSource {
         source
     }
 
-    public static func isOptional(_ tensor: String) -> Bool { false }
+    package static func isOptional(_ tensor: String) -> Bool { false }
 
     /// - Parameter axes: what the numbers of the input's shape mean.
     /// - Throws: `NetworkError.input` with that shape unless the input fits.
@@ -78,7 +78,7 @@ extension Network {
 }
 
 /// Why a network cannot be built or run.
-public enum NetworkError: Error, Sendable, Equatable {
+package enum NetworkError: Error, Sendable, Equatable {
     /// The network does not support a value of the configuration.
     case configuration(network: String, key: String, expected: String, found: String)
     /// An input has an unsupported shape or invalid values.
@@ -88,14 +88,14 @@ public enum NetworkError: Error, Sendable, Equatable {
 }
 
 extension NetworkError: UserFacingError {
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .configuration, .input: 65
         case .unknown: 64
         }
     }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .configuration(let network, let key, let expected, let found):
             "\(network): \(key) is \(found), expected \(expected). Use a configuration of the published model's kind."
@@ -108,12 +108,12 @@ extension NetworkError: UserFacingError {
 }
 
 /// Records intermediate results of a forward pass by name.
-public final class Trace: @unchecked Sendable {
+package final class Trace: @unchecked Sendable {
     /// All recorded tensors, in the order of computation.
-    public private(set) var tensors: [(name: String, tensor: Tensor)] = []
+    package private(set) var tensors: [(name: String, tensor: Tensor)] = []
     private let whole: (trace: Trace, prefix: String)?
 
-    public init() { whole = nil }
+    package init() { whole = nil }
 
     private init(_ whole: Trace, prefix: String) { self.whole = (whole, prefix) }
 

@@ -4,8 +4,8 @@ import Records
 import Tensor
 
 /// All networks, by name.
-public enum NetworkRegistry {
-    public static let all: [NetworkDescriptor] = [
+package enum NetworkRegistry {
+    package static let all: [NetworkDescriptor] = [
         .clipViTB32,
         .dinoViTB16,
         .viCLIPL14,
@@ -36,7 +36,7 @@ public enum NetworkRegistry {
     /// The network `id`.
     ///
     /// - Throws: `NetworkError.unknown` with the known ids.
-    public static func network(_ id: String) throws -> NetworkDescriptor {
+    package static func network(_ id: String) throws -> NetworkDescriptor {
         guard let found = all.first(where: { $0.id == id }) else {
             throw NetworkError.unknown(id: id, known: all.map(\.id))
         }
@@ -45,23 +45,23 @@ public enum NetworkRegistry {
 }
 
 /// The description of a network, and how to run it on named tensors.
-public struct NetworkDescriptor: Sendable {
+package struct NetworkDescriptor: Sendable {
     /// Returns outputs by name and records stages in the trace.
     typealias Run<Config> =
         @Sendable (_ config: Config, _ weights: any WeightSource, _ inputs: NamedTensors, _ trace: Trace?)
         throws -> [String: Tensor]
 
-    public let id: String
-    public let title: String
+    package let id: String
+    package let title: String
     /// Number of values in the published model's state dict, without integer buffers.
-    public let parameters: Int
+    package let parameters: Int
     /// The published weight file; nil if no weights were published.
-    public let file: OfficialFile?
-    public let inputs: [NetworkInput]
+    package let file: OfficialFile?
+    package let inputs: [NetworkInput]
     /// Names of the final outputs.
-    public let outputs: [String]
+    package let outputs: [String]
     /// The published configuration as JSON.
-    public let defaultConfiguration: @Sendable () throws -> Data
+    package let defaultConfiguration: @Sendable () throws -> Data
     private let run: @Sendable (Data?, any WeightSource, NamedTensors, Trace?) throws -> [String: Tensor]
     private let renamed: @Sendable (Data?, any WeightSource) throws -> any WeightSource
 
@@ -150,7 +150,7 @@ public struct NetworkDescriptor: Sendable {
 }
 
 /// A named input of a network.
-public struct NetworkInput: Sendable, Hashable, Codable {
+package struct NetworkInput: Sendable, Hashable, Codable {
     package let name: String
     /// Axes and type of the values, such as `B×3×224×224, floating-point`.
     package let layout: String

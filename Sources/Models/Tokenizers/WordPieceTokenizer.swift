@@ -4,19 +4,19 @@
 /// greedily into the longest pieces of the vocabulary. All pieces but the first start with `##`. Words of more than 100
 /// characters and words that cannot be split become the unknown token.
 /// Source: BertTokenizer (transformers 4.33), with special tokens appended to the vocabulary as BLIP does.
-public struct WordPieceTokenizer: Sendable {
+package struct WordPieceTokenizer: Sendable {
     /// Special tokens that captioning models add after the vocabulary: the start of a caption and of a tag list.
-    public static let captioning = ["[DEC]", "[ENC]"]
+    package static let captioning = ["[DEC]", "[ENC]"]
 
     private static let longestWord = 100
 
-    public let vocabulary: WordPieceVocabulary
+    package let vocabulary: WordPieceVocabulary
     private let specials: SpecialStrings
     private let unknown, separator, padding, classifier: Int32
     private let hidden: Set<Int32>
 
     /// - Parameter additional: special tokens that follow the vocabulary, in the order of their ids.
-    public init(vocabulary: WordPieceVocabulary, additional: [String] = captioning) {
+    package init(vocabulary: WordPieceVocabulary, additional: [String] = captioning) {
         func id(_ piece: String) -> Int32 {
             guard let id = vocabulary.id(of: piece) else {
                 preconditionFailure("a vocabulary has \(piece)")
@@ -38,7 +38,7 @@ public struct WordPieceTokenizer: Sendable {
     }
 
     /// The tokenizer with the vocabulary of BERT base uncased.
-    public init() throws { self.init(vocabulary: try .embedded()) }
+    package init() throws { self.init(vocabulary: try .embedded()) }
 
     /// Id of a special token, such as `[SEP]`; nil if there is none.
     package func special(_ text: String) -> Int32? {
@@ -46,7 +46,7 @@ public struct WordPieceTokenizer: Sendable {
     }
 
     /// Number of ids, including special tokens after the vocabulary.
-    public var count: Int { max(vocabulary.pieces.count, Int(hidden.max() ?? 0) + 1) }
+    package var count: Int { max(vocabulary.pieces.count, Int(hidden.max() ?? 0) + 1) }
 
     /// The ids of a text: `[CLS]`, the text, `[SEP]`.
     ///
@@ -59,7 +59,7 @@ public struct WordPieceTokenizer: Sendable {
     }
 
     /// The ids of a text, without `[CLS]` and `[SEP]`.
-    public func encode(_ text: String) -> [Int32] {
+    package func encode(_ text: String) -> [Int32] {
         specials.cut(text).flatMap { text, special in plain(text) + (special.map { [$0] } ?? []) }
     }
 
@@ -119,7 +119,7 @@ extension String {
 }
 
 /// The pieces of a WordPiece vocabulary. The id of a piece is its line number, counted from 0.
-public struct WordPieceVocabulary: Sendable {
+package struct WordPieceVocabulary: Sendable {
     static let unknown = "[UNK]"
     static let separator = "[SEP]"
     static let padding = "[PAD]"

@@ -1,32 +1,32 @@
-public import Foundation
+import Foundation
 
 /// A file or folder that is being written. It has a hidden name next to its destination and is renamed when complete.
 /// If it is never committed, it is removed.
 ///
 /// The writer holds a file lock, which ends with its process. Other processes, also in other containers or on other
 /// machines, can therefore tell abandoned files from those that are still being written.
-public final class PartialFile {
+package final class PartialFile {
     /// Why a file or folder cannot be written.
-    public struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
-        public var path: String
+    package struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
+        package var path: String
         /// The system's error number, `errno`.
-        public var number: Int32
+        package var number: Int32
 
         /// The system's message for the error number.
-        public var reason: String {
+        package var reason: String {
             let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
             return number == ENOENT
                 ? "no such folder: \(folder)" : String(cString: strerror(number))
         }
-        public var description: String { "\(path): cannot be written: \(reason)" }
+        package var description: String { "\(path): cannot be written: \(reason)" }
     }
 
     /// Final path of the file or folder.
-    public let destination: String
+    package let destination: String
     /// Temporary path until `commit`.
-    public let path: String
+    package let path: String
     /// Number of bytes written.
-    public private(set) var count = 0
+    package private(set) var count = 0
     private let descriptor: Int32
     private let isFolder: Bool
     /// Whether the file stays where it is at the end.
@@ -35,7 +35,7 @@ public final class PartialFile {
     private static let mark = ".partial"
 
     /// Creates the file or folder under its temporary name. Throws: `Failure`.
-    public init(for destination: String, isFolder: Bool = false) throws {
+    package init(for destination: String, isFolder: Bool = false) throws {
         (self.destination, self.isFolder) = (destination, isFolder)
         let url = URL(fileURLWithPath: destination)
         // The longest name of a file has 255 bytes.
@@ -94,7 +94,7 @@ public final class PartialFile {
     }
 
     /// Appends bytes to a file. Throws: `Failure`.
-    public func write(_ bytes: UnsafeRawBufferPointer) throws {
+    package func write(_ bytes: UnsafeRawBufferPointer) throws {
         var rest = bytes[...]
         while !rest.isEmpty {
             let piece = UnsafeRawBufferPointer(rebasing: rest.prefix(1 << 26))
@@ -121,7 +121,7 @@ public final class PartialFile {
     ///   - isDurable: whether to write everything to the disk first, so that it survives a power failure.
     ///   - replacing: whether to replace an existing file. One with the same contents is always accepted.
     /// - Throws: `Failure`, with the number `EEXIST` if a different file exists and must not be replaced.
-    public func commit(isDurable: Bool = false, replacing: Bool = true) throws {
+    package func commit(isDurable: Bool = false, replacing: Bool = true) throws {
         if isDurable { try sync() }
         if !replacing, access(destination, F_OK) == 0 {
             guard FileManager.default.contentsEqual(atPath: path, andPath: destination) else {
@@ -153,7 +153,7 @@ public final class PartialFile {
 
 extension PartialFile {
     /// Writes a file, which appears only when it is complete. Throws: `Failure`.
-    public static func write(_ bytes: some ContiguousBytes, to path: String) throws {
+    package static func write(_ bytes: some ContiguousBytes, to path: String) throws {
         let file = try PartialFile(for: path)
         try bytes.withUnsafeBytes(file.write)
         try file.commit()
@@ -177,7 +177,7 @@ extension PartialFile {
     /// Removes incomplete files that ended processes left in a folder.
     ///
     /// - Parameter isDeep: whether to search subfolders, too.
-    public static func removeAbandoned(in folder: String, isDeep: Bool = false) {
+    package static func removeAbandoned(in folder: String, isDeep: Bool = false) {
         guard let names = FileManager.default.enumerator(atPath: folder) else { return }
         while let name = names.nextObject() as? String {
             let isPart = name.split(separator: "/").last.map(isTemporaryName) ?? false

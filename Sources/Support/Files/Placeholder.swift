@@ -1,7 +1,7 @@
 import Foundation
 
 /// What lies in the place of a file that was not downloaded.
-public enum Placeholder: Sendable, Hashable {
+package enum Placeholder: Sendable, Hashable {
     /// `git clone` without Git LFS leaves the file's hash and size.
     case gitLFS
     /// `git annex` leaves the place of the file.
@@ -18,7 +18,7 @@ public enum Placeholder: Sendable, Hashable {
 
     /// - Parameter head: the first bytes of the file, 64 if it has them.
     /// - Returns: nil for any other file.
-    public init?(head: some Collection<UInt8>) {
+    package init?(head: some Collection<UInt8>) {
         // Every video is asked, and its bytes are no text.
         let text = head.prefix(64).drop { $0 == 32 || (9...13).contains($0) }
             .map { (65...90).contains($0) ? $0 + 32 : $0 }
@@ -33,7 +33,7 @@ public enum Placeholder: Sendable, Hashable {
 }
 
 extension Placeholder: CustomStringConvertible {
-    public var description: String { "\(matter). \(remedy)" }
+    package var description: String { "\(matter). \(remedy)" }
 
     package var matter: String {
         switch self {

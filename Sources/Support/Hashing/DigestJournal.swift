@@ -4,7 +4,7 @@ import Foundation
 /// once for each dry run, shard and folder of results.
 ///
 /// One line for each state of a file: digest, stamp and path, separated by tabs. It may be deleted at any time.
-public struct DigestJournal: Sendable {
+package struct DigestJournal: Sendable {
     /// Smaller files are hashed again, which takes no time.
     static let smallestFile = 1 << 18
     /// Only the end of the journal is read, which has about 100,000 files.
@@ -12,7 +12,7 @@ public struct DigestJournal: Sendable {
 
     private let path: String
 
-    public init(_ file: URL) { path = file.path }
+    package init(_ file: URL) { path = file.path }
 
     /// What was added after some bytes; nothing where the journal cannot be read. A line that was cut short does not count.
     ///

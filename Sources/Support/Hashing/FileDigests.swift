@@ -2,12 +2,12 @@ import Foundation
 import Synchronization
 
 /// Identifies the state of a file, to detect changes.
-public struct FileStamp: Hashable, Sendable {
-    public let path: String
+package struct FileStamp: Hashable, Sendable {
+    package let path: String
     /// Size, inode number, and the times of the last change of contents and metadata.
-    public let text: String
+    package let text: String
 
-    public init(path: String, _ status: stat) {
+    package init(path: String, _ status: stat) {
         self.path = Self.full(path)
         text =
             "\(status.st_size) \(status.st_ino) \(status.st_mtim.tv_sec).\(status.st_mtim.tv_nsec) "
@@ -15,14 +15,14 @@ public struct FileStamp: Hashable, Sendable {
     }
 
     /// Returns nil if the file does not exist.
-    public init?(path: String) {
+    package init?(path: String) {
         var status = stat()
         guard stat(path, &status) == 0 else { return nil }
         self.init(path: path, status)
     }
 
     /// The state of a file, with an empty text where there is none.
-    public static func current(_ path: String) -> FileStamp {
+    package static func current(_ path: String) -> FileStamp {
         FileStamp(path: path) ?? FileStamp(path: full(path), text: "")
     }
 
@@ -41,11 +41,11 @@ public struct FileStamp: Hashable, Sendable {
     package var size: Int { Int(text.prefix { $0 != " " }) ?? 0 }
 
     /// Restores a stored stamp.
-    public init(path: String, text: String) { (self.path, self.text) = (path, text) }
+    package init(path: String, text: String) { (self.path, self.text) = (path, text) }
 }
 
 /// What is known of files, above all their SHA-256. A file is read only once unless its path, size, inode or times change.
-public final class FileDigests: Sendable {
+package final class FileDigests: Sendable {
     private struct State {
         var known: [FileStamp: String]
         var fresh: Set<FileStamp> = []
@@ -65,25 +65,25 @@ public final class FileDigests: Sendable {
     ///   - known: digests from earlier processes.
     ///   - journal: remembers those of large files for other folders of results.
     ///   - room: how many bytes of files may be kept, so that decoding a small video does not read it again.
-    public init(known: [FileStamp: String] = [:], journal: DigestJournal? = nil, room: Int = 0) {
+    package init(known: [FileStamp: String] = [:], journal: DigestJournal? = nil, room: Int = 0) {
         self.journal = journal
         state = Mutex(State(known: known, room: room))
     }
 
     /// The digests that `SHA256.hex(ofFile:)` uses.
-    @TaskLocal public static var current = FileDigests()
+    @TaskLocal package static var current = FileDigests()
 
     /// Every file and folder that was looked at, in the state that it was in; those that were not there have an empty stamp.
-    public var seen: Set<FileStamp> { state.withLock(\.seen) }
+    package var seen: Set<FileStamp> { state.withLock(\.seen) }
 
     /// Notes that a file was read or looked for, or a folder listed; an empty path is the working directory.
-    public func see(_ path: String) {
+    package func see(_ path: String) {
         let stamp = FileStamp.current(path.isEmpty ? "." : path)
         state.withLock { _ = $0.seen.insert(stamp) }
     }
 
     /// Returns the digest of a file with this stamp. `compute` is called only if it is unknown.
-    public func digest(_ stamp: FileStamp, compute: () throws -> String) rethrows -> String {
+    package func digest(_ stamp: FileStamp, compute: () throws -> String) rethrows -> String {
         state.withLock { _ = $0.seen.insert(stamp) }
         return try known(stamp) {
             if let shared = digestInJournal(stamp) { return shared }
@@ -121,7 +121,7 @@ public final class FileDigests: Sendable {
     }
 
     /// The answer to a question about a file or folder, which is looked for once for each state of it.
-    public func answer(_ question: String, about path: String, find: () -> Bool) -> Bool {
+    package func answer(_ question: String, about path: String, find: () -> Bool) -> Bool {
         guard let stamp = FileStamp(path: path) else { return find() }
         state.withLock { _ = $0.seen.insert(stamp) }
         return known(FileStamp(path: "\(stamp.path)?\(question)", text: stamp.text)) {
@@ -145,19 +145,19 @@ public final class FileDigests: Sendable {
     }
 
     /// The bytes of an unchanged file that was hashed and kept; nil for others.
-    public func contents(of path: String) -> [UInt8]? {
+    package func contents(of path: String) -> [UInt8]? {
         guard state.withLock({ !$0.contents.isEmpty }), let stamp = FileStamp(path: path) else { return nil }
         return state.withLock { $0.contents[stamp] }
     }
 
     /// Frees the bytes of a file that will not be read again.
-    public func release(_ path: String) {
+    package func release(_ path: String) {
         guard let stamp = FileStamp(path: path) else { return }
         state.withLock { $0.room += $0.contents.removeValue(forKey: stamp)?.count ?? 0 }
     }
 
     /// Returns the digests computed since the last call, to store them for later processes.
-    public func takeFresh() -> [FileStamp: String] {
+    package func takeFresh() -> [FileStamp: String] {
         state.withLock { state in
             defer { state.fresh = [] }
             return state.known.filter { state.fresh.contains($0.key) }

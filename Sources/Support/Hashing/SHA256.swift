@@ -2,10 +2,10 @@ import COpenSSL
 import Foundation
 
 /// Incremental SHA-256.
-public final class SHA256 {
+package final class SHA256 {
     private let context = EVP_MD_CTX_new()
 
-    public init() {
+    package init() {
         let status = EVP_DigestInit_ex(context, EVP_sha256(), nil)
         precondition(status == 1, "SHA-256 is not available in libcrypto")
     }
@@ -13,19 +13,19 @@ public final class SHA256 {
     deinit { EVP_MD_CTX_free(context) }
 
     /// Appends bytes to the hashed message.
-    public func update(_ bytes: UnsafeRawBufferPointer) {
+    package func update(_ bytes: UnsafeRawBufferPointer) {
         EVP_DigestUpdate(context, bytes.baseAddress, bytes.count)
     }
 
     /// Returns the digest of all bytes in lower-case hexadecimal. Call it only once.
-    public func hexDigest() -> String {
+    package func hexDigest() -> String {
         var digest = [UInt8](repeating: 0, count: 32)
         EVP_DigestFinal_ex(context, &digest, nil)
         return digest.hex
     }
 
     /// Returns the digest of `bytes` in lower-case hexadecimal.
-    public static func hex(of bytes: some Sequence<UInt8>) -> String {
+    package static func hex(of bytes: some Sequence<UInt8>) -> String {
         let hash = SHA256()
         Array(bytes).withUnsafeBytes { hash.update($0) }
         return hash.hexDigest()
@@ -36,7 +36,7 @@ public final class SHA256 {
     /// - Parameter willBeDecoded: whether `FileDigests` may keep the bytes of a small file.
     ///
     /// Throws the file system's error, which names the file.
-    public static func hex(ofFile path: String, willBeDecoded: Bool = false) throws -> String {
+    package static func hex(ofFile path: String, willBeDecoded: Bool = false) throws -> String {
         guard let stamp = FileStamp(path: path) else { return try read(path) { _ in } }
         let digests = FileDigests.current
         return try digests.digest(stamp) {
@@ -50,7 +50,7 @@ public final class SHA256 {
     }
 
     /// Hashes a small file that is about to be decoded and keeps its bytes, so that it is read only once.
-    public static func keep(_ path: String, upTo limit: Int = .max) {
+    package static func keep(_ path: String, upTo limit: Int = .max) {
         var status = stat()
         guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_size <= limit,
             FileDigests.current.isNew(FileStamp(path: path, status))
@@ -98,9 +98,9 @@ extension FileHandle {
 }
 
 /// The git object id of a file: SHA-1 of `blob SIZE\0` and its bytes.
-public enum GitBlobID {
+package enum GitBlobID {
     /// Returns the object id in lower-case hexadecimal. Throws the file system's error, which names the file.
-    public static func hex(ofFile path: String) throws -> String {
+    package static func hex(ofFile path: String) throws -> String {
         let handle = try FileHandle(forReadingFrom: URL(fileURLWithPath: path))
         defer { try? handle.close() }
         let size = try handle.seekToEnd()

@@ -3,11 +3,11 @@
 @available(*, deprecated, message: "no metric uses it")
 extension Preprocessing {
     /// I3D as in the original TensorFlow code.
-    public static let i3dTensorFlow = Preprocessing("i3d_tensorflow") {
+    package static let i3dTensorFlow = Preprocessing("i3d_tensorflow") {
         doubled(Resize.tensorFlowBilinear.tensor(of: $0, height: $1, width: $1))
     }
 
-    public static let all = [
+    package static let all = [
         vbenchFloat, vbenchUInt8, openAIPIL, dinoFloat, i2vDinoImage, i2vDinoFrame, dreamSimImage,
         dreamSimFrame,
         imagingQuality, tag2Text, i3dTATS, i3dStyleGANV, i3dTensorFlow, inceptionTorchFidelity,
@@ -15,7 +15,7 @@ extension Preprocessing {
     ]
 
     /// Resize method, size and range of values in one line.
-    public var summary: String {
+    package var summary: String {
         let (square, crop) = ("\(side)×\(side)", "centre crop \(side)")
         return [
             "vbench_float": "torch-bicubic short side \(side), \(crop), CLIP",

@@ -123,14 +123,14 @@ extension [RGBImage] {
 
 extension RGBImage {
     /// Sum of the absolute byte differences to an image of the same size.
-    public func absoluteDifference(to other: RGBImage) -> Int {
+    package func absoluteDifference(to other: RGBImage) -> Int {
         precondition((width, height) == (other.width, other.height), "images of different size")
         return sums(ck_byte_differences, [(pixels[...], other.pixels[...])])[0]
     }
 
     /// Sum of the absolute byte differences to values 0…1 of the same shape, which are truncated to bytes; nil where one
     /// of them is no number.
-    public func absoluteDifference(toFractions values: Tensor) -> Int? {
+    package func absoluteDifference(toFractions values: Tensor) -> Int? {
         precondition(values.count == pixels.count, "values of shape \(values.shape)")
         guard values.isFinite else { return nil }
         return values.withElements { elements in

@@ -2,7 +2,7 @@ import Files
 import Tensor
 
 /// Why a video or image cannot be read or written. Every text names the file, what was found and what to do.
-public enum MediaError: Error, Sendable, Equatable {
+package enum MediaError: Error, Sendable, Equatable {
     case missing(path: String)
     case unreadable(path: String, reason: String)
     case notMedia(path: String, found: String)
@@ -24,16 +24,16 @@ public enum MediaError: Error, Sendable, Equatable {
 }
 
 extension MediaError: UserFacingError, ReasonedError {
-    public var endsRun: Bool { if case .unwritable = self { true } else { false } }
+    package var endsRun: Bool { if case .unwritable = self { true } else { false } }
 
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .unwritable, .occupied, .unencodable: 1
         default: 65
         }
     }
 
-    public var description: String { reason.description }
+    package var description: String { reason.description }
 
     package var reason: Reason {
         let (path, matter, remedy) = parts

@@ -33,10 +33,10 @@ extension RGBImage: Hashable {
 
 extension RGBImage {
     /// The bytes as numbers 0…255, `[H, W, 3]`.
-    public var tensor: Tensor { tensor(dividedBy: 1) }
+    package var tensor: Tensor { tensor(dividedBy: 1) }
 
     /// The bytes as numbers 0…255 / `divisor`, `[H, W, 3]`.
-    public func tensor(dividedBy divisor: Float) -> Tensor {
+    package func tensor(dividedBy divisor: Float) -> Tensor {
         let result = Tensor([height, width, 3])
         let target = result.pointer
         pixels.withUnsafeBufferPointer { bytes in
@@ -46,7 +46,7 @@ extension RGBImage {
     }
 
     /// Converts `[H, W, 3]` values 0…255 to bytes: clamped, and rounded half to even. NaN becomes 0.
-    public init(rounding values: Tensor) {
+    package init(rounding values: Tensor) {
         precondition(values.rank == 3 && values.shape[2] == 3, "an image of shape \(values.shape)")
         let pixels = values.withElements { elements in
             elements.map { value in UInt8(value > 0 ? min(value, 255).rounded(.toNearestOrEven) : 0) }
@@ -70,7 +70,7 @@ extension RGBImage {
     /// Source: decord 0.6 with a given width and height. Its FFmpeg 4.1 scales linearly, whereas later versions scale
     /// cubically.
     /// - Precondition: the size is positive.
-    public func scaledByFFmpeg(width: Int, height: Int) -> RGBImage {
+    package func scaledByFFmpeg(width: Int, height: Int) -> RGBImage {
         precondition(width > 0 && height > 0, "scale to \(width)x\(height)")
         if (width, height) == (self.width, self.height) { return self }
         return planes?.scaled(width: width, height: height)
@@ -78,7 +78,7 @@ extension RGBImage {
     }
 
     /// Crops a window with its upper left corner at (x, y). Parts outside the image are black.
-    public func window(x: Int, y: Int, width: Int, height: Int) -> RGBImage {
+    package func window(x: Int, y: Int, width: Int, height: Int) -> RGBImage {
         if (x, y, width, height) == (0, 0, self.width, self.height) { return self }
         var canvas = ImageCanvas(width: width, height: height, background: .black)
         canvas.draw(self, x: -x, y: -y)
@@ -86,7 +86,7 @@ extension RGBImage {
     }
 
     /// Mean of the absolute byte differences between neighbouring pixels of a row, 0…255.
-    public var detail: Double {
+    package var detail: Double {
         guard width > 1 else { return 0 }
         let (tier, line) = (Compute.current.tier.rawValue, 3 * width)
         let sum = pixels.withUnsafeBufferPointer { pixels in
@@ -99,7 +99,7 @@ extension RGBImage {
     }
 
     /// Mean of the absolute byte differences to an image of the same size, 0…255.
-    public func meanAbsoluteDifference(to other: RGBImage) -> Double {
+    package func meanAbsoluteDifference(to other: RGBImage) -> Double {
         Double(absoluteDifference(to: other)) / Double(max(pixels.count, 1))
     }
 }

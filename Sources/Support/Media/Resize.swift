@@ -5,7 +5,7 @@ import Tensor
 /// between its passes, and torch's bicubic kernel changes with antialiasing.
 ///
 /// Source: Pillow `Image.resize`, torch `interpolate` with `align_corners=False` unless noted, TensorFlow 1.
-public enum Resize: String, Sendable, CaseIterable, Codable {
+package enum Resize: String, Sendable, CaseIterable, Codable {
     case pilBicubic = "pil-bicubic"
     case pilBilinear = "pil-bilinear"
     case torchBilinear = "torch-bilinear"
@@ -20,7 +20,7 @@ public enum Resize: String, Sendable, CaseIterable, Codable {
     case pilBicubicFloat = "pil-bicubic-float"
 
     /// Whether the method is one of Pillow's for 8-bit images, which support bytes only.
-    public var isPillow: Bool { self == .pilBicubic || self == .pilBilinear }
+    package var isPillow: Bool { self == .pilBicubic || self == .pilBilinear }
 
     /// Resizes an image.
     ///
@@ -29,7 +29,7 @@ public enum Resize: String, Sendable, CaseIterable, Codable {
     ///
     /// Differs: torch's integer implementation for antialiased uint8 tensors may differ by 1.
     /// - Precondition: the size is positive.
-    public func callAsFunction(_ image: RGBImage, width: Int, height: Int) -> RGBImage {
+    package func callAsFunction(_ image: RGBImage, width: Int, height: Int) -> RGBImage {
         precondition(width > 0 && height > 0, "resize to \(width)x\(height)")
         return self(image, Extent(whole: height), Extent(whole: width))
     }
@@ -91,7 +91,7 @@ public enum Resize: String, Sendable, CaseIterable, Codable {
     ///
     /// Shapes: `[H, W, C]` or `[F, H, W, C]`, channels-last, to the same rank.
     /// - Precondition: the method is not one of Pillow's for 8-bit images.
-    public func callAsFunction(_ frames: Tensor, height: Int, width: Int) -> Tensor {
+    package func callAsFunction(_ frames: Tensor, height: Int, width: Int) -> Tensor {
         precondition(!isPillow, "\(rawValue) resizes 8-bit images only")
         precondition(frames.rank == 3 || frames.rank == 4, "frames of shape \(frames.shape)")
         precondition(width > 0 && height > 0, "resize to \(width)x\(height)")

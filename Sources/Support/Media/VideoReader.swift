@@ -97,7 +97,7 @@ public final class VideoReader: FrameSource {
 }
 
 /// Reads the frames of a video in order.
-public protocol FrameSource: AnyObject {
+package protocol FrameSource: AnyObject {
     var properties: MediaProperties { get }
 
     /// Returns the next frame, or nil after the last.
@@ -109,7 +109,7 @@ public protocol FrameSource: AnyObject {
 
 extension FrameSource {
     /// The image of the next frame, or nil after the last. Throws like `nextFrame`.
-    public func next() throws -> RGBImage? { try nextFrame()?.image }
+    package func next() throws -> RGBImage? { try nextFrame()?.image }
 }
 
 public struct VideoFrame: Sendable, Hashable {
@@ -136,7 +136,7 @@ public struct MediaProperties: Sendable, Hashable {
     /// Clockwise rotation of the stored frames in degrees, a multiple of 90.
     public var rotation = 0
     /// Properties that affect scores but are not visible, such as HDR colours. Complete after the last frame.
-    public var traits: [FileTrait] = []
+    package var traits: [FileTrait] = []
     /// The `RateFactor` that the encoder has stated; known after the first frame.
     package var rateFactor: Double?
 
@@ -155,23 +155,23 @@ public struct MediaProperties: Sendable, Hashable {
     }
 
     /// The note for arrays of unrelated images (see `MediaContents.images`).
-    public static let setOfImages = FileTrait.setOfImages.description
+    package static let setOfImages = FileTrait.setOfImages.description
 
     /// The note for animations whose frames are shown for different times. Some programs store equal neighbours like that.
-    public static let heldFrames =
+    package static let heldFrames =
         "some frames of the animation are shown longer than others; each counts once"
 
     /// The note for videos whose frames are stored narrower or wider than they are shown.
-    public static let oblongPixels =
+    package static let oblongPixels =
         "pixels are not square; the frames were used as stored, not stretched as on screen"
 
-    public static let interlaced = "the video is interlaced; each frame was used with both its fields"
+    package static let interlaced = "the video is interlaced; each frame was used with both its fields"
 
     /// The notes for videos with transparent pixels.
-    public static let whiteTransparency = FileTrait.whiteTransparency.description
-    public static let droppedTransparency = FileTrait.droppedTransparency.description
+    package static let whiteTransparency = FileTrait.whiteTransparency.description
+    package static let droppedTransparency = FileTrait.droppedTransparency.description
 
-    public static let variableFrameRate = FileTrait.variableFrameRate.description
+    package static let variableFrameRate = FileTrait.variableFrameRate.description
 }
 
 /// A frame rate in frames per second, as a fraction.
@@ -180,7 +180,7 @@ public struct FrameRate: Sendable, Hashable, Codable {
     public let denominator: Int
 
     /// - Precondition: both numbers are positive and fit into 32 bits.
-    public init(_ numerator: Int, _ denominator: Int = 1) {
+    package init(_ numerator: Int, _ denominator: Int = 1) {
         precondition(
             numerator > 0 && denominator > 0 && max(numerator, denominator) <= Int(Int32.max),
             "frame rate \(numerator)/\(denominator)")
@@ -189,7 +189,7 @@ public struct FrameRate: Sendable, Hashable, Codable {
 
     /// The fraction closest to `value`; exact for multiples of 1/1000. Files can state any rate, so it is limited to
     /// 0.001…1,000,000.
-    public init(_ value: Double) {
+    package init(_ value: Double) {
         let thousandths = value > 0.001 ? Int((min(value, 1e6) * 1000).rounded()) : 1
         let divisor = Self.greatestCommonDivisor(thousandths, 1000)
         self.init(thousandths / divisor, 1000 / divisor)
@@ -212,7 +212,7 @@ public struct MediaDecoder: Sendable {
     /// - Parameter onOpen: called with the path whenever a file or folder is opened for decoding.
     public init(onOpen: (@Sendable (String) -> Void)? = nil) { self.onOpen = onOpen }
 
-    public func video(at path: String) throws -> VideoReader {
+    package func video(at path: String) throws -> VideoReader {
         onOpen?(path)
         return try VideoReader(path: path)
     }
@@ -224,7 +224,7 @@ public struct MediaDecoder: Sendable {
     }
 
     /// Reads all frames of a video into memory.
-    public func frames(at path: String) throws -> [RGBImage] {
+    package func frames(at path: String) throws -> [RGBImage] {
         let reader = try video(at: path)
         var frames: [RGBImage] = []
         while let frame = try reader.next() { frames.append(frame) }
@@ -243,7 +243,7 @@ public struct MediaDecoder: Sendable {
     }
 
     /// What a still image does not show: transparency, and pixels that are not square. None for a video.
-    public static func notes(ofImage path: String) throws -> [String] {
+    package static func notes(ofImage path: String) throws -> [String] {
         try traits(ofImage: path).map(\.description)
     }
 
@@ -262,7 +262,7 @@ public struct MediaDecoder: Sendable {
     }
 
     /// Whether `image(at:)` rotates or mirrors the stored image.
-    public static func turnsImage(at path: String) throws -> Bool {
+    package static func turnsImage(at path: String) throws -> Bool {
         try Orientation(ofImage: path) != .upright
     }
 }
@@ -292,7 +292,7 @@ extension VideoReader {
     /// Whether all frames of two files look the same, as after encoding a video again.
     ///
     /// Cost: decodes both files up to the first pair of frames that differ by more than encoding changes.
-    public static func lookAlike(_ one: String, _ other: String) throws -> Bool {
+    package static func lookAlike(_ one: String, _ other: String) throws -> Bool {
         let (first, second) = (try VideoReader(path: one), try VideoReader(path: other))
         while true {
             guard let left = try first.next() else { return try second.next() == nil }
@@ -306,7 +306,7 @@ extension VideoReader {
     /// container.
     ///
     /// Cost: reads both files. They are decoded only if their streams differ, up to the first different frame.
-    public static func haveSameFrames(_ one: String, _ other: String) throws -> Bool {
+    package static func haveSameFrames(_ one: String, _ other: String) throws -> Bool {
         let (first, second) = (try VideoReader(path: one), try VideoReader(path: other))
         guard first.properties.width == second.properties.width,
             first.properties.height == second.properties.height

@@ -1,8 +1,8 @@
 /// Which components of a model are on. The three of the paper's ablation (F.I., T.Cond., S.Cond.) have fields of their own.
-public struct Ablation: Sendable, Hashable, Codable {
-    public var frameInit: Bool
-    public var temporalConditioning: Bool
-    public var spatialConditioning: Bool
+package struct Ablation: Sendable, Hashable, Codable {
+    package var frameInit: Bool
+    package var temporalConditioning: Bool
+    package var spatialConditioning: Bool
     /// The names of further components that are off; nil for none.
     private var others: [String]?
 
@@ -10,7 +10,7 @@ public struct Ablation: Sendable, Hashable, Codable {
         case frameInit, temporalConditioning, spatialConditioning, others
     }
 
-    public init(
+    package init(
         frameInit: Bool = true, temporalConditioning: Bool = true, spatialConditioning: Bool = true
     ) {
         (self.frameInit, self.temporalConditioning) = (frameInit, temporalConditioning)
@@ -32,7 +32,7 @@ public struct Ablation: Sendable, Hashable, Codable {
     package func title(of method: String) -> String { label.map { "\(method) \($0)" } ?? method }
 
     /// The rows of the paper's ablation table. Each lacks one more part than the row above.
-    public static let paperRows = [
+    package static let paperRows = [
         Ablation(), Ablation(frameInit: false), Ablation(frameInit: false, temporalConditioning: false),
         Ablation(frameInit: false, temporalConditioning: false, spatialConditioning: false),
     ]
@@ -98,20 +98,20 @@ extension Ablation.Component {
 }
 
 /// FrameInit settings in a grid search. Both are nil without FrameInit.
-public struct GridPoint: Sendable, Codable, Hashable {
+package struct GridPoint: Sendable, Codable, Hashable {
     /// Number of noise steps τ on the static video of the first frame.
-    public var steps: Int?
+    package var steps: Int?
     /// Stop frequency D₀ of the filter in space and time.
-    public var stopFrequency: Double?
+    package var stopFrequency: Double?
 
     private enum CodingKeys: String, CodingKey { case steps, stopFrequency }
 
-    public init(steps: Int?, stopFrequency: Double?) {
+    package init(steps: Int?, stopFrequency: Double?) {
         (self.steps, self.stopFrequency) = (steps, stopFrequency)
     }
 
     /// Its name in tables and picture files, in plain ASCII. It is the stored id of its system, so its words must stay.
-    public var label: String {
+    package var label: String {
         guard let steps, let stopFrequency else { return "without FrameInit" }
         let number = stopFrequency.description
         return "tau \(steps), D0 \(number.hasSuffix(".0") ? String(number.dropLast(2)) : number)"

@@ -1,5 +1,5 @@
 /// What changes the numbers of a file without being visible in it. Those that the program acts on have a case.
-public enum FileTrait: Sendable, Hashable {
+package enum FileTrait: Sendable, Hashable {
     /// An array of unrelated images.
     case setOfImages
     case variableFrameRate
@@ -10,7 +10,7 @@ public enum FileTrait: Sendable, Hashable {
 }
 
 extension FileTrait: CustomStringConvertible {
-    public var description: String {
+    package var description: String {
         switch self {
         case .setOfImages:
             "the array “arr_0” is read as a set of images; save it as “frames” if it is a video"
@@ -44,7 +44,7 @@ extension FileTrait {
 }
 
 extension FileTrait: ExpressibleByStringInterpolation {
-    public init(stringLiteral text: String) { self = .other(text) }
+    package init(stringLiteral text: String) { self = .other(text) }
 }
 
 /// Stores hold names, which stay when the words change.
@@ -58,12 +58,12 @@ extension FileTrait: Codable {
     /// For programs that give traits as notes, such as `MediaProperties.setOfImages`.
     package init(words: String) { self = Self.names.keys.first { $0.description == words } ?? .other(words) }
 
-    public init(from decoder: any Decoder) throws {
+    package init(from decoder: any Decoder) throws {
         let name = try String(from: decoder)
         self = Self.names.first { $0.value == name }?.key ?? .other(name)
     }
 
-    public func encode(to encoder: any Encoder) throws {
+    package func encode(to encoder: any Encoder) throws {
         try (Self.names[self] ?? description).encode(to: encoder)
     }
 }

@@ -7,7 +7,7 @@ public enum MetricInput: String, Sendable, Codable, CaseIterable {
     case styleLabel = "style_label", actionLabel = "action_label"
 
     /// Message for samples without this input.
-    public var missing: String { Reason.lacks(self).description }
+    package var missing: String { Reason.lacks(self).description }
 
     /// What is not there.
     package var lack: String {

@@ -3,35 +3,35 @@
 import Hashing
 
 /// One row of a test set: something to generate or score.
-public struct Sample: Sendable, Hashable, Codable {
+package struct Sample: Sendable, Hashable, Codable {
     /// Stable id, unique in the suite. Seeds are derived from it.
-    public var id: String
-    public var category: String
-    public var prompt: String?
+    package var id: String
+    package var category: String
+    package var prompt: String?
     /// Where the prompt comes from if the manifest has none. `caption` is a description of the clip, not the text
     /// that it was generated from.
-    public var promptSource: String?
+    package var promptSource: String?
     /// Path of the input image, if there is one.
-    public var image: String?
+    package var image: String?
     /// How the input image of a finished video was found; nil if it was specified.
-    public var imageGuess: ImageGuess?
+    package var imageGuess: ImageGuess?
     /// Why there is no prompt although a prompt file was found.
-    public var promptIssue: String?
+    package var promptIssue: String?
     /// Who made the video, where a manifest lists those of several models.
-    public var system: String?
+    package var system: String?
     /// Finished video file.
-    public var video: String?
+    package var video: String?
     /// The real video of the same input, for comparison.
-    public var reference: String?
+    package var reference: String?
     /// Labels for the object and scene metrics.
-    public var objects: [String]
-    public var scene: String?
+    package var objects: [String]
+    package var scene: String?
     /// Labels for the colour, spatial relationship, style and action metrics; nil without any.
     package var labels: SemanticLabels?
     /// Expected motion: `left`, `right`, `up`, `down`, `zoom in`, `zoom out`, `rotate`.
-    public var motion: [String]
+    package var motion: [String]
     /// The frame rate of `video` according to a manifest.
-    public var framesPerSecond: Double?
+    package var framesPerSecond: Double?
     /// The cells of a manifest that set something for the generator, such as a negative prompt or a seed, by column.
     package var generatorColumns: [String: String] = [:]
     /// What a manifest calls the samples that come from one source. No video or score depends on it.
@@ -46,7 +46,7 @@ public struct Sample: Sendable, Hashable, Codable {
             scene, labels, motion
     }
 
-    public init(
+    package init(
         id: String, category: String, prompt: String? = nil, promptSource: String? = nil,
         image: String? = nil, video: String? = nil, reference: String? = nil, objects: [String] = [],
         scene: String? = nil, motion: [String] = []
@@ -58,7 +58,7 @@ public struct Sample: Sendable, Hashable, Codable {
 }
 
 /// Why an image is assumed to be the input image of a video. It could also have been extracted from the video.
-public enum ImageGuess: String, Sendable, Hashable, Codable {
+package enum ImageGuess: String, Sendable, Hashable, Codable {
     /// It has the same name as the video.
     case sameName = "same_name"
     /// Its name or folder says that it is a first frame.
@@ -102,25 +102,25 @@ package enum CameraMovement: String, Sendable, Codable, CaseIterable {
 
 /// A sample with its position in the test set and the hashes of its files.
 @dynamicMemberLookup
-public struct SampleRecord: Sendable, Hashable {
+package struct SampleRecord: Sendable, Hashable {
     /// Position in the suite.
-    public var position: Int
-    public var sample: Sample
+    package var position: Int
+    package var sample: Sample
     /// SHA-256 over everything that scores depend on.
-    public var hash: String
+    package var hash: String
     /// Hash of the input image.
-    public var imageHash: String?
+    package var imageHash: String?
     /// Hash of the finished or reference video file.
-    public var videoHash: String?
+    package var videoHash: String?
 
-    public init(
+    package init(
         position: Int, sample: Sample, hash: String, imageHash: String? = nil, videoHash: String? = nil
     ) {
         (self.position, self.sample, self.hash) = (position, sample, hash)
         (self.imageHash, self.videoHash) = (imageHash, videoHash)
     }
 
-    public subscript<Value>(dynamicMember field: KeyPath<Sample, Value>) -> Value { sample[keyPath: field] }
+    package subscript<Value>(dynamicMember field: KeyPath<Sample, Value>) -> Value { sample[keyPath: field] }
 }
 
 /// One system in the tables: a generator with its settings, another model's videos, or a suite's real videos.
@@ -143,17 +143,17 @@ public struct System: Sendable, Codable, Hashable {
     /// Name in the tables.
     public var title: String
     /// Everything that decides the videos' pixels; nil in reports, which list weights and settings elsewhere.
-    public var generator: GeneratorIdentity?
+    package var generator: GeneratorIdentity?
     /// The three switches of the ablation; nil for imported videos.
-    public var toggles: Ablation?
+    package var toggles: Ablation?
     /// Seeds of the generated videos, or numbers of the imported videos of each sample. Empty if each sample has one
     /// imported video.
     public var seeds: [UInt64]
     /// The origin of the generator's weights; nil for imported videos.
     public var weights: Provenance?
     /// FrameInit settings in a grid search; nil outside of one.
-    public var gridPoint: GridPoint?
-    /// Comparison protocols that the videos fit: ``nativeProtocol`` for their original format, and ids of others. nil
+    package var gridPoint: GridPoint?
+    /// Comparison protocols that the videos fit: `native` for their original format, and ids of others. nil
     /// for the original format only.
     public var protocols: [String]?
     /// Whether these are the suite's real videos, which are not ranked; nil for no.
@@ -181,12 +181,12 @@ public struct System: Sendable, Codable, Hashable {
     }
 
     /// Videos in their original size, length and frame rate.
-    public static let nativeProtocol = "native"
+    package static let nativeProtocol = "native"
 
     /// - Parameters:
     ///   - title: nil for the id.
     ///   - weights: nil for those of the generator.
-    public init(
+    package init(
         id: String, title: String? = nil, generator: GeneratorIdentity? = nil, toggles: Ablation? = nil,
         seeds: [UInt64] = [], weights: Provenance? = nil, gridPoint: GridPoint? = nil,
         protocols: [String]? = nil, isReal: Bool? = nil
@@ -200,14 +200,14 @@ public struct System: Sendable, Codable, Hashable {
 
 extension System {
     /// Existing videos of any model.
-    public static func imported(_ name: String, settings: [String: String] = [:], seeds: [UInt64] = [])
+    package static func imported(_ name: String, settings: [String: String] = [:], seeds: [UInt64] = [])
         -> System
     {
         System(id: name, generator: .external(settings), seeds: seeds)
     }
 
     /// The real clips of a suite.
-    public static let reference = System(
+    package static let reference = System(
         id: "real clips",
         generator: GeneratorIdentity(id: "reference", version: 1, settings: [:], weights: []),
         isReal: true)
@@ -224,7 +224,7 @@ extension System {
     public var folderName: String? { folder?.split(separator: "/").last.map(String.init) }
 
     /// Changes id and title.
-    public mutating func rename(_ name: String) { (id, title) = (name, name) }
+    package mutating func rename(_ name: String) { (id, title) = (name, name) }
 
     /// `synthetic weights` or `demo weights`, if the videos say nothing about a published model; otherwise nil.
     public var weightsLabel: String? {
@@ -232,7 +232,7 @@ extension System {
     }
 
     /// Everything that decides the pixels, except sample and seed, as JSON with sorted keys.
-    public func identity(arithmetic: String) throws -> String {
+    package func identity(arithmetic: String) throws -> String {
         // Copied files and custom generators do not depend on how this program computes. The latter keep the default's
         // name, under which most of their videos are stored.
         guard kind == .generated else { return try Self.identity(of: generator, arithmetic: "none") }
@@ -252,7 +252,7 @@ extension System {
     ///
     /// Whether weights could be verified does not change the pixels. Unverified weights are therefore hashed like
     /// official ones, so that stored videos are found under either label.
-    public func generatorHash(arithmetic: String) throws -> String {
+    package func generatorHash(arithmetic: String) throws -> String {
         var system = self
         for (index, weights) in (generator?.weights ?? []).enumerated()
         where weights.provenance == .unverified {
@@ -263,18 +263,18 @@ extension System {
 }
 
 /// Everything that decides a generator's pixels, apart from the request.
-public struct GeneratorIdentity: Sendable, Codable, Hashable {
+package struct GeneratorIdentity: Sendable, Codable, Hashable {
     /// Registry id, such as `consisti2v`.
-    public var id: String
+    package var id: String
     /// Version of the implementation; raised when its output changes.
-    public var version: Int
+    package var version: Int
     /// All sampler and model settings, as text.
-    public var settings: [String: String]
-    public var weights: [WeightIdentity]
+    package var settings: [String: String]
+    package var weights: [WeightIdentity]
 
     private enum CodingKeys: String, CodingKey { case id, version, settings, weights }
 
-    public init(id: String, version: Int, settings: [String: String], weights: [WeightIdentity]) {
+    package init(id: String, version: Int, settings: [String: String], weights: [WeightIdentity]) {
         (self.id, self.version, self.settings, self.weights) = (id, version, settings, weights)
     }
 
@@ -319,14 +319,14 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     /// that it adds.
     public var describesSets: Bool?
     /// The networks that compute its features.
-    public var components: [NetworkWeights]?
+    package var components: [NetworkWeights]?
     /// The origin of its weights; nil if it has none.
     public var weights: Provenance?
     /// Hash of the weights and arithmetic that its values depend on. Values with different hashes are not comparable.
     /// nil if they depend on neither.
     public var identity: String?
     /// Why the metric cannot be computed, and what to do.
-    public var unavailable: Unavailability?
+    package var unavailable: Unavailability?
     /// For metrics of pairs: how real clips were brought to the videos' form.
     public var counterpart: String?
     /// For metrics of pairs: hash over which real clip belongs to which video.
@@ -366,7 +366,7 @@ public struct MetricInfo: Sendable, Codable, Hashable {
             program, files, carriedFrom, frameLayout
     }
 
-    public init(
+    package init(
         id: String, version: Int, title: String, unit: String = "1", direction: Direction,
         scale: Double = 100, decimals: Int = 2, source: String, weights: Provenance? = nil,
         range: ValueRange? = nil, card: String? = nil, isRate: Bool? = nil, terms: String? = nil,
@@ -408,22 +408,22 @@ public struct ValueRange: Sendable, Codable, Hashable {
     private enum CodingKeys: String, CodingKey { case lower, upper }
 
     /// Infinite ends become open ones.
-    public init(lower: Double?, upper: Double?) {
+    package init(lower: Double?, upper: Double?) {
         self.lower = lower.flatMap { $0.isFinite ? $0 : nil }
         self.upper = upper.flatMap { $0.isFinite ? $0 : nil }
     }
 
     /// Ends that no value comes near are as good as open.
-    public init(_ range: ClosedRange<Double>) {
+    package init(_ range: ClosedRange<Double>) {
         func closed(_ end: Double) -> Double? { abs(end) < 1e4 ? end : nil }
         self.init(lower: closed(range.lowerBound), upper: closed(range.upperBound))
     }
 }
 
 /// Why something is missing, and how to get it.
-public struct Unavailability: Sendable, Codable, Hashable {
-    public var reason: String
-    public var remedy: String
+package struct Unavailability: Sendable, Codable, Hashable {
+    package var reason: String
+    package var remedy: String
     /// nil in results of earlier versions.
     package var cause: Cause?
 
@@ -437,7 +437,7 @@ public struct Unavailability: Sendable, Codable, Hashable {
 
     private enum CodingKeys: String, CodingKey { case reason, remedy, cause }
 
-    public init(reason: String, remedy: String) { (self.reason, self.remedy) = (reason, remedy) }
+    package init(reason: String, remedy: String) { (self.reason, self.remedy) = (reason, remedy) }
 
     package init(_ cause: Cause, reason: String, remedy: String) {
         (self.cause, self.reason, self.remedy) = (cause, reason, remedy)

@@ -22,7 +22,7 @@ public struct Timing: Sendable, Hashable, Codable {
         case stage = "name", videos, seconds, peakMemory, repetitions, operations
     }
 
-    public init(
+    package init(
         stage: String, videos: Int = 1, seconds: Double, peakMemory: Int? = nil, flops: Double? = nil,
         profiledFlops: Double? = nil, repetitions: Int? = nil, operations: Double? = nil
     ) {

@@ -13,38 +13,38 @@ public enum Provenance: String, Sendable, Codable, Hashable, CaseIterable {
     case synthetic
 
     /// nil for none.
-    public static func worst(_ weights: [WeightIdentity]) -> Provenance? {
+    package static func worst(_ weights: [WeightIdentity]) -> Provenance? {
         allCases.last { candidate in weights.contains { $0.provenance == candidate } }
     }
 }
 
 /// Identifies a set of weights exactly.
-public struct WeightIdentity: Sendable, Codable, Hashable {
-    public var provenance: Provenance
+package struct WeightIdentity: Sendable, Codable, Hashable {
+    package var provenance: Provenance
     /// File name, repository or synthetic salt.
-    public var name: String
+    package var name: String
     /// SHA-256 of the file's bytes, or of the rule and salt of synthetic weights.
-    public var sha256: String
+    package var sha256: String
 
     private enum CodingKeys: String, CodingKey { case provenance, name, sha256 }
 
-    public init(provenance: Provenance, name: String, sha256: String) {
+    package init(provenance: Provenance, name: String, sha256: String) {
         (self.provenance, self.name, self.sha256) = (provenance, name, sha256)
     }
 }
 
 /// A network and its weights, as used for features.
-public struct NetworkWeights: Sendable, Codable, Hashable {
-    public var extractor: String
+package struct NetworkWeights: Sendable, Codable, Hashable {
+    package var extractor: String
     /// Raised when the extractor's outputs change.
-    public var version: Int
-    public var weights: WeightIdentity
+    package var version: Int
+    package var weights: WeightIdentity
     /// `tf32-cuda` if the network uses a GPU's tensor cores; nil for the arithmetic of its run.
     package var arithmetic: String?
 
     private enum CodingKeys: String, CodingKey { case extractor, version, weights, arithmetic }
 
-    public init(extractor: String, version: Int, weights: WeightIdentity) {
+    package init(extractor: String, version: Int, weights: WeightIdentity) {
         (self.extractor, self.version, self.weights) = (extractor, version, weights)
     }
 }

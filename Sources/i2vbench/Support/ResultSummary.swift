@@ -93,8 +93,9 @@ extension Report {
         }
         let reason =
             metric.unavailable.map { "\($0.reason) \($0.remedy)" }
-            ?? content.setGaps.first { $0.system == system.id && $0.metric == metric.id }?.reason
-            ?? content.scores.first { $0.video.system == system.id && $0.metric == metric.id }?.reason
+            ?? content.setGaps.first { $0.system == system.id && $0.metric == metric.id }?.cause.description
+            ?? content.scores.first { $0.video.system == system.id && $0.metric == metric.id }?.cause?
+            .description
         let nothing = ExplicitNull<Double>(value: nil)
         return ["value": nothing, "error": nothing, "n": 0, "reason": reason]
     }

@@ -158,7 +158,7 @@ struct RunTables {
         }
         let sets = gaps.grouped { ["\($0.isFailure)"] + $0.cause.parts }.map { alike in
             let verb = alike[0].isFailure ? "failed" : alike.count == 1 ? "was skipped" : "were skipped"
-            return Notice("\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].reason)")
+            return Notice("\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].cause)")
         }
         let skipped = content.scores.filter { $0.status == .skipped && $0.cause != .plain(.pending) }
             .filter { !content.leftOutDefaults.contains($0.metric) }

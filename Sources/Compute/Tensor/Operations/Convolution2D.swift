@@ -1,14 +1,14 @@
 import CKernels
 
 /// Zero padding of an image, in pixels.
-public struct Padding2D: Sendable, Hashable {
-    public var top, left, bottom, right: Int
+package struct Padding2D: Sendable, Hashable {
+    package var top, left, bottom, right: Int
 
-    public init(top: Int, left: Int, bottom: Int, right: Int) {
+    package init(top: Int, left: Int, bottom: Int, right: Int) {
         (self.top, self.left, self.bottom, self.right) = (top, left, bottom, right)
     }
 
-    public static func all(_ amount: Int) -> Padding2D { .even(amount, amount) }
+    package static func all(_ amount: Int) -> Padding2D { .even(amount, amount) }
 
     /// As many pixels above as below, and as many left as right.
     package static func even(_ height: Int, _ width: Int) -> Padding2D {
@@ -25,9 +25,9 @@ public struct Padding2D: Sendable, Hashable {
 /// the image is large enough. All others are computed as matrix products.
 /// Shapes: x `[B, H, W, C]`, weight `[O, C, kh, kw]` as state dicts store it, bias `[O]`, y `[B, H', W', O]` with
 /// `H' = (H + top + bottom - kh) / stride + 1`.
-public final class Convolution2D: @unchecked Sendable {
-    public let inputChannels: Int
-    public let outputChannels: Int
+package final class Convolution2D: @unchecked Sendable {
+    package let inputChannels: Int
+    package let outputChannels: Int
     private let kernel: (height: Int, width: Int)
     private let stride: Int
     private let padding: Padding2D
@@ -38,7 +38,7 @@ public final class Convolution2D: @unchecked Sendable {
     /// - Parameter slopes: factors of negative values `[O]`.
     /// - Parameter keepsTransform: whether to keep the weights transformed for Winograd's algorithm. This takes four
     ///   times their memory, and is faster for many small images in sequence.
-    public init(
+    package init(
         weight: Tensor, bias: Tensor?, stride: Int = 1, padding: Padding2D, slopes: Tensor? = nil,
         keepsTransform: Bool = false
     ) {
@@ -52,7 +52,7 @@ public final class Convolution2D: @unchecked Sendable {
     }
 
     /// - Parameter outer: activation after the residual: none, ReLU or, if `activation` is none, sigmoid or tanh.
-    public func callAsFunction(
+    package func callAsFunction(
         _ x: Tensor, activation: Activation = .none, residual: Tensor? = nil, outer: Activation = .none
     ) -> Tensor {
         if let graph = x.graph {
@@ -67,7 +67,7 @@ public final class Convolution2D: @unchecked Sendable {
     }
 
     /// Adds the outputs to those of other branches.
-    public func callAsFunction(
+    package func callAsFunction(
         _ x: Tensor, activation: Activation = .none, into branches: ConcatenatedBranches
     ) {
         branches.add(x, shape: outputShape(x) + [outputChannels]) { target, column in

@@ -1,12 +1,12 @@
 import CKernels
 
 /// The window of a 3-D convolution or pool: kernel size, stride and padding.
-public struct VolumeWindow: Sendable, Hashable {
-    public var kernel: Extent3D
-    public var stride: Extent3D
-    public var padding: VolumePadding
+package struct VolumeWindow: Sendable, Hashable {
+    package var kernel: Extent3D
+    package var stride: Extent3D
+    package var padding: VolumePadding
 
-    public init(kernel: Extent3D, stride: Extent3D = .all(1), padding: VolumePadding = .none) {
+    package init(kernel: Extent3D, stride: Extent3D = .all(1), padding: VolumePadding = .none) {
         precondition(min(kernel.frames, kernel.height, kernel.width) > 0, "kernel \(kernel)")
         precondition(min(stride.frames, stride.height, stride.width) > 0, "stride \(stride)")
         (self.kernel, self.stride, self.padding) = (kernel, stride, padding)
@@ -60,32 +60,32 @@ extension ck_volume {
 }
 
 /// Sizes along time, height and width.
-public struct Extent3D: Sendable, Hashable, Codable {
-    public var frames, height, width: Int
+package struct Extent3D: Sendable, Hashable, Codable {
+    package var frames, height, width: Int
 
-    public init(_ frames: Int, _ height: Int, _ width: Int) {
+    package init(_ frames: Int, _ height: Int, _ width: Int) {
         (self.frames, self.height, self.width) = (frames, height, width)
     }
 
     /// The same size along all axes.
-    public static func all(_ extent: Int) -> Extent3D { Extent3D(extent, extent, extent) }
+    package static func all(_ extent: Int) -> Extent3D { Extent3D(extent, extent, extent) }
 
     var count: Int { frames * height * width }
 }
 
 /// Padding of a video on every axis. Padded values are zero in convolutions and ignored in pools.
-public enum VolumePadding: Sendable, Hashable {
+package enum VolumePadding: Sendable, Hashable {
     case explicit(before: Extent3D, after: Extent3D)
     /// TensorFlow's SAME: `⌈n / stride⌉` outputs along each axis. If the padding is odd, the extra position is at the
     /// end.
     case same
 
     /// The same padding on both sides of each axis.
-    public static func even(_ frames: Int, _ height: Int, _ width: Int) -> VolumePadding {
+    package static func even(_ frames: Int, _ height: Int, _ width: Int) -> VolumePadding {
         .explicit(before: Extent3D(frames, height, width), after: Extent3D(frames, height, width))
     }
 
-    public static let none = VolumePadding.even(0, 0, 0)
+    package static let none = VolumePadding.even(0, 0, 0)
 }
 
 /// 3-D convolution (cross-correlation) of channels-last videos.
@@ -95,13 +95,13 @@ public enum VolumePadding: Sendable, Hashable {
 /// others are computed as matrix products. Transformed weights are kept after the first use, which takes four times the
 /// weights' memory.
 /// Shapes: x `[B, T, H, W, C]`, weight `[O, C, kt, kh, kw]` as state dicts store it, bias `[O]`, y `[B, T', H', W', O]`.
-public final class Convolution3D: @unchecked Sendable {
-    public let inputChannels: Int
-    public let outputChannels: Int
-    public let window: VolumeWindow
+package final class Convolution3D: @unchecked Sendable {
+    package let inputChannels: Int
+    package let outputChannels: Int
+    package let window: VolumeWindow
     private let weights: PackedWeights
 
-    public init(
+    package init(
         weight: Tensor, bias: Tensor?, stride: Extent3D = .all(1), padding: VolumePadding = .none
     ) {
         precondition(weight.rank == 5, "3-D convolution weight \(weight.shape)")
@@ -112,7 +112,7 @@ public final class Convolution3D: @unchecked Sendable {
         weights = PackedWeights(weight: weight, bias: bias)
     }
 
-    public func callAsFunction(_ x: Tensor, activation: Activation = .none) -> Tensor {
+    package func callAsFunction(_ x: Tensor, activation: Activation = .none) -> Tensor {
         let geometry = geometry(x)
         if let graph = x.graph { return graph.convolution(x, weights, geometry.recorded, activation) }
         let result = Tensor(geometry.outputShape(x.shape[0]) + [outputChannels])
@@ -121,7 +121,7 @@ public final class Convolution3D: @unchecked Sendable {
     }
 
     /// Adds the outputs to those of other branches.
-    public func callAsFunction(
+    package func callAsFunction(
         _ x: Tensor, activation: Activation = .none, into branches: ConcatenatedBranches
     ) {
         let geometry = geometry(x)
@@ -208,7 +208,7 @@ package final class DepthwiseConvolution3D: @unchecked Sendable {
 }
 
 /// Pooling operations. Padding is ignored.
-public enum Pooling: Sendable {
+package enum Pooling: Sendable {
     case maximum
     /// The mean of the values inside the input (torch's `count_include_pad=False`).
     case average
@@ -219,7 +219,7 @@ extension Tensor {
     ///
     /// Shapes: `[B, T, H, W, C]` to `[B, T', H', W', C]`.
     /// - Precondition: every window overlaps the input.
-    public func pooled(_ pooling: Pooling, _ window: VolumeWindow) -> Tensor {
+    package func pooled(_ pooling: Pooling, _ window: VolumeWindow) -> Tensor {
         if let graph { return graph.pooled(self, pooling, window.geometry(self).recorded) }
         let result = Tensor(window.geometry(self).outputShape(shape[0]) + [width])
         pool(pooling, window, into: result, column: 0)
@@ -246,7 +246,7 @@ extension Tensor {
     }
 
     /// Pools images over a square window: `[B, H, W, C]` to `[B, H', W', C]`.
-    public func pooled(_ pooling: Pooling, kernel: Int, stride: Int, padding: Int = 0) -> Tensor {
+    package func pooled(_ pooling: Pooling, kernel: Int, stride: Int, padding: Int = 0) -> Tensor {
         precondition(rank == 4, "images of shape \(shape)")
         let pooled = reshaped([shape[0], 1] + shape.dropFirst())
             .pooled(pooling, .square(kernel, stride: stride, padding: padding))
@@ -254,7 +254,7 @@ extension Tensor {
     }
 
     /// Pools images over a square window and adds the result to the outputs of other branches.
-    public func pool(_ pooling: Pooling, kernel: Int, stride: Int, into branches: ConcatenatedBranches) {
+    package func pool(_ pooling: Pooling, kernel: Int, stride: Int, into branches: ConcatenatedBranches) {
         let window = VolumeWindow.square(kernel, stride: stride, padding: 0)
         let images = reshaped([shape[0], 1] + shape.dropFirst())
         let outputs = window.geometry(images).outputShape(shape[0])

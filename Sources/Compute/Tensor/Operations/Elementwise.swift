@@ -2,7 +2,7 @@ import CKernels
 import Foundation
 
 /// Activation functions that layers can apply to their output.
-public enum Activation: Int32, Sendable, CaseIterable {
+package enum Activation: Int32, Sendable, CaseIterable {
     case none = 0
     /// max(0, x)
     case relu = 1
@@ -57,7 +57,7 @@ extension Tensor {
     }
 
     /// Whether all elements are finite (neither infinite nor NaN).
-    public var isFinite: Bool {
+    package var isFinite: Bool {
         withElements { elements in
             // Without an early exit, the loop is vectorised. Only an exponent of all ones carries into the sign bit.
             var carries: UInt32 = 0
@@ -69,13 +69,13 @@ extension Tensor {
     }
 
     /// `left + right`, for equal shapes.
-    public static func + (left: Tensor, right: Tensor) -> Tensor { left.combined(right, 1, 1) }
+    package static func + (left: Tensor, right: Tensor) -> Tensor { left.combined(right, 1, 1) }
 
     /// `left - right`, for equal shapes.
-    public static func - (left: Tensor, right: Tensor) -> Tensor { left.combined(right, 1, -1) }
+    package static func - (left: Tensor, right: Tensor) -> Tensor { left.combined(right, 1, -1) }
 
     /// `weight · left + (1 - weight) · right`.
-    public static func mix(_ left: Tensor, _ right: Tensor, weight: Float) -> Tensor {
+    package static func mix(_ left: Tensor, _ right: Tensor, weight: Float) -> Tensor {
         left.combined(right, weight, 1 - weight)
     }
 
@@ -92,7 +92,7 @@ extension Tensor {
     }
 
     /// `tensor · factor`.
-    public static func * (tensor: Tensor, factor: Float) -> Tensor {
+    package static func * (tensor: Tensor, factor: Float) -> Tensor {
         if let graph = tensor.graph { return graph.scaled(tensor, by: factor) }
         return computed(tensor.shape, from: tensor, over: tensor.count) {
             ck_multiply($0.tier, $0.x + $1.lowerBound, factor, $1.count, $0.y + $1.lowerBound)
@@ -127,14 +127,14 @@ extension Tensor {
     }
 
     /// Applies a function to every element.
-    public func mapped(_ function: @Sendable (Float) -> Float) -> Tensor {
+    package func mapped(_ function: @Sendable (Float) -> Float) -> Tensor {
         .computed(shape, from: self, over: count) { job, range in
             for index in range { job.y[index] = function(job.x[index]) }
         }
     }
 
     /// Combines two tensors of the same shape element by element.
-    public func combined(_ other: Tensor, _ function: @Sendable (Float, Float) -> Float) -> Tensor {
+    package func combined(_ other: Tensor, _ function: @Sendable (Float, Float) -> Float) -> Tensor {
         precondition(shape == other.shape, "\(shape) and \(other.shape)")
         return .computed(shape, from: self, and: other, over: count) { job, range in
             for index in range { job.y[index] = function(job.x[index], job.z[index]) }
@@ -142,7 +142,7 @@ extension Tensor {
     }
 
     /// Applies an activation to every element.
-    public func activated(_ activation: Activation) -> Tensor {
+    package func activated(_ activation: Activation) -> Tensor {
         if let graph { return graph.activated(self, activation) }
         return .computed(shape, from: self, over: count) {
             ck_activate($0.tier, $0.x + $1.lowerBound, activation.rawValue, $1.count, $0.y + $1.lowerBound)
@@ -150,7 +150,7 @@ extension Tensor {
     }
 
     /// Adds row b of `terms` `[B, C]` to every pixel of sample b of `[B, …, C]`.
-    public func addingPerSample(_ terms: Tensor) -> Tensor {
+    package func addingPerSample(_ terms: Tensor) -> Tensor {
         precondition(terms.width == width && rows % terms.rows == 0, "\(terms.shape) onto \(shape)")
         if let graph = graph ?? terms.graph {
             let spread = terms.reshaped([terms.rows] + Array(repeating: 1, count: rank - 2) + [width])
@@ -172,7 +172,7 @@ extension Tensor {
     /// `(1 - z) · self + z · other`, where z are the columns of `gate` that begin at `start`.
     ///
     /// Shapes: self and other `[…, C]`, gate `[…, D]` with D ≥ start + C.
-    public func mixed(with other: Tensor, gate: Tensor, from start: Int) -> Tensor {
+    package func mixed(with other: Tensor, gate: Tensor, from start: Int) -> Tensor {
         precondition(
             shape == other.shape && gate.rows == rows && start + width <= gate.width,
             "\(shape) and \(other.shape) mixed by columns \(start)... of \(gate.shape)")
@@ -192,7 +192,7 @@ extension Tensor {
     }
 
     /// `self · z`, where z are the columns of `gate` that begin at `start`.
-    public func multiplied(by gate: Tensor, from start: Int) -> Tensor {
+    package func multiplied(by gate: Tensor, from start: Int) -> Tensor {
         precondition(
             gate.rows == rows && start + width <= gate.width,
             "\(shape) times columns \(start)... of \(gate.shape)")

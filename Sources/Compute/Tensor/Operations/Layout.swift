@@ -2,7 +2,7 @@ import CKernels
 
 extension Tensor {
     /// Reorders axes: axis `i` of the result is axis `order[i]` of this tensor.
-    public func transposed(_ order: [Int]) -> Tensor {
+    package func transposed(_ order: [Int]) -> Tensor {
         precondition(order.sorted() == Array(0..<rank), "\(order) for \(shape)")
         let turned = order.map { shape[$0] }
         if let graph { return graph.add("Transpose", [self], shape: turned, ["perm": .integers(order)]) }
@@ -64,10 +64,10 @@ extension Tensor {
     }
 
     /// Concatenates `[…, A]` and `[…, B]` along the last axis: `[…, A + B]`.
-    public static func joined(_ left: Tensor, _ right: Tensor) -> Tensor { joined([left, right]) }
+    package static func joined(_ left: Tensor, _ right: Tensor) -> Tensor { joined([left, right]) }
 
     /// Concatenates tensors along the last axis. All other axes must match.
-    public static func joined(_ parts: [Tensor]) -> Tensor {
+    package static func joined(_ parts: [Tensor]) -> Tensor {
         precondition(
             !parts.isEmpty && parts.allSatisfy { $0.shape.dropLast() == parts[0].shape.dropLast() },
             "\(parts.map(\.shape)) side by side")
@@ -89,7 +89,7 @@ extension Tensor {
     }
 
     /// Concatenates tensors along the first axis. All other axes must match.
-    public static func stacked(_ parts: [Tensor]) -> Tensor {
+    package static func stacked(_ parts: [Tensor]) -> Tensor {
         precondition(
             !parts.isEmpty && parts.allSatisfy { $0.shape.dropFirst() == parts[0].shape.dropFirst() })
         if let graph = parts.firstGraph { return graph.joined(parts, axis: 0) }
@@ -103,7 +103,7 @@ extension Tensor {
     }
 
     /// Nearest-neighbour resize of `[B, H, W, C]`: source index `floor(target · in / out)`.
-    public func resizedNearest(height: Int, width: Int) -> Tensor {
+    package func resizedNearest(height: Int, width: Int) -> Tensor {
         precondition(rank == 4, "nearest resize of \(shape)")
         let (inHeight, inWidth, channels) = (shape[1], shape[2], shape[3])
         if let graph {
@@ -125,7 +125,7 @@ extension Tensor {
     }
 
     /// Copies columns `range` of the last axis: `[…, C]` to `[…, range.count]`.
-    public func columns(_ range: Range<Int>) -> Tensor {
+    package func columns(_ range: Range<Int>) -> Tensor {
         precondition(range.lowerBound >= 0 && range.upperBound <= width, "columns \(range) of \(shape)")
         if let graph { return graph.sliced(self, axis: rank - 1, range) }
         let width = width
@@ -139,7 +139,7 @@ extension Tensor {
 
     /// This tensor with the columns from `start` on replaced by `part`. Reuses the memory, so the tensor must not be
     /// shared yet.
-    public func overwritingColumns(from start: Int, with part: Tensor) -> Tensor {
+    package func overwritingColumns(from start: Int, with part: Tensor) -> Tensor {
         precondition(
             part.rows == rows && start >= 0 && start + part.width <= width,
             "\(part.shape) into columns \(start)... of \(shape)")
@@ -160,13 +160,13 @@ extension Tensor {
     }
 
     /// Every `step`-th entry of the first axis, beginning with the first.
-    public func everyEntry(_ step: Int) -> Tensor {
+    package func everyEntry(_ step: Int) -> Tensor {
         if let graph { return graph.sliced(self, axis: 0, 0..<shape[0], step: step) }
         return .stacked(stride(from: 0, to: shape[0], by: step).map { self[$0..<$0 + 1] })
     }
 
     /// Gathers rows: row i of the result is row `places[i]` of this tensor. Shapes: `[…, C]` to `[places, C]`.
-    public func gathered(rows places: [Int]) -> Tensor {
+    package func gathered(rows places: [Int]) -> Tensor {
         let count = rows
         precondition(places.allSatisfy { 0..<count ~= $0 }, "rows beyond \(shape)")
         if let graph { return graph.gathered(reshaped([count, width]), axis: 0, places) }
@@ -183,24 +183,24 @@ extension Tensor {
     }
 
     /// Repeats the whole tensor along the first axis: entries A, B become A, B, A, B if `times` is 2.
-    public func tiled(_ times: Int) -> Tensor {
+    package func tiled(_ times: Int) -> Tensor {
         times == 1 ? self : .stacked(Array(repeating: self, count: times))
     }
 }
 
 /// Outputs of branches over one input, side by side along the last axis. Each branch writes to its own columns, so that
 /// none is copied.
-public final class ConcatenatedBranches {
+package final class ConcatenatedBranches {
     private let shape: [Int]
     private lazy var target = Tensor(shape)
     private var recorded: [Tensor] = []
     private var column = 0
 
     /// - Parameter shape: shape of the result.
-    public init(_ shape: [Int]) { self.shape = shape }
+    package init(_ shape: [Int]) { self.shape = shape }
 
     /// The result, after all branches.
-    public var result: Tensor {
+    package var result: Tensor {
         precondition(column == shape.last, "branches with \(column) columns for \(shape)")
         return recorded.isEmpty ? target : .joined(recorded)
     }

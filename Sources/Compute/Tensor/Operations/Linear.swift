@@ -7,13 +7,13 @@ import Foundation
 /// are rounded to bfloat16 and products are summed in Float32. This needs a processor with bfloat16 dot products (see
 /// `Compute.checked()`). After a layer has run in bfloat16, it keeps only the bfloat16 weights.
 /// Shapes: x `[…, K]`, W `[N, K]`, b `[N]`, y `[…, N]` (gated: `[…, N / 2]`).
-public final class Linear: @unchecked Sendable {
-    public let inputWidth: Int
-    public let outputWidth: Int
+package final class Linear: @unchecked Sendable {
+    package let inputWidth: Int
+    package let outputWidth: Int
     private let weights: PackedWeights
 
     /// - Parameter gated: whether the first half of the outputs is multiplied by the GELU of the second half.
-    public init(weight: Tensor, bias: Tensor?, gated: Bool = false) {
+    package init(weight: Tensor, bias: Tensor?, gated: Bool = false) {
         precondition(
             weight.rank == 2 && (bias == nil || bias!.count == weight.shape[0]), "linear \(weight.shape)")
         weights = PackedWeights(weight: weight, bias: bias, gated: gated)
@@ -22,12 +22,13 @@ public final class Linear: @unchecked Sendable {
     }
 
     /// The weight `[N, K]` in its original layout. Not available after the layer has run in bfloat16.
-    public var weight: Tensor { weights.unpacked }
+    package var weight: Tensor { weights.unpacked }
 
     /// The bias `[N]`, if there is one.
-    public var bias: Tensor? { weights.plain.bias }
+    package var bias: Tensor? { weights.plain.bias }
 
-    public func callAsFunction(_ x: Tensor, activation: Activation = .none, residual: Tensor? = nil) -> Tensor
+    package func callAsFunction(_ x: Tensor, activation: Activation = .none, residual: Tensor? = nil)
+        -> Tensor
     {
         product(x, activation, residual) { $0..<$0 + $1 }
     }
@@ -36,7 +37,7 @@ public final class Linear: @unchecked Sendable {
     ///
     /// In every group of `order.count` rows, row i of the result comes from row `order[i]` of x. The residual is in the
     /// order of the result.
-    public func callAsFunction(
+    package func callAsFunction(
         _ x: Tensor, order: [Int], activation: Activation = .none, residual: Tensor? = nil
     ) -> Tensor {
         let period = order.count

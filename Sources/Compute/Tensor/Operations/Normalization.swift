@@ -5,9 +5,9 @@ import CKernels
 /// Mean and biased variance are taken over the pixels and channels of a group. Sums are in double precision and do not
 /// depend on the number of threads. With a residual, `y = max(0, activation(…) + residual)`.
 /// Shapes: x and residual `[N, …, C]`, weight and bias `[C]`.
-public final class GroupNorm: Sendable {
-    public let groups: Int
-    public let epsilon: Float
+package final class GroupNorm: Sendable {
+    package let groups: Int
+    package let epsilon: Float
     let weight: Tensor
     let bias: Tensor
     /// Whether weights are 1 and biases 0.
@@ -16,7 +16,7 @@ public final class GroupNorm: Sendable {
     /// Pixels whose sums are taken at once.
     private static let stretch = 1024
 
-    public init(groups: Int, epsilon: Float, weight: Tensor, bias: Tensor) {
+    package init(groups: Int, epsilon: Float, weight: Tensor, bias: Tensor) {
         precondition(
             weight.count % groups == 0 && weight.count == bias.count,
             "\(weight.count) channels, \(groups) groups")
@@ -31,7 +31,7 @@ public final class GroupNorm: Sendable {
     }
 
     /// - Parameter activation: none or ReLU if there is a residual.
-    public func callAsFunction(
+    package func callAsFunction(
         _ x: Tensor, activation: Activation = .none, residual: Tensor? = nil
     ) -> Tensor {
         let channels = x.width
@@ -130,17 +130,17 @@ extension GroupNorm {
 }
 
 /// Layer normalisation over the last axis, with biased variance. Mean and variance are computed in double precision.
-public final class LayerNorm: Sendable {
-    public let epsilon: Float
+package final class LayerNorm: Sendable {
+    package let epsilon: Float
     let weight: Tensor
     let bias: Tensor
 
-    public init(epsilon: Float, weight: Tensor, bias: Tensor) {
+    package init(epsilon: Float, weight: Tensor, bias: Tensor) {
         precondition(weight.count == bias.count, "layer norm weight \(weight.shape), bias \(bias.shape)")
         (self.epsilon, self.weight, self.bias) = (epsilon, weight, bias)
     }
 
-    public func callAsFunction(_ x: Tensor) -> Tensor {
+    package func callAsFunction(_ x: Tensor) -> Tensor {
         let width = x.width
         precondition(width == weight.count, "layer norm of width \(weight.count) given \(x.shape)")
         if let graph = x.graph {
@@ -159,7 +159,7 @@ public final class LayerNorm: Sendable {
 
 extension Tensor {
     /// Means over the last axis, summed in double precision: `[…, A]` to `[…]`.
-    public func meanOfLastAxis() -> Tensor {
+    package func meanOfLastAxis() -> Tensor {
         if let graph {
             return graph.add(
                 "ReduceMean", [self, [rank - 1]], shape: shape.dropLast(), ["keepdims": .integer(0)])

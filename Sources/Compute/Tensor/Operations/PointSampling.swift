@@ -4,7 +4,7 @@
 extension Tensor {
     /// Bilinear resize of `[B, H, W, C]` that keeps the corner pixels, like torch's `interpolate` with
     /// `align_corners=True`: source coordinate `d · (in - 1) / (out - 1)`.
-    public func resizedAligningCorners(height: Int, width: Int) -> Tensor {
+    package func resizedAligningCorners(height: Int, width: Int) -> Tensor {
         precondition(rank == 4 && height > 0 && width > 0, "\(shape) resized to \(height)×\(width)")
         if height == shape[1] && width == shape[2] { return self }
         if let graph {
@@ -20,7 +20,7 @@ extension Tensor {
     }
 
     /// Bilinear samples of `[B, H, W, C]` at points `[B, N, 2]`, x before y: `[B, N, C]`.
-    public func sampled(at points: Tensor) -> Tensor {
+    package func sampled(at points: Tensor) -> Tensor {
         precondition(
             rank == 4 && points.rank == 3 && points.shape[0] == shape[0] && points.width == 2,
             "\(shape) sampled at \(points.shape)")
@@ -55,7 +55,7 @@ extension Tensor {
     /// level, then i (horizontal), then j. Only the products that are needed are computed.
     /// Shapes: features `[F, N, C]`, positions `[F, N, 2]` in pixels of level 0, pyramid `[F, h, w, C]` for every level;
     /// result `[F, N, levels · (2·radius + 1)²]`.
-    public func correlations(with pyramid: [Tensor], at positions: Tensor, radius: Int, scale: Float)
+    package func correlations(with pyramid: [Tensor], at positions: Tensor, radius: Int, scale: Float)
         -> Tensor
     {
         precondition(

@@ -8,7 +8,7 @@ extension Tensor {
     package var mean: Double { withElements { $0.reduce(0.0) { $0 + Double($1) } } / Double(count) }
 
     /// Every row divided by its Euclidean norm, at least 1e-12. Norms are summed in Double.
-    public func unitRows() -> Tensor {
+    package func unitRows() -> Tensor {
         let result = Tensor(shape)
         for row in 0..<rows {
             let (source, target) = (pointer + row * width, result.pointer + row * width)

@@ -4,7 +4,7 @@ extension Tensor {
     /// Bilinear resize of `[B, H, W, C]` without antialiasing. Values are multiplied by `factor`.
     ///
     /// Source coordinate `max((d + 0.5) · in / out - 0.5, 0)`, like torch's `interpolate` with `align_corners=False`.
-    public func resizedBilinear(height: Int, width: Int, factor: Float = 1) -> Tensor {
+    package func resizedBilinear(height: Int, width: Int, factor: Float = 1) -> Tensor {
         precondition(rank == 4 && height > 0 && width > 0, "\(shape) resized to \(height)×\(width)")
         if factor == 1 && height == shape[1] && width == shape[2] { return self }
         if let graph {
@@ -16,7 +16,7 @@ extension Tensor {
     }
 
     /// Averages 2×2 pixels of `[B, H, W, C]`. A last odd row or column is dropped.
-    public func averagePooled() -> Tensor {
+    package func averagePooled() -> Tensor {
         precondition(rank == 4, "pooling of \(shape)")
         if graph != nil { return pooled(.average, kernel: 2, stride: 2) }
         return resampled(height: shape[1] / 2, width: shape[2] / 2, vertical: 2, horizontal: 2, factor: 1)
@@ -45,7 +45,7 @@ extension Tensor {
     /// Where the flow is NaN, so is the result.
     /// Shapes: flow `[B, H, W, D]` in pixels, with the horizontal component in column `start` and the vertical one in
     /// the next.
-    public func warped(by flow: Tensor, from start: Int = 0) -> Tensor {
+    package func warped(by flow: Tensor, from start: Int = 0) -> Tensor {
         precondition(
             rank == 4 && flow.shape.dropLast() == shape.dropLast() && start + 2 <= flow.width,
             "\(shape) warped by \(flow.shape)")
@@ -73,7 +73,7 @@ extension Tensor {
     ///
     /// Shapes: mask `[B, h, w, 9 · n · n]`, neighbour first, then row and column of the fine pixel;
     /// result `[B, n h, n w, 2]`.
-    public func upsampledConvexly(by factor: Int, mask: Tensor) -> Tensor {
+    package func upsampledConvexly(by factor: Int, mask: Tensor) -> Tensor {
         let values = 9 * factor * factor
         precondition(
             rank == 4 && shape[3] == 2 && mask.shape == Array(shape[..<3]) + [values] && factor > 0,
@@ -96,7 +96,7 @@ extension Tensor {
 
 extension Padding2D {
     /// The padding that makes a size a multiple of `unit`. Half of it, rounded down, is at the top and left.
-    public static func toMultiples(of unit: Int, height: Int, width: Int) -> Padding2D {
+    package static func toMultiples(of unit: Int, height: Int, width: Int) -> Padding2D {
         let (down, across) = ((unit - height % unit) % unit, (unit - width % unit) % unit)
         return Padding2D(top: down / 2, left: across / 2, bottom: down - down / 2, right: across - across / 2)
     }
@@ -104,7 +104,7 @@ extension Padding2D {
 
 extension Tensor {
     /// Pads `[B, H, W, C]` by repeating the border pixels.
-    public func replicatePadded(_ padding: Padding2D) -> Tensor {
+    package func replicatePadded(_ padding: Padding2D) -> Tensor {
         precondition(rank == 4 && shape[1] > 0 && shape[2] > 0, "padding of \(shape)")
         if padding == .all(0) { return self }
         if let graph {
@@ -131,7 +131,7 @@ extension Tensor {
     }
 
     /// Removes padding from `[B, H, W, C]`.
-    public func cropped(_ padding: Padding2D) -> Tensor {
+    package func cropped(_ padding: Padding2D) -> Tensor {
         if padding == .all(0) { return self }
         let (rows, columns, channels) = (
             shape[1] - padding.top - padding.bottom, shape[2] - padding.left - padding.right, shape[3]

@@ -2,16 +2,16 @@ import CKernels
 import Foundation
 
 /// A token that could come next, with its score.
-public struct TokenChoice: Sendable, Hashable {
-    public let token: Int32
-    public let score: Float
+package struct TokenChoice: Sendable, Hashable {
+    package let token: Int32
+    package let score: Float
 }
 
 extension Tensor {
     /// The highest logit of a row and log Σ exp(logit − highest) over its tokens, summed in Double.
     ///
     /// - Parameter without: a token that is left out.
-    public func logSum(ofRow row: Int, without: Int? = nil) -> (highest: Float, logSum: Double) {
+    package func logSum(ofRow row: Int, without: Int? = nil) -> (highest: Float, logSum: Double) {
         var highest: Float = 0
         let sum = withExtendedLifetime(self) {
             ck_exponential_sum(pointer + row * width, width, without ?? width, &highest)
@@ -31,7 +31,7 @@ extension Tensor {
     ///
     /// score = logit − highest − normalizer + start, rounded to Float after each step, since that decides between
     /// tokens that are nearly equal.
-    public func bestTokens(
+    package func bestTokens(
         _ count: Int, ofRow row: Int, without: Int? = nil, highest: Float = 0, normalizer: Float = 0,
         start: Float = 0
     ) -> [TokenChoice] {

@@ -4,26 +4,26 @@ import Synchronization
 /// Where networks run: on the processor with this package's kernels, or elsewhere as graphs.
 public struct Device: Sendable, Hashable {
     /// Name on the command line: `cpu`, `cuda:0`.
-    public let name: String
+    package let name: String
     /// Runs graphs on the device; nil for the processor.
-    public let runner: (any GraphRunner)?
+    package let runner: (any GraphRunner)?
     /// Compares its results with those of the CPU; nil for no comparison.
     package var checker: (any DeviceChecking)?
 
-    public static let cpu = Device(name: "cpu", runner: nil)
+    package static let cpu = Device(name: "cpu", runner: nil)
 
-    public init(name: String, runner: (any GraphRunner)?) { (self.name, self.runner) = (name, runner) }
+    package init(name: String, runner: (any GraphRunner)?) { (self.name, self.runner) = (name, runner) }
 
     public static func == (left: Device, right: Device) -> Bool { left.name == right.name }
 
     public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 
     /// The precision of generators unless another one is chosen.
-    public var generatorPrecision: Precision { self == .cpu ? .float32 : .float16 }
+    package var generatorPrecision: Precision { self == .cpu ? .float32 : .float16 }
 }
 
 /// Prepares recorded networks for a device.
-public protocol GraphRunner: Sendable {
+package protocol GraphRunner: Sendable {
     /// Whether graphs may use fused operations that only GPUs have.
     var isFused: Bool { get }
 
@@ -43,7 +43,7 @@ public protocol GraphRunner: Sendable {
 }
 
 /// A network that is ready to run on a device.
-public protocol PreparedGraph: Sendable {
+package protocol PreparedGraph: Sendable {
     /// The outputs for inputs of the recorded shapes.
     func callAsFunction(_ inputs: [Tensor]) throws -> [Tensor]
 }
@@ -62,7 +62,7 @@ extension Error {
 /// On the processor it calls the body. For another device it records the body as a graph in the first call, which takes
 /// seconds for large networks, and keeps the last few graphs: one for each device, precision, variant and input shape.
 /// If the device runs out of memory, all graphs are released and the pass is tried once more, with no other beside it.
-public final class DeviceGraph: Sendable {
+package final class DeviceGraph: Sendable {
     private struct Key: Hashable {
         var device: Device
         var precision: Precision
@@ -108,20 +108,20 @@ public final class DeviceGraph: Sendable {
     ///   - capacity: number of graphs to keep. Each has its own copy of the weights on the device.
     ///   - followsPrecision: whether the device computes in the precision of `Compute.current`, as generators do. Networks
     ///     of metrics compute in Float32 or TF32, because their scores are compared with published ones.
-    public init(capacity: Int = 4, followsPrecision: Bool = false) {
+    package init(capacity: Int = 4, followsPrecision: Bool = false) {
         (self.capacity, self.followsPrecision) = (capacity, followsPrecision)
     }
 
     /// Whether forward passes of the current task run on another device than the processor.
-    public static var isActive: Bool { Compute.current.device.runner != nil && !isRecording }
+    package static var isActive: Bool { Compute.current.device.runner != nil && !isRecording }
 
     /// Whether the current task records a graph.
-    public static var isRecording: Bool { Graph.isRecording }
+    package static var isRecording: Bool { Graph.isRecording }
 
     /// - Parameters:
     ///   - variant: everything besides the inputs' shapes that decides the operations of the body.
     ///   - body: the forward pass. It reads no elements of the inputs or of tensors computed from them.
-    public func callAsFunction(
+    package func callAsFunction(
         _ inputs: [Tensor], variant: some Hashable = 0, _ body: ([Tensor]) throws -> [Tensor]
     ) throws -> [Tensor] {
         try self(inputs, variant: variant, comparison: CPUComparison(), body)
@@ -235,7 +235,7 @@ public final class DeviceGraph: Sendable {
     }
 
     /// Runs a body with one input and one output.
-    public func callAsFunction(_ x: Tensor, _ body: (Tensor) throws -> Tensor) throws -> Tensor {
+    package func callAsFunction(_ x: Tensor, _ body: (Tensor) throws -> Tensor) throws -> Tensor {
         try self([x]) { [try body($0[0])] }[0]
     }
 }

@@ -2,9 +2,9 @@
 ///
 /// Networks are recorded by running them. An operation that meets a recorded tensor adds nodes instead of computing; what
 /// depends on no input is computed at once and becomes a constant. Shapes are fixed.
-public final class Graph: @unchecked Sendable {
+package final class Graph: @unchecked Sendable {
     /// A constant that belongs to an operation.
-    public enum Attribute: Sendable, Hashable {
+    package enum Attribute: Sendable, Hashable {
         case integer(Int)
         case integers([Int])
         case real(Float)
@@ -12,19 +12,19 @@ public final class Graph: @unchecked Sendable {
     }
 
     /// One operation with its inputs and output.
-    public struct Node: Sendable {
-        public let operation: String
+    package struct Node: Sendable {
+        package let operation: String
         /// Empty for ONNX's own operations.
-        public let domain: String
-        public let inputs: [String]
+        package let domain: String
+        package let inputs: [String]
         /// Also the node's name.
-        public let output: String
-        public let attributes: [(name: String, value: Attribute)]
+        package let output: String
+        package let attributes: [(name: String, value: Attribute)]
 
         /// `output`, followed by the name of the indices for `TopK`.
-        public var outputs: [String] { operation == "TopK" ? [output, output + ".indices"] : [output] }
+        package var outputs: [String] { operation == "TopK" ? [output, output + ".indices"] : [output] }
 
-        public init(
+        package init(
             operation: String, domain: String = "", inputs: [String], output: String,
             attributes: [(name: String, value: Attribute)] = []
         ) {
@@ -34,7 +34,7 @@ public final class Graph: @unchecked Sendable {
     }
 
     /// Numbers that are part of the graph.
-    public enum Constant: Sendable {
+    package enum Constant: Sendable {
         case reals(Tensor)
         /// Stays Float32 whatever the device computes in.
         case singles(Tensor)
@@ -42,19 +42,19 @@ public final class Graph: @unchecked Sendable {
     }
 
     /// A named input or output.
-    public struct End: Sendable {
-        public let name: String
-        public let shape: [Int]
+    package struct End: Sendable {
+        package let name: String
+        package let shape: [Int]
         package var holdsBytes = false
         /// Whether the host does not read this output.
         package var staysOnDevice = false
     }
 
-    public package(set) var nodes: [Node] = []
-    public package(set) var constants: [(name: String, value: Constant)] = []
-    public private(set) var inputs: [End] = []
+    package var nodes: [Node] = []
+    package var constants: [(name: String, value: Constant)] = []
+    package private(set) var inputs: [End] = []
     /// Each is the result of the node of the same name.
-    public private(set) var outputs: [End] = []
+    package private(set) var outputs: [End] = []
     /// Elements of the largest input or result.
     package private(set) var largestTensor = 0
     /// GPU kernels count elements in 32 bits, and some compute only a part of a larger tensor without any error.
@@ -81,7 +81,7 @@ public final class Graph: @unchecked Sendable {
     /// Records `body`, which gets a tensor for every shape and returns the results.
     ///
     /// - Throws: also an error for a tensor of 2³¹ elements or more.
-    public convenience init(
+    package convenience init(
         inputs shapes: [[Int]], isFused: Bool = false, _ body: ([Tensor]) throws -> [Tensor]
     ) throws {
         try self.init(inputs: shapes, byteInputs: [], isFused: isFused, body)

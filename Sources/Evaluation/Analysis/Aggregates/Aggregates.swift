@@ -3,13 +3,13 @@ import Statistics
 /// All means of a report, computed from the scores of single videos, and the values of sets. Their order does not matter.
 ///
 /// Where ranked systems lack samples, the means of all of them are over the samples that they share
-/// (``CommonSamples``). Systems that are not ranked keep all of theirs.
+/// (`CommonSamples`). Systems that are not ranked keep all of theirs.
 public struct Aggregates: Sendable {
     /// By system and metric: all videos first, then the categories in the suite's order. Groups without a value are
     /// omitted.
     public private(set) var all: [Aggregate] = []
     /// By metric: who is ranked, and on which samples.
-    public let common: [String: CommonSamples]
+    package let common: [String: CommonSamples]
     private var places: [Place: Aggregate] = [:]
     /// Those with a value, by system and metric, sorted by video.
     private let scores: [Place: [ReportContent.Score]]
@@ -35,7 +35,7 @@ public struct Aggregates: Sendable {
     }
 
     /// - Parameter bootstrap: makes the intervals, each from its seed, so that none depends on which others there are.
-    public init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) {
+    package init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) {
         self.init(content, CommonSamples.all(in: content, ranked: content.rankedSystems.ranked), bootstrap)
     }
 
@@ -262,25 +262,25 @@ public struct Aggregate: Sendable, Codable, Equatable {
 }
 
 /// A per-frame curve, averaged over the videos of one system.
-public struct MeanCurve: Sendable, Codable, Equatable {
-    public var id: String
-    public var title: String
-    public var axisTitle: String
+package struct MeanCurve: Sendable, Codable, Equatable {
+    package var id: String
+    package var title: String
+    package var axisTitle: String
     /// Id of the system.
-    public var system: String
+    package var system: String
     /// Frame number of the first value, counted from 1 as in ``ReportContent/Curve``.
-    public var firstFrame: Int
+    package var firstFrame: Int
     /// Mean for each frame, over the videos that are long enough; nil if there are none.
-    public var values: [Double?]
+    package var values: [Double?]
     /// Number of videos behind each value.
-    public var counts: [Int]
+    package var counts: [Int]
 
     private enum CodingKeys: String, CodingKey {
         case id, title, axisTitle, system = "variant", firstFrame, values, counts
     }
 
     /// All mean curves of a report, in order of first appearance.
-    public static func all(in content: ReportContent) -> [MeanCurve] {
+    package static func all(in content: ReportContent) -> [MeanCurve] {
         content.curves.grouped(by: \.id).flatMap { curves in
             let bySystem = Dictionary(grouping: curves, by: \.video.system)
             return content.systems.compactMap { mean(of: bySystem[$0.id] ?? []) }

@@ -27,7 +27,7 @@ public struct RankedSystems: Sendable, Codable, Equatable {
     /// their block, and none is ranked.
     package private(set) var blocks: [[String]]?
 
-    public init(_ content: ReportContent) {
+    package init(_ content: ReportContent) {
         // Where several groups are as large, the systems that belong to all of them; never a single one.
         let groups = Self.largestGroups(content.systems.filter(\.competes))
         let members = groups.map(Set.init)
@@ -150,13 +150,13 @@ extension [String: Set<String>] {
 }
 
 /// What one metric ranks: the systems, and the samples that their means, tests and marks are about.
-public struct CommonSamples: Sendable {
+package struct CommonSamples: Sendable {
     /// The samples that all of the systems have a value for; none for metrics of sets.
-    public var names: Set<String> = []
+    package var names: Set<String> = []
     /// Whether some of the systems have more, which their means leave out.
-    public var isPartial = false
+    package var isPartial = false
     /// Ids of the ranked systems with a value, in the tables' order.
-    public private(set) var systems: [String]
+    package private(set) var systems: [String]
     /// Systems that are ranked in other metrics and have too few samples in this one.
     private(set) var short: [String: Shortage]
     private var categories: Set<String> = []

@@ -8,9 +8,9 @@ import Statistics
 /// Range: about 0…1, higher is better.
 /// Source: VBench, `scripts/cal_i2v_final_score.py`. Differs: VBench counts missing dimensions as 0; here there are no
 /// totals without all nine, but the limits between which the total lies.
-public struct VBenchTotals: Sendable, Codable, Equatable {
+package struct VBenchTotals: Sendable, Codable, Equatable {
     /// One of the three.
-    public enum Part: String, Sendable, Codable, CaseIterable {
+    package enum Part: String, Sendable, Codable, CaseIterable {
         case i2v, quality, total
 
         package var title: String {
@@ -23,7 +23,7 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
     }
 
     /// A dimension, its limits and its weight.
-    public struct Dimension: Sendable, Hashable {
+    package struct Dimension: Sendable, Hashable {
         package var metric: String
         package var part: Part
         package var weight = 1.0
@@ -40,7 +40,7 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
         }
     }
 
-    public static let dimensions = [
+    package static let dimensions = [
         Dimension(metric: "camera_motion", part: .i2v, weight: 0.1),
         Dimension(metric: "i2v_subject", part: .i2v, lower: 0.1462),
         Dimension(metric: "i2v_background", part: .i2v, lower: 0.2615),
@@ -53,21 +53,21 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
     ]
 
     /// A value with its interval; nil where a dimension has fewer than two samples.
-    public struct Value: Sendable, Codable, Equatable {
+    package struct Value: Sendable, Codable, Equatable {
         package var value: Double
         package var interval: Interval?
     }
 
     /// Id of the system.
-    public var system: String
+    package var system: String
     /// Ids of the dimensions without a value, or with that of a trial on few videos. If there are any, there are no totals.
-    public var missing: [String]
-    public var i2v: Value?
-    public var quality: Value?
-    public var total: Value?
+    package var missing: [String]
+    package var i2v: Value?
+    package var quality: Value?
+    package var total: Value?
     /// What the total can be, whatever scores from 0 to 1 the missing dimensions have.
-    public var lowest: Double
-    public var highest: Double
+    package var lowest: Double
+    package var highest: Double
 
     /// Fewest dimensions from which totals are of interest. Five are computed in most runs.
     private static let fewest = 6
@@ -78,7 +78,7 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
     }
 
     /// Of every system with most of the dimensions.
-    public static func all(in content: ReportContent, _ aggregates: Aggregates) -> [VBenchTotals] {
+    package static func all(in content: ReportContent, _ aggregates: Aggregates) -> [VBenchTotals] {
         content.systems.map { VBenchTotals($0.id, aggregates) }
             .filter { dimensions.count - $0.missing.count >= fewest }
     }
@@ -96,7 +96,7 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
     /// The total or one of its halves.
     ///
     /// - Parameter score: of a metric, 0…1.
-    public static func combined(_ part: Part, _ score: (_ metric: String) -> Double) -> Double {
+    package static func combined(_ part: Part, _ score: (_ metric: String) -> Double) -> Double {
         dimensions.reduce(0) { $0 + $1.share(of: part) * $1.normalised(score($1.metric)) }
     }
 
@@ -168,7 +168,7 @@ private struct DimensionScores {
 
 extension VBenchTotals {
     /// What a dimension adds to a total: share · (score − lower)/(upper − lower).
-    public struct Term: Sendable, Codable, Equatable {
+    package struct Term: Sendable, Codable, Equatable {
         package var metric: String
         /// nil where the dimension was not measured.
         package var score: Double?
@@ -179,7 +179,7 @@ extension VBenchTotals {
     }
 
     /// The dimensions that a total is made from.
-    public static func terms(of part: Part, system: String, _ aggregates: Aggregates) -> [Term] {
+    package static func terms(of part: Part, system: String, _ aggregates: Aggregates) -> [Term] {
         let scores = DimensionScores(system, aggregates)
         return dimensions.filter { $0.share(of: part) > 0 }.map { dimension in
             let (score, share) = (scores.means[dimension.metric], dimension.share(of: part))

@@ -28,7 +28,7 @@ extension ReportContent {
                 case system = "variant", value, interval, answers, isBest
             }
 
-            public init(system: String, value: Double, interval: Interval?, answers: Int, isBest: Bool) {
+            package init(system: String, value: Double, interval: Interval?, answers: Int, isBest: Bool) {
                 (self.system, self.value, self.interval) = (system, value, interval)
                 (self.answers, self.isBest) = (answers, isBest)
             }
@@ -44,7 +44,7 @@ extension ReportContent {
 
             private enum CodingKeys: String, CodingKey { case system = "variant", other, answers }
 
-            public init(system: String, other: String, answers: Int?) {
+            package init(system: String, other: String, answers: Int?) {
                 (self.system, self.other, self.answers) = (system, other, answers)
             }
         }
@@ -60,7 +60,7 @@ extension ReportContent {
             public var interval: Interval?
             public var videos: Int
 
-            public init(metric: String, category: String?, value: Double, interval: Interval?, videos: Int) {
+            package init(metric: String, category: String?, value: Double, interval: Interval?, videos: Int) {
                 (self.metric, self.category, self.value) = (metric, category, value)
                 (self.interval, self.videos) = (interval, videos)
             }
@@ -77,7 +77,7 @@ extension ReportContent {
             public var needs: [Need]
             public var correlations: [Correlation]
 
-            public init(
+            package init(
                 id: String, text: String, results: [Result], agreement: Double?,
                 agreementInterval: Interval?,
                 needs: [Need], correlations: [Correlation]
@@ -93,7 +93,7 @@ extension ReportContent {
             public var rater: String
             public var reason: String
 
-            public init(rater: String, reason: String) { (self.rater, self.reason) = (rater, reason) }
+            package init(rater: String, reason: String) { (self.rater, self.reason) = (rater, reason) }
         }
 
         public var form: Form
@@ -107,7 +107,7 @@ extension ReportContent {
         /// When a rater is left out.
         public var rule: String
 
-        public init(
+        package init(
             form: Form, raters: Int, answers: Int, samples: Int, questions: [Question], excluded: [Exclusion],
             rule: String
         ) {

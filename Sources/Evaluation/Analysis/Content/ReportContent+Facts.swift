@@ -22,7 +22,7 @@ extension ReportContent {
         /// For the column `test_set` of exported rows.
         package var exportedName: String { name ?? id }
 
-        public init(
+        package init(
             id: String, version: String, title: String, categories: [Category],
             protocolSettings: [Setting] = [], reading: String? = nil, ablationNote: String? = nil,
             samplesHash: String? = nil
@@ -36,7 +36,7 @@ extension ReportContent {
         public var samples: Int { categories.reduce(0) { $0 + $1.samples } }
 
         /// Videos that a system has where nothing failed.
-        public func videos(of system: System) -> Int { samples * max(1, system.seeds.count) }
+        package func videos(of system: System) -> Int { samples * max(1, system.seeds.count) }
     }
 
     /// A category and the number of samples in it.
@@ -44,7 +44,7 @@ extension ReportContent {
         public var name: String
         public var samples: Int
 
-        public init(name: String, samples: Int) {
+        package init(name: String, samples: Int) {
             self.name = name
             self.samples = samples
         }
@@ -63,7 +63,7 @@ extension ReportContent {
 
         package init(_ form: Form, _ value: String) { self.init(form.rawValue, value) }
 
-        public init(_ name: String, _ value: String) {
+        package init(_ name: String, _ value: String) {
             self.name = name
             self.value = value
         }
@@ -78,7 +78,7 @@ extension ReportContent {
             /// Folders (ending in `/`) or names, the first few.
             public var places: [String]
 
-            public init(reason: String, count: Int, places: [String]) {
+            package init(reason: String, count: Int, places: [String]) {
                 (self.reason, self.count, self.places) = (reason, count, places)
             }
         }
@@ -95,7 +95,7 @@ extension ReportContent {
         /// What was assumed about the files, and what else a reader must know about them.
         public var notes: [String]
 
-        public init(
+        package init(
             subject: String, isReference: Bool = false, summary: String, seen: Int, used: Int,
             leftOut: [LeftOut], notes: [String]
         ) {
@@ -127,7 +127,7 @@ extension ReportContent {
                 profiledFlopsPerForward, stages
         }
 
-        public init(
+        package init(
             system: String, videos: Int, secondsPerVideo: Double? = nil, peakMemory: Int64? = nil,
             flopsPerForward: Double? = nil, profiledFlopsPerForward: Double? = nil, stages: [Timing] = []
         ) {
@@ -138,9 +138,6 @@ extension ReportContent {
         }
     }
 
-    @available(*, deprecated, renamed: "Timing")
-    public typealias Stage = Timing
-
     /// An image file beside the report, such as a contact sheet.
     public struct Picture: Sendable, Codable, Equatable {
         /// Relative to the folder of `report.md`.
@@ -149,7 +146,7 @@ extension ReportContent {
         /// What is in the columns and rows.
         public var caption: String
 
-        public init(path: String, title: String, caption: String) {
+        package init(path: String, title: String, caption: String) {
             (self.path, self.title, self.caption) = (path, title, caption)
         }
     }
@@ -168,7 +165,7 @@ extension ReportContent {
 
         private enum CodingKeys: String, CodingKey { case video, stage, cause = "reason" }
 
-        public init(video: VideoKey, stage: String, reason: String) {
+        package init(video: VideoKey, stage: String, reason: String) {
             self.init(video: video, stage: stage, cause: .other(reason))
         }
 
@@ -193,7 +190,7 @@ extension ReportContent {
         /// The origin of the weights behind it; nil if there are none.
         public var weights: Records.Provenance?
 
-        public init(
+        package init(
             video: VideoKey, id: String, title: String, axisTitle: String = "Cosine similarity",
             firstFrame: Int = 1, values: [Double],
             weights: Records.Provenance? = nil
@@ -261,7 +258,7 @@ extension ReportContent {
         /// What pages call the run; nil in a report of several.
         package var shownName: String? { reference == nil ? nil : experiment ?? reference }
 
-        public init(
+        package init(
             weights: [Weights], deviations: [String] = [], codeVersion: String, machine: String,
             seeds: [UInt64], date: String, command: String, run: String? = nil,
             reference: String? = nil
@@ -281,7 +278,7 @@ extension ReportContent {
         public var name: String
         public var sha256: String
 
-        public init(component: String, weightClass: Records.Provenance, name: String, sha256: String) {
+        package init(component: String, weightClass: Records.Provenance, name: String, sha256: String) {
             (self.component, self.weightClass) = (component, weightClass)
             (self.name, self.sha256) = (name, sha256)
         }
@@ -292,7 +289,7 @@ extension ReportContent {
     /// Checks that ids are unique, that references resolve, and that every score is a finite number or a reason.
     ///
     /// Throws: ``ReportError`` naming the first offender.
-    public func validate() throws {
+    package func validate() throws {
         let (ids, known) = (systems.map(\.id), metrics.map(\.id))
         let categories = suite.categories.map(\.name)
         for (kind, names) in [

@@ -98,7 +98,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
             sources, people, margins, allowed, crops
     }
 
-    public init(
+    package init(
         title: String, suite: Suite, systems: [System], metrics: [MetricInfo], scores: [Score],
         setValues: [SetValue] = [], setGaps: [SetGap] = [], reference: String? = nil,
         curves: [Curve] = [], costs: [Cost] = [], scoringStages: [Timing] = [],
@@ -170,7 +170,7 @@ extension ReportContent {
             case sample, category, system = "variant", seed
         }
 
-        public init(sample: String, category: String, system: String, seed: UInt64? = nil) {
+        package init(sample: String, category: String, system: String, seed: UInt64? = nil) {
             (self.sample, self.category, self.system, self.seed) = (sample, category, system, seed)
         }
 
@@ -205,11 +205,6 @@ extension ReportContent {
         public var value: Double?
         /// Why there is no value.
         public var cause: Reason?
-        /// The cause in words.
-        public var reason: String? {
-            get { cause?.description }
-            set { cause = newValue.map(Reason.other) }
-        }
         /// Terms that the value is the mean of, where their number matters: trials of a rate, pairs of frames.
         public var terms: Int?
         /// The camera's movements in the video, where that is what the metric looks for.
@@ -225,7 +220,7 @@ extension ReportContent {
             case video, metric, status, value, cause = "reason", terms, movements, clips
         }
 
-        public init(
+        package init(
             video: VideoKey, metric: String, status: Status = .scored, value: Double? = nil,
             reason: String? = nil, terms: Int? = nil
         ) {
@@ -241,7 +236,7 @@ extension ReportContent {
     /// The value of a set metric for one system, such as an FVD.
     @dynamicMemberLookup
     public struct SetValue: Sendable, Equatable {
-        public typealias Point = Statistics.SetValue.Point
+        package typealias Point = Statistics.SetValue.Point
 
         /// Id of the system.
         public var system: String
@@ -258,14 +253,14 @@ extension ReportContent {
         /// Whether some of its samples are related, which `blocks` ignore.
         var hasRelatedSamples = false
 
-        public init(
+        package init(
             system: String, metric: String, _ result: Statistics.SetValue, pairing: String? = nil
         ) {
             (self.system, self.metric, self.result, self.pairing) = (system, metric, result, pairing)
         }
 
         /// The value without each block of videos; empty where it was not computed so.
-        public var blocks: [BlockValues] {
+        package var blocks: [BlockValues] {
             get { result.blocks ?? [] }
             set { result.blocks = newValue }
         }
@@ -283,17 +278,12 @@ extension ReportContent {
         /// Whether something went wrong; otherwise there is nothing to compare with.
         public var isFailure: Bool
         public var cause: Reason
-        /// The cause in words.
-        public var reason: String {
-            get { cause.description }
-            set { cause = .other(newValue) }
-        }
 
         private enum CodingKeys: String, CodingKey {
             case system = "variant", metric, isFailure, cause = "reason"
         }
 
-        public init(system: String, metric: String, isFailure: Bool, cause: Reason) {
+        package init(system: String, metric: String, isFailure: Bool, cause: Reason) {
             (self.system, self.metric, self.isFailure, self.cause) = (system, metric, isFailure, cause)
         }
     }

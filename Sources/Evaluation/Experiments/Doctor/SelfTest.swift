@@ -117,7 +117,7 @@ public struct SelfTest: Sendable {
 }
 
 package struct SystemLibrary: Encodable {
-    public var name: String
+    package var name: String
     package var version: String
 
     package static var all: [SystemLibrary] {

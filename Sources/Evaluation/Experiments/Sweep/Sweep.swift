@@ -13,7 +13,7 @@ public struct Sweep: Sendable {
         public var resolved: ResolvedPlan
     }
 
-    public let plan: SweepPlan
+    package let plan: SweepPlan
     /// One run per suite, in the plan's order.
     public let runs: [Run]
 

@@ -23,7 +23,7 @@ public struct SweepEvaluation: Sendable {
         set { context.isOffline = newValue }
     }
     /// Where missing weights are downloaded from; nil for the servers that the environment names.
-    public var downloads: DownloadSettings? {
+    package var downloads: DownloadSettings? {
         get { context.downloads }
         set { context.downloads = newValue }
     }

@@ -43,7 +43,7 @@ public struct SweepFolder: Sendable, Hashable {
     }
 
     /// Name of that folder, taken from the stored plan; nil if the run is not part of a sweep.
-    public static func reportName(of run: RunRecord) -> String? {
+    package static func reportName(of run: RunRecord) -> String? {
         (try? RunPlan(stored: run.plan))?.invocation.reportFolder.map(SweepDocument.folder(ofSuite:))
     }
 

@@ -4,12 +4,12 @@ import Harness
 import Tensor
 
 /// The content of a plan file: systems × settings × ablations × suites × seeds × metrics.
-public struct SweepPlan: Sendable {
+package struct SweepPlan: Sendable {
     /// A suite of the plan, with its own run and report.
-    public struct SuiteEntry: Sendable {
+    package struct SuiteEntry: Sendable {
         /// Folder of its report; unique in the plan.
         package var name: String
-        public var id: String
+        package var id: String
         /// The data set, sample list or files.
         package var data: String?
         /// Of the options that each test set may have, such as `limit`.
@@ -31,18 +31,18 @@ public struct SweepPlan: Sendable {
     }
 
     /// Path of the file, as given.
-    public var file: String
+    package var file: String
     /// Name of the results folder.
     package var name: String
-    public var suites: [SuiteEntry]
+    package var suites: [SuiteEntry]
     /// What holds for all suites.
     package var run: RunConfiguration
     /// nil for the device's default.
-    public var precision: Precision?
+    package var precision: Precision?
     /// Whether reports include published tables.
-    public var withPublished: Bool
+    package var withPublished: Bool
     /// Id of the `ComparisonProtocol` of all imported systems, or `native`; nil if not specified.
-    public var comparison: String?
+    package var comparison: String?
     /// Where `protocol`, or else `systems`, stands.
     var comparisonLine: Int
     /// The number of suites in the file, before any are selected.

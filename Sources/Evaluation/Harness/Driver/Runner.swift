@@ -18,7 +18,7 @@ import Workers
 /// A video is claimed, worked on and committed; several processes may run the same plan on the same store and
 /// share the work. A video that fails is recorded and the run goes on; the store, the disk and the weights
 /// failing ends it.
-public final class Runner {
+package final class Runner {
     private let recorded: RecordedRun
     private let share: SharedWork
     private let intake: VideoIntake
@@ -47,7 +47,7 @@ public final class Runner {
     ///   - part: which of the plan's videos are this process's.
     ///   - jobs: how many videos are scored at once; as many as are good for this machine unless told otherwise.
     /// - Throws: `StoreError`.
-    public convenience init(
+    package convenience init(
         _ resolved: ResolvedPlan, store: Store, videoRoot: String, part: RunPart = .whole, jobs: Int? = nil,
         interruption: Interruption = Interruption(),
         observer: any RunObserver = SilentObserver(), environment: RunEnvironment = RunEnvironment()
@@ -92,7 +92,7 @@ public final class Runner {
     ///
     /// - Throws: `StoreError`, `RunnerError`, `MediaError.unwritable` and the generator's errors when the run
     ///   cannot go on. Whatever was finished is in the store.
-    public func run() throws -> RunOutcome {
+    package func run() throws -> RunOutcome {
         let store = recorded.store
         defer { try? store.keep(FileDigests.current.takeFresh()) }
         let before = delegate == nil ? [] : try videosOfGenerators()

@@ -1,7 +1,7 @@
 import Benchmarks
 
 /// The reference set of a plan. Values of set metrics depend on it. The plan's hash takes only `hash` from it.
-public struct PlannedReference: Sendable, Hashable, Codable {
+package struct PlannedReference: Sendable, Hashable, Codable {
     /// Where the real videos come from: the suite, files, or statistics of them.
     package enum Kind: String, Sendable, Codable { case realClips = "real_clips", videos, statistics }
 

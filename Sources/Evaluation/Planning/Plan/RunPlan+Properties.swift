@@ -4,13 +4,13 @@ import Benchmarks
 // The public names of the fields. Each is stored in one of the four parts of `RunPlan`.
 extension RunPlan {
     /// The test set.
-    public var suite: SuiteReference {
+    package var suite: SuiteReference {
         get { hashed.suite }
         set { hashed.suite = newValue }
     }
 
     /// Ids of the selected samples, in order.
-    public var selection: [String] {
+    package var selection: [String] {
         get { hashed.selection }
         set { hashed.selection = newValue }
     }
@@ -33,72 +33,72 @@ extension RunPlan {
     }
 
     /// `official`, `demo`, `synthetic` or a path.
-    public var weights: String {
+    package var weights: String {
         get { hashed.weights }
         set { hashed.weights = newValue }
     }
 
     /// The encoding of generated videos, such as `h264-crf10`. Scores are computed from the encoded file.
-    public var encoding: String {
+    package var encoding: String {
         get { hashed.encoding }
         set { hashed.encoding = newValue }
     }
 
     /// The arithmetic of the networks, which affects the last digits: `fp32`, `bf16`, `fp32-exact` or, on a GPU,
     /// `fp16-cuda`.
-    public var arithmetic: String {
+    package var arithmetic: String {
         get { hashed.arithmetic }
         set { hashed.arithmetic = newValue }
     }
 
     /// The reference set for set metrics, if any.
-    public var reference: PlannedReference? {
+    package var reference: PlannedReference? {
         get { hashed.reference }
         set { hashed.reference = newValue }
     }
 
     /// Numbers of files found, used and left out.
-    public var files: FileCounts? {
+    package var files: FileCounts? {
         get { hashed.files }
         set { hashed.files = newValue }
     }
 
     /// The suite's own video format, if generated videos differ from it.
-    public var prescribed: SuiteProtocol? {
+    package var prescribed: SuiteProtocol? {
         get { findings.prescribed }
         set { findings.prescribed = newValue }
     }
 
     /// The manifest column that replaces missing prompts.
-    public var promptSource: String? {
+    package var promptSource: String? {
         get { inputs.promptSource }
         set { inputs.promptSource = newValue }
     }
 
     /// What identifies the real clip of each sample, for metrics of pairs.
-    public var realClips: [String: String]? {
+    package var realClips: [String: String]? {
         get { inputs.realClips }
         set { inputs.realClips = newValue }
     }
 
     /// The command line that repeats this run.
-    public var command: String {
+    package var command: String {
         get { invocation.command }
         set { invocation.command = newValue }
     }
 
     /// The working directory of the command; nil if unknown.
-    public var directory: String? {
+    package var directory: String? {
         get { invocation.directory }
         set { invocation.directory = newValue }
     }
 
     /// The arithmetic of the metrics' networks. On a GPU it is fp32, whatever the generator does, except for networks that
     /// record TF32 as their own.
-    public var scoringArithmetic: String { hashed.scoringArithmetic }
+    package var scoringArithmetic: String { hashed.scoringArithmetic }
 
     /// SHA-256 that identifies the plan.
-    public var hash: String {
+    package var hash: String {
         get throws { try hashed.digest() }
     }
 }

@@ -33,7 +33,7 @@ extension RunPlan {
     package var suiteName: String { invocation.reportFolder ?? suite.dataName ?? suite.id }
 
     /// Total number of videos.
-    public var videoCount: Int { systems.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
+    package var videoCount: Int { systems.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
 
     /// The camera movement that a sample asks for.
     package func movement(of sample: Sample) -> CameraMovement? {

@@ -21,7 +21,7 @@ extension RunPlan {
     /// Reads a plan as a store keeps it, of this version or an earlier one.
     ///
     /// - Throws: `DecodingError`, or Foundation's error for what is no JSON.
-    public init(stored text: String) throws {
+    package init(stored text: String) throws {
         self = try JSONDecoder().decode(RunPlan.self, from: Self.renewed(Data(text.utf8)))
         hashed.metricArithmetic = hashed.metricArithmetic ?? Self.implied[arithmetic]
         metrics = metrics.map(\.withRegisteredTraits)

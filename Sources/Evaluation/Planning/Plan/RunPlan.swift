@@ -128,7 +128,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         private enum CodingKeys: String, CodingKey { case command, words, directory, planText, reportFolder }
     }
 
-    public init(
+    package init(
         suite: SuiteReference, selection: [String], systems: [System], seeds: [UInt64],
         metrics: [MetricInfo], weights: String, encoding: String, arithmetic: String,
         scoringArithmetic: String? = nil, promptSource: String? = nil, command: String,

@@ -4,11 +4,11 @@ import Foundation
 
 extension RunPlan {
     /// A test set and its version. The plan's hash takes only `hash` from it.
-    public struct SuiteReference: Sendable, Hashable, Codable {
-        public var id: String
+    package struct SuiteReference: Sendable, Hashable, Codable {
+        package var id: String
         package var version: String
         package var title: String
-        public var hash: String
+        package var hash: String
         package var settings: SuiteProtocol
         package var reading: String?
         /// Why an ablation's results may differ from the paper's.

@@ -1,7 +1,7 @@
 import SourceCommit
 
 /// The version of this package.
-public enum I2VBenchVersion {
+package enum I2VBenchVersion {
     /// Version and commit, such as `0.7.0 (6d212d4f3a)`.
-    public static let text = "0.7.0 (\(SourceCommit.text))"
+    package static let text = "0.7.0 (\(SourceCommit.text))"
 }

@@ -35,13 +35,13 @@ public struct ResultFolder: Sendable {
     /// - Parameters:
     ///   - name: of a suite or plan.
     ///   - file: the plan, or the user's files that the suite is made of.
-    public init(name: String, for file: String? = nil) {
+    package init(name: String, for file: String? = nil) {
         (self.name, named, takesUnnoted) = (name, "", true)
         inputs = file.map { [URL(fileURLWithPath: $0).resolvingSymlinksInPath().path] } ?? []
     }
 
     /// - Parameter videos: files, folders, patterns or manifests, as they were given.
-    public init(scoring videos: [String]) {
+    package init(scoring videos: [String]) {
         (named, takesUnnoted) = ("", false)
         inputs = Set(videos.map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }).sorted()
         // Several inputs, and files of a pattern, are called after the folder that they share.
@@ -120,7 +120,7 @@ public struct ResultFolder: Sendable {
     }
 
     /// Creates the folder and records its inputs. Throws: `RunnerError.unwritable`.
-    public func make() throws -> String {
+    package func make() throws -> String {
         while true {
             let path = path
             if !isNamed { Self.removeBrokenAlias(at: path) }

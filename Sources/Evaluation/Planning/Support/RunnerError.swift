@@ -6,7 +6,7 @@ import Store
 import Tensor
 
 /// Why a run cannot start or continue. A sample that fails is recorded in the store instead.
-public enum RunnerError: Error, Sendable, Equatable {
+package enum RunnerError: Error, Sendable, Equatable {
     /// An unknown name.
     case unknown(kind: String, id: String, nearest: [String], known: [String])
     case noSeeds(found: String)
@@ -44,9 +44,9 @@ public enum RunnerError: Error, Sendable, Equatable {
 }
 
 extension RunnerError: UserFacingError {
-    public var endsRun: Bool { true }
+    package var endsRun: Bool { true }
 
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .unknown, .noSeeds, .option, .notAblatable, .firstFrame, .noFrameInit, .noSystems, .sameLabel,
             .badShard:
@@ -58,7 +58,7 @@ extension RunnerError: UserFacingError {
         }
     }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .unknown(let kind, let id, let nearest, let known):
             let hint = nearest.isEmpty ? "" : "Did you mean \(nearest.joined(separator: " or "))? "
@@ -122,9 +122,9 @@ extension RunnerError: UserFacingError {
 }
 
 extension StoreError: UserFacingError {
-    public var endsRun: Bool { true }
+    package var endsRun: Bool { true }
 
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .notWritable, .notReadable, .longPath, .usedElsewhere, .withoutLocks, .locked, .full, .failed: 1
         case .absent, .notAStore, .newerVersion, .damaged, .noSuchRun, .differs: 65
@@ -134,7 +134,7 @@ extension StoreError: UserFacingError {
 
 extension RunnerError {
     /// An unknown name, with the nearest valid ones.
-    public static func unknownName(kind: String, _ id: String, _ known: [String]) -> RunnerError {
+    package static func unknownName(kind: String, _ id: String, _ known: [String]) -> RunnerError {
         .unknown(kind: kind, id: id, nearest: NearestNames.nearest(to: id, in: known), known: known)
     }
 }
@@ -162,7 +162,7 @@ extension RunnerError {
 }
 
 extension ReportError: UserFacingError {
-    public var exitCode: Int32 {
+    package var exitCode: Int32 {
         switch self {
         case .unwritable: 1
         case .duplicate, .unknown, .inconsistent, .incomparable: 65
@@ -171,10 +171,10 @@ extension ReportError: UserFacingError {
 }
 
 /// An error in a plan file, with its position.
-public struct PlanProblem: Sendable, Hashable {
+package struct PlanProblem: Sendable, Hashable {
     /// Line number, starting at 1.
-    public var line: Int
-    public var text: String
+    package var line: Int
+    package var text: String
     /// What is missing; nil if a value is wrong in itself.
     package var missing: Missing?
 
@@ -183,7 +183,7 @@ public struct PlanProblem: Sendable, Hashable {
     /// The line of a value that an option has set, not the file.
     package static let commandLine = 0
 
-    public init(line: Int, _ text: String) {
+    package init(line: Int, _ text: String) {
         (self.line, self.text) = (line, text)
     }
 }

@@ -5,7 +5,7 @@ import Planning
 /// The address of a number in a report: its table, row and column.
 public struct CellAddress: Sendable, Hashable {
     /// Tables with addressable numbers. Any other name is the id of a published table.
-    public enum TableName: String, Sendable, CaseIterable {
+    package enum TableName: String, Sendable, CaseIterable {
         /// `SYSTEM/METRIC`
         case summary
         /// `SYSTEM/METRIC/CATEGORY`
@@ -17,7 +17,7 @@ public struct CellAddress: Sendable, Hashable {
     }
 
     /// What an address refers to.
-    public enum Meaning: Sendable, Hashable {
+    package enum Meaning: Sendable, Hashable {
         /// A mean over videos, or the value of a set.
         case mean(system: String, metric: String, category: String?)
         case video(system: String, metric: String, sample: String, seed: UInt64?)
@@ -58,7 +58,7 @@ public struct CellAddress: Sendable, Hashable {
     /// Finds the number in a report. System titles may contain slashes, and a system can also be given by its number.
     ///
     /// Throws: `RunnerError.unknown` for a table, row, metric, category or sample that the report does not have.
-    public func meaning(in content: ReportContent) throws -> Meaning {
+    package func meaning(in content: ReportContent) throws -> Meaning {
         let tables = TableName.allCases.map(\.rawValue)
         guard let name = TableName(rawValue: table) else {
             guard let published = PublishedResults.bundled.table(table) else {

@@ -177,7 +177,7 @@ extension CellExplainer {
             let score = scores[key]
             return CellExplanation.Video(
                 sample: key.sample, category: key.category, seed: key.seed, value: score?.value,
-                reason: score?.value == nil ? score?.reason ?? unit.reason : nil,
+                reason: score?.value == nil ? score?.cause?.description ?? unit.reason : nil,
                 path: unit.file.map { run.store.absolute($0.path) }, sha256: unit.file?.sha256,
                 file: checksFiles ? Self.state(unit, run.store) : .unchecked)
         }

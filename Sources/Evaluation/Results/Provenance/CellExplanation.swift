@@ -4,42 +4,42 @@ import Planning
 /// Where a number comes from: its videos, what generated and measured them, and the version of the code.
 public struct CellExplanation: Sendable, Codable, Equatable {
     /// A network's weights.
-    public struct Weights: Sendable, Codable, Equatable {
-        public var network: String
+    package struct Weights: Sendable, Codable, Equatable {
+        package var network: String
         /// Raised when the network's outputs change; nil for a generator's parts.
-        public var version: Int?
-        public var provenance: String
-        public var name: String
-        public var sha256: String
+        package var version: Int?
+        package var provenance: String
+        package var name: String
+        package var sha256: String
     }
 
     /// The metric with its weights and reference set.
-    public struct Metric: Sendable, Codable, Equatable {
-        public var id: String
-        public var version: Int
-        public var title: String
-        public var source: String
+    package struct Metric: Sendable, Codable, Equatable {
+        package var id: String
+        package var version: Int
+        package var title: String
+        package var source: String
         /// Folder of the metric's documentation, with the formula.
-        public var card: String?
-        public var weights: [Weights]
+        package var card: String?
+        package var weights: [Weights]
         /// The reference set of real videos.
-        public var reference: String?
-        public var referenceHash: String?
+        package var reference: String?
+        package var referenceHash: String?
     }
 
     /// The system that made the videos.
-    public struct Generator: Sendable, Codable, Equatable {
-        public var system: String
+    package struct Generator: Sendable, Codable, Equatable {
+        package var system: String
         /// `generated`, `imported` or `reference`.
-        public var kind: String
-        public var id: String
-        public var version: Int
+        package var kind: String
+        package var id: String
+        package var version: Int
         /// SHA-256 over everything that decides the pixels, except sample and seed.
-        public var hash: String
-        public var settings: [String: String]
-        public var weights: [Weights]
+        package var hash: String
+        package var settings: [String: String]
+        package var weights: [Weights]
         /// Versions of the program that generated the videos; nil for videos of others.
-        public var code: String?
+        package var code: String?
         /// What a custom model consists of.
         package var files: [WatchedFile]?
 
@@ -49,24 +49,24 @@ public struct CellExplanation: Sendable, Codable, Equatable {
     }
 
     /// The test set: which samples, and how videos are cut and compared.
-    public struct SuiteFacts: Sendable, Codable, Equatable {
-        public var suite: String
-        public var suiteVersion: String
-        public var suiteHash: String
-        public var settings: [String]
+    package struct SuiteFacts: Sendable, Codable, Equatable {
+        package var suite: String
+        package var suiteVersion: String
+        package var suiteHash: String
+        package var settings: [String]
     }
 
     /// The program that computed the number.
-    public struct Code: Sendable, Codable, Equatable {
-        public var run: Int64
-        public var planHash: String
-        public var version: String
-        public var machine: String
-        public var started: String
-        public var finished: String?
-        public var command: String
+    package struct Code: Sendable, Codable, Equatable {
+        package var run: Int64
+        package var planHash: String
+        package var version: String
+        package var machine: String
+        package var started: String
+        package var finished: String?
+        package var command: String
         /// The working directory of the command.
-        public var directory: String?
+        package var directory: String?
     }
 
     /// A video behind the number.
@@ -114,10 +114,10 @@ public struct CellExplanation: Sendable, Codable, Equatable {
     public var recomputation: String?
     /// The result of the comparison; nil without `recomputed`.
     public var agreement: Agreement?
-    public var metric: Metric
-    public var generator: Generator
-    public var suite: SuiteFacts
-    public var code: Code
+    package var metric: Metric
+    package var generator: Generator
+    package var suite: SuiteFacts
+    package var code: Code
     public var videos: [Video]
     /// The per-frame values behind the score of a single video; nil for other numbers.
     package var perFrame: [FrameSeries]?
@@ -133,7 +133,7 @@ public struct TotalExplanation: Sendable, Codable, Equatable {
     public var system: String
     /// nil where a dimension was not measured.
     public var value: Double?
-    public var terms: [VBenchTotals.Term]
+    package var terms: [VBenchTotals.Term]
 
     init(_ part: VBenchTotals.Part, of system: String, _ report: Report) {
         self.system = system
@@ -159,7 +159,7 @@ public struct PublishedCell: Sendable, Codable, Equatable {
     public var notes: [String]
 
     /// Throws: `RunnerError.unknown` for a table that is not among those that come with the program.
-    public init(
+    package init(
         table id: String, row: String, column: String, results: PublishedResults = .bundled
     ) throws {
         guard let table = results.table(id) else {

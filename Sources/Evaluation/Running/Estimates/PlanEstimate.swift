@@ -25,14 +25,14 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     /// Systems whose generation is in no estimate: programs of the user's that have made no video yet.
     public var untimed: [String] = []
     /// Scoring time by network, slowest first.
-    public var networks: [NetworkCost] = []
+    package var networks: [NetworkCost] = []
     /// Peak memory of the remaining work, in bytes.
     public var memory: Int
     /// Disk space for videos and features, in bytes.
     public var disk: Int
 
     /// The share of one network in the scoring time.
-    public struct NetworkCost: Sendable, Hashable, Codable {
+    package struct NetworkCost: Sendable, Hashable, Codable {
         package var network: String
         package var seconds: Double
         /// What it may take less, for videos that move or show few objects.
@@ -47,7 +47,7 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     ///   - others: stores whose features a new one would take over.
     ///   - jobs: how many videos are scored at once; nil for as many as are good for this machine.
     /// - Throws: `StoreError`.
-    public init(_ resolved: ResolvedPlan, store: Store?, others: [Store] = [], jobs: Int? = nil) throws {
+    package init(_ resolved: ResolvedPlan, store: Store?, others: [Store] = [], jobs: Int? = nil) throws {
         try self.init(resolved, store: store, others: others, jobs: jobs, shared: PlannedVideos.Shared())
     }
 
@@ -119,7 +119,7 @@ extension PlanEstimate {
     /// Seconds to generate a video on this machine, from matrix products of the right size.
     ///
     /// - Throws: `AcceleratorError` of a device that does not answer.
-    public static func seconds(of cost: GenerationCost) throws -> Double {
+    package static func seconds(of cost: GenerationCost) throws -> Double {
         try MachineSpeed().seconds(for: operations(of: cost), Compute.current)
     }
 

@@ -340,7 +340,7 @@ extension OfficialFile {
     ///
     /// - Parameter list: ids with commas; one may stand for all its systems, `all` for every metric.
     /// - Throws: `RunnerError.unknown` with the nearest names.
-    public static func files(forMetrics list: String) throws -> [OfficialFile] {
+    package static func files(forMetrics list: String) throws -> [OfficialFile] {
         var networks: [String] = []
         let known = MetricRegistry.all.map(\.descriptor)
         for name in list.split(separator: ",").map(String.init) {

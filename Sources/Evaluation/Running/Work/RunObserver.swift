@@ -94,7 +94,7 @@ public struct RunOutcome: Sendable, Hashable, Codable {
 
         private enum CodingKeys: String, CodingKey { case generated, decoded, scored, forwards }
 
-        public init(
+        package init(
             generated: Int = 0, decoded: Int = 0, scored: Int = 0, forwards: [String: Int] = [:]
         ) {
             self.generated = generated

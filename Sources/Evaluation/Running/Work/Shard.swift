@@ -38,7 +38,7 @@ extension Shard: CustomStringConvertible {
 }
 
 /// Which videos of a plan a process generates and scores.
-public enum RunPart: Sendable, Hashable {
+package enum RunPart: Sendable, Hashable {
     /// All missing videos, then set metrics and means.
     case whole
     /// The videos of one shard. Set metrics are computed after all shards are merged.
@@ -46,7 +46,7 @@ public enum RunPart: Sendable, Hashable {
     /// Merge only: aggregate the results of finished shards.
     case joined
 
-    public var isShard: Bool { if case .shard = self { true } else { false } }
+    package var isShard: Bool { if case .shard = self { true } else { false } }
 
     /// nil for the whole plan.
     package var shard: Shard? { if case .shard(let shard) = self { shard } else { nil } }

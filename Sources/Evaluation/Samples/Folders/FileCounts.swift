@@ -2,9 +2,9 @@ import Files
 import Media
 
 /// How many files were found, used and left out, and why.
-public struct FileCounts: Sendable, Hashable, Codable {
+package struct FileCounts: Sendable, Hashable, Codable {
     /// Why a file is not used.
-    public enum Reason: String, Sendable, Hashable, Codable {
+    package enum Reason: String, Sendable, Hashable, Codable {
         case picture, text
         case other = "other file"
         case unlisted = "video not named in the manifest"
@@ -54,24 +54,24 @@ public struct FileCounts: Sendable, Hashable, Codable {
     }
 
     /// Files that are not used, grouped by reason.
-    public struct LeftOut: Sendable, Hashable, Codable {
-        public var reason: Reason
-        public var count: Int
+    package struct LeftOut: Sendable, Hashable, Codable {
+        package var reason: Reason
+        package var count: Int
         /// Their folders (ending in `/`), or their names if they are at the top level; only the first few.
-        public var places: [String]
+        package var places: [String]
     }
 
     /// What is counted: `video`, or `sample` for generation.
-    public private(set) var noun: String
+    package private(set) var noun: String
     /// Number of visible files, and of hidden files that look like videos or images.
-    public internal(set) var seen = 0
+    package internal(set) var seen = 0
     /// Number of samples. Frames, captions and input images count as used files, too.
-    public internal(set) var samples = 0
+    package internal(set) var samples = 0
     /// Number of samples that the run does not select.
-    public private(set) var deselected = 0
-    public private(set) var leftOut: [LeftOut] = []
+    package private(set) var deselected = 0
+    package private(set) var leftOut: [LeftOut] = []
     /// Assumptions and other notes about the files.
-    public private(set) var notes: [String] = []
+    package private(set) var notes: [String] = []
     /// What those of the notes affect that change numbers. Earlier versions stored none.
     private var facts: [ScoreFact]?
     /// Those of the notes that say how finished videos were understood. A run replaces them with its summary.
@@ -94,19 +94,19 @@ public struct FileCounts: Sendable, Hashable, Codable {
 
     /// Number of files that were read. A sample without a video is not a file, and one array file can hold several videos that
     /// fail.
-    public var used: Int {
+    package var used: Int {
         let unused = leftOut.filter { $0.reason != .unmade }.reduce(0) { $0 + $1.count }
         return max(seen - unused, samples > 0 ? min(seen, 1) : 0)
     }
 
     /// Number of files and folders with videos, or perhaps with videos, that could not be opened.
-    public var unopened: Int {
+    package var unopened: Int {
         leftOut.filter { [.unreadable, .missing, .misnamed].contains($0.reason) }.reduce(0) { $0 + $1.count }
     }
 
     /// `42 files seen, 40 videos used, 2 left out: 1 picture (previews/), 1 text (notes.txt)`, with the number of files in
     /// brackets where frames, captions or images are among them.
-    public var summary: String {
+    package var summary: String {
         let reasons = leftOut.map { group in
             let places = group.places.prefix(Self.shownPlaces).joined(separator: ", ")
             let more = group.places.count > Self.shownPlaces ? ", …" : ""
@@ -183,7 +183,7 @@ public struct FileCounts: Sendable, Hashable, Codable {
     }
 
     /// Takes out videos that turned out to be unreadable when they were scored, or samples of which no video could be made.
-    public mutating func fail(_ paths: [String], as reason: Reason = .undecodable) {
+    package mutating func fail(_ paths: [String], as reason: Reason = .undecodable) {
         samples -= paths.count
         for path in paths { leaveOut(path, reason) }
     }
@@ -223,7 +223,7 @@ public struct FileCounts: Sendable, Hashable, Codable {
     }
 
     /// Records how many samples a run selects.
-    public mutating func select(_ count: Int) { deselected = samples - count }
+    package mutating func select(_ count: Int) { deselected = samples - count }
 
     mutating func add(_ other: FileCounts) {
         (seen, samples) = (seen + other.seen, samples + other.samples)

@@ -4,18 +4,18 @@ import Hashing
 import Media
 
 /// Another model's videos, matched to the samples of a suite.
-public struct ImportedSystem: Sendable, Hashable, Codable {
+package struct ImportedSystem: Sendable, Hashable, Codable {
     /// A video of a sample.
-    public struct Video: Sendable, Hashable, Codable {
-        public var sample: String
+    package struct Video: Sendable, Hashable, Codable {
+        package var sample: String
         /// Number of the video among those of its sample, starting at 0. It replaces the seed.
-        public var index: Int
+        package var index: Int
         /// Path, absolute or relative to the system's file.
-        public var file: String
-        public var sha256: String
+        package var file: String
+        package var sha256: String
         /// Path of the imported file, if it was converted.
-        public var original: String?
-        public var originalSHA256: String?
+        package var original: String?
+        package var originalSHA256: String?
         /// The rate that its manifest states.
         package var framesPerSecond: Double?
 
@@ -34,17 +34,17 @@ public struct ImportedSystem: Sendable, Hashable, Codable {
         }
     }
 
-    public static let format = "i2vbench-system/1"
+    package static let format = "i2vbench-system/1"
 
-    public var format = Self.format
+    package var format = Self.format
     /// Name in the tables.
-    public var name: String
-    public var suite: String
-    public var suiteHash: String
+    package var name: String
+    package var suite: String
+    package var suiteHash: String
     /// Id of the `ComparisonProtocol` that the videos were converted to; nil for videos in their original format.
-    public var comparison: String?
+    package var comparison: String?
     /// Sorted by sample, in the suite's order, then by index.
-    public var videos: [Video]
+    package var videos: [Video]
     /// What was found wrong with the videos when they were imported. A run checks them again, with its own frame options.
     package var warning: String?
     /// The folder that its file was written to, if it names videos outside of it. They are found after a project has moved.
@@ -63,7 +63,7 @@ public struct ImportedSystem: Sendable, Hashable, Codable {
     }
 
     /// Throws: `SuiteError` naming the file and the field.
-    public init(file: String) throws {
+    package init(file: String) throws {
         self = try StoredJSON.read(file, "a model imported with `i2vbench import`", Self.format)
         for position in videos.indices where !videos[position].file.hasPrefix("/") {
             videos[position].file = file.resolving(videos[position].file).standardizedPath
@@ -80,16 +80,16 @@ public struct ImportedSystem: Sendable, Hashable, Codable {
         }
     }
 
-    public var contentHash: String {
+    package var contentHash: String {
         SHA256.hex(of: videos.map { "\($0.sample) \($0.index) \($0.sha256)" }.joined(separator: "\n").utf8)
     }
 
-    public var indices: [Int] { Set(videos.map(\.index)).sorted() }
+    package var indices: [Int] { Set(videos.map(\.index)).sorted() }
 
     /// Writes the system to a file. Paths are relative where possible.
     ///
     /// Throws: `SuiteError.unwritable`.
-    public func write(to file: String) throws {
+    package func write(to file: String) throws {
         var portable = self
         let holder = file.standardizedPath.parentFolder
         for position in videos.indices where videos[position].file.hasPrefix(holder + "/") {

@@ -5,10 +5,10 @@ import Hashing
 import Media
 
 /// Finished videos to score: files, folders or patterns, with optional prompts and input images.
-public struct VideoSet: Sendable {
+package struct VideoSet: Sendable {
     /// One for each video, unless they are read by sample.
-    public internal(set) var samples: [Sample] = []
-    public internal(set) var counts = FileCounts(noun: "video")
+    package internal(set) var samples: [Sample] = []
+    package internal(set) var counts = FileCounts(noun: "video")
     /// The videos of each system, once they are read by sample.
     package internal(set) var systems: [ImportedSystem] = []
     /// Whether there is one system without a name, whose videos are samples of their own.
@@ -72,7 +72,7 @@ public struct VideoSet: Sendable {
     ///   - choice: what the user says of the names of prompts and images.
     ///
     /// Throws: `SuiteError` when something is missing, two videos cannot be told apart, or images fit none.
-    public init(
+    package init(
         paths: [String], prompts: String? = nil, images: String? = nil,
         by choice: SampleMatching.Choice? = nil
     ) throws {
@@ -130,7 +130,7 @@ public struct VideoSet: Sendable {
     }
 
     /// What stands for no images at all, not even those beside the videos.
-    public static let noImages = "none"
+    package static let noImages = "none"
 
     /// Videos of the same name in several folders are told apart by their paths, then by their endings.
     private mutating func requireUniqueIDs() throws {

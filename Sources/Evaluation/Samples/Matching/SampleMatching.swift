@@ -4,7 +4,7 @@
 /// in proportion to the number of names, but for sorting.
 public struct SampleMatching: Sendable {
     /// What is known of a name's sample.
-    public struct Name: Sendable {
+    package struct Name: Sendable {
         /// A path; nil for a line in a file of prompts.
         package var path: String?
         package var prompt: String?
@@ -19,7 +19,7 @@ public struct SampleMatching: Sendable {
     }
 
     /// What the lists are. Videos come first where there are two kinds.
-    public enum Use: String, Sendable {
+    package enum Use: String, Sendable {
         case prompts, images
         /// Pictures that lie among the videos.
         case beside
@@ -43,7 +43,7 @@ public struct SampleMatching: Sendable {
     }
 
     /// How names were matched, from exact to similar.
-    public enum Rule: String, Sendable, CaseIterable {
+    package enum Rule: String, Sendable, CaseIterable {
         case content, name, words
         case wordsAndSeed = "words+seed"
         /// Every video has a seed of its own.
@@ -63,7 +63,7 @@ public struct SampleMatching: Sendable {
     }
 
     /// The sample of a name.
-    public struct Place: Sendable, Hashable {
+    package struct Place: Sendable, Hashable {
         /// Equal for names of the same sample.
         package var sample: Int
         /// nil for a name without one.
@@ -73,23 +73,23 @@ public struct SampleMatching: Sendable {
     }
 
     /// nil where there is nothing to match.
-    public internal(set) var rule: Rule?
+    package internal(set) var rule: Rule?
     /// By list and name.
-    public internal(set) var places: [[Place]]
+    package internal(set) var places: [[Place]]
     /// By list: the names that belong to no other.
-    public internal(set) var left: [[Int]]
+    package internal(set) var left: [[Int]]
     /// The places of names in two lists that belong together; empty for more lists.
-    public internal(set) var pairs: [(Int, Int)] = []
+    package internal(set) var pairs: [(Int, Int)] = []
 
     /// By name of the first of two lists: the names of the second one that belong to it.
-    public var partners: [[Int]] {
+    package var partners: [[Int]] {
         var partners = [[Int]](repeating: [], count: places[0].count)
         for (one, other) in pairs { partners[one].append(other) }
         return partners
     }
 
     /// Why names cannot be matched.
-    public enum Failure: Error, Sendable, Hashable {
+    package enum Failure: Error, Sendable, Hashable {
         /// A name that fits several others equally well.
         case ambiguous(String, [String])
         /// Lists that seem to count from different numbers: a name, the one of the same number and the one at the same place.
@@ -111,7 +111,7 @@ public struct SampleMatching: Sendable {
 extension SampleMatching {
     /// - Parameter choice: what the user says; nil if nothing.
     /// - Throws: `Failure`.
-    public init(_ lists: [[Name]], for use: Use, by choice: Choice? = nil) throws(Failure) {
+    package init(_ lists: [[Name]], for use: Use, by choice: Choice? = nil) throws(Failure) {
         var matcher = Matcher(lists, use)
         self = try matcher.match(choice)
     }
@@ -160,7 +160,7 @@ extension SampleMatching {
     ///
     /// - Parameter names: as for samples that have an id and a file.
     /// - Throws: the `Failure` of the first.
-    public init(
+    package init(
         trying names: [[Name]], with others: [Name], for use: Use, by choice: Choice? = nil
     ) throws(Failure) {
         var first: Failure?

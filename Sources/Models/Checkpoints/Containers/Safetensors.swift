@@ -156,7 +156,7 @@ extension Checkpoint {
     /// Writes the state dict to a safetensors file, with unwrapped names and unchanged types.
     ///
     /// Cost: memory of the largest non-contiguous tensor. Contiguous tensors are written directly from the mapped file.
-    public func convert(to path: String) throws {
+    package func convert(to path: String) throws {
         // Only the weights are written, so converting in place would destroy optimizer states and other values.
         let target = URL(fileURLWithPath: path).resolvingSymlinksInPath()
         let inputs = ([self.path] + files.map(\.path)).map {

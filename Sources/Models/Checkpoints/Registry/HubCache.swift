@@ -6,16 +6,16 @@ import Foundation
 /// the commit.
 ///
 /// Source: huggingface_hub, "Manage your cache"; `constants.py` and `file_download.py`.
-public struct HubCache: Sendable, Hashable {
+package struct HubCache: Sendable, Hashable {
     /// The folder of the repositories.
-    public let folder: URL
+    package let folder: URL
     /// The file in which `hf auth login` stores the access token.
-    public let tokenFile: URL
+    package let tokenFile: URL
 
     /// - Parameter environment: `HF_HUB_CACHE` (formerly `HUGGINGFACE_HUB_CACHE`) names the folder; without it,
     ///   `HF_HOME`, then `XDG_CACHE_HOME`, then `HOME` contain it.
     /// - Parameter home: the home folder where `HOME` is not set.
-    public init(environment: [String: String], home: URL) {
+    package init(environment: [String: String], home: URL) {
         let home = Self.home(environment) ?? home
         func folder(_ name: String) -> URL? {
             environment[name].flatMap {
@@ -89,11 +89,11 @@ public struct HubCache: Sendable, Hashable {
         return Self.isCommit(commit) ? commit : nil
     }
 
-    public static func isCommit(_ text: String) -> Bool { text.wholeMatch(of: #/[0-9a-f]{40}/#) != nil }
+    package static func isCommit(_ text: String) -> Bool { text.wholeMatch(of: #/[0-9a-f]{40}/#) != nil }
 }
 
 /// A file in a repository on the Hugging Face Hub.
-public struct HubFile: Sendable, Hashable, Codable {
+package struct HubFile: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Hashable, Codable {
         case model, dataset, space
     }

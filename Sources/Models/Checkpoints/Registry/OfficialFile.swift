@@ -5,30 +5,30 @@ public struct OfficialFile: Sendable, Hashable {
     /// Id in tables and for `i2vbench weights`.
     public let id: String
     /// The networks that load it.
-    public let networks: [String]
+    package let networks: [String]
     /// Name under which all files of a model are downloaded together.
-    public var collection: String?
+    package var collection: String?
     /// Path below the cache folder.
-    public let location: String
+    package let location: String
     /// Alternative file names of the same weights, in the same folder.
-    public var otherNames: [String] = []
-    public let origin: FileOrigin
+    package var otherNames: [String] = []
+    package let origin: FileOrigin
     /// Path inside the archive, for files that are published in one.
-    public var member: String?
+    package var member: String?
     /// Other sources of the same file, never inside an archive.
-    public var mirrors: [FileOrigin] = []
+    package var mirrors: [FileOrigin] = []
     /// Tag or branch of a file that is not on the Hugging Face Hub.
-    public var release: String?
-    public let licence: String
+    package var release: String?
+    package let licence: String
     /// Size in bytes, if the publisher or several independent sources state it.
-    public var size: Int?
+    package var size: Int?
     /// Hexadecimal SHA-256, if the publisher or several independent sources state it.
-    public var sha256: String?
-    public let citation: String
+    package var sha256: String?
+    package let citation: String
     /// Other published files with the same weights, in another format or from another host.
-    public var editions: [Edition] = []
+    package var editions: [Edition] = []
     /// Identifies the weights whatever file holds them; nil if the values are not known.
-    public var values: TensorValues?
+    package var values: TensorValues?
     /// A SHA-256 from the publisher's page that was never checked against the file. A file that has it is official. One that
     /// does not is unverified rather than rejected, because the mistake may be ours.
     package var unconfirmedSHA256: String?
@@ -38,12 +38,12 @@ public struct OfficialFile: Sendable, Hashable {
     package var approximateSize: Int?
 
     /// Another published file with the same weights.
-    public struct Edition: Sendable, Hashable {
+    package struct Edition: Sendable, Hashable {
         /// Path below the cache folder.
-        public let location: String
-        public let origin: FileOrigin
-        public let size: Int
-        public let sha256: String
+        package let location: String
+        package let origin: FileOrigin
+        package let size: Int
+        package let sha256: String
 
         package init(_ location: String, _ file: HubFile, size: Int, sha256: String) {
             (self.location, origin, self.size, self.sha256) = (location, .hub(file), size, sha256)
@@ -67,7 +67,7 @@ public struct OfficialFile: Sendable, Hashable {
         (self.licence, self.size, self.sha256, self.citation) = (licence, size, sha256, citation)
     }
 
-    public var url: String { origin.url }
+    package var url: String { origin.url }
 
     /// Bytes that a download takes: `size` if it is known, otherwise an estimate.
     package var downloadSize: Int? { size ?? approximateSize }
@@ -78,31 +78,31 @@ public struct OfficialFile: Sendable, Hashable {
     package var isVerifiable: Bool { sha256 != nil || gitBlobID != nil || values != nil && !isComponent }
 
     /// Possible names of the file.
-    public var fileNames: [String] {
+    package var fileNames: [String] {
         [location.split(separator: "/").last.map(String.init) ?? location] + otherNames
     }
 
     /// Name for `i2vbench weights fetch`, which downloads everything that the file's networks need.
-    public var fetchName: String { collection ?? id }
+    package var fetchName: String { collection ?? id }
 
     /// Branch, tag or commit.
-    public var revision: String? {
+    package var revision: String? {
         if case .hub(let file) = origin { file.revision } else { release }
     }
 
     /// Whether the file belongs to a model folder, in which file names are the same for every model.
-    public var isComponent: Bool { location.contains("/") }
+    package var isComponent: Bool { location.contains("/") }
 
     /// Whether the file contains tensors and can be opened as a checkpoint.
-    public var isCheckpoint: Bool {
+    package var isCheckpoint: Bool {
         ["pth", "pt", "npz", "safetensors", "bin"].contains { location.hasSuffix(".\($0)") }
     }
 
     /// The download address as text for messages, with the path inside an archive.
-    public var source: String { member.map { "\(url), of which \($0)" } ?? url }
+    package var source: String { member.map { "\(url), of which \($0)" } ?? url }
 
     /// Every address that gives these weights.
-    public var origins: [FileOrigin] { variants.flatMap { [$0.origin] + $0.mirrors } }
+    package var origins: [FileOrigin] { variants.flatMap { [$0.origin] + $0.mirrors } }
 
     /// The files of the hub that these weights may have been downloaded as: a pinned one also from the main branch.
     package var hubFiles: [HubFile] {
@@ -113,7 +113,7 @@ public struct OfficialFile: Sendable, Hashable {
     }
 
     /// The file itself, then each edition as a file of its own.
-    public var variants: [OfficialFile] {
+    package var variants: [OfficialFile] {
         [self]
             + editions.map {
                 OfficialFile(
@@ -130,7 +130,7 @@ public struct OfficialFile: Sendable, Hashable {
     }
 
     /// Whether a SHA-256 is that of a published file of these weights; nil if it may be, because this file's is not known.
-    public func matches(sha256 digest: String) -> Bool? {
+    package func matches(sha256 digest: String) -> Bool? {
         if digest == unconfirmedSHA256 || variants.contains(where: { $0.sha256 == digest }) { return true }
         return sha256 == nil ? nil : false
     }
@@ -139,7 +139,7 @@ public struct OfficialFile: Sendable, Hashable {
     ///
     /// Cost: one pass over the file's tensors, if their names and number fit.
     /// - Parameter digest: SHA-256 of the checkpoint's file.
-    public func isPublished(_ checkpoint: Checkpoint, sha256 digest: String) -> Bool {
+    package func isPublished(_ checkpoint: Checkpoint, sha256 digest: String) -> Bool {
         matches(sha256: digest) == true || values?.areThose(of: checkpoint) == true
             || checkpoint.files.count == 1 && matchesGitBlob(at: checkpoint.path)
     }
@@ -162,7 +162,7 @@ public struct OfficialFile: Sendable, Hashable {
     /// The published file of a network.
     ///
     /// - Throws: `CheckpointError.unknownNetwork` with the known networks.
-    public static func file(for network: String) throws -> OfficialFile {
+    package static func file(for network: String) throws -> OfficialFile {
         guard let file = all.first(where: { $0.networks.contains(network) }) else {
             throw CheckpointError.unknownNetwork(id: network, known: all.flatMap(\.networks).sorted())
         }
@@ -171,14 +171,14 @@ public struct OfficialFile: Sendable, Hashable {
 }
 
 /// Where a published file comes from.
-public enum FileOrigin: Sendable, Hashable {
+package enum FileOrigin: Sendable, Hashable {
     case hub(HubFile)
     case web(String)
 
     /// The download address, on the public hub for files from there.
     static func github(_ path: String) -> FileOrigin { .web("https://github.com/" + path) }
 
-    public var url: String {
+    package var url: String {
         switch self {
         case .hub(let file): file.url()
         case .web(let url): url
@@ -188,7 +188,7 @@ public enum FileOrigin: Sendable, Hashable {
 
 extension OfficialFile {
     /// All published files: the weights of every network, and the configuration files of models.
-    public static let all: [OfficialFile] =
+    package static let all: [OfficialFile] =
         videoModel + imageModel + imageNetworks + motionNetworks + videoNetworks + captioners + vbenchFiles
 
     /// The approximate size of a file that holds `parameters` values as Float32.

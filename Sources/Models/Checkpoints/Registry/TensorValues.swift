@@ -5,13 +5,13 @@ import Tensor
 /// Identifies weights by the names, shapes and values of their tensors, whatever file holds them.
 ///
 /// Half-precision values are compared as the Float32 values that networks compute with. Scalars and integers do not count.
-public struct TensorValues: Sendable, Hashable {
+package struct TensorValues: Sendable, Hashable {
     /// Only tensors whose names begin like this count: what the network uses of a file that holds more.
-    public var prefix = ""
+    package var prefix = ""
     /// Number of tensors that count.
-    public let count: Int
+    package let count: Int
     /// SHA-256 of a line for each tensor, sorted by name: `NAME [SHAPE] SHA-256 of the Float32 values`.
-    public let sha256: String
+    package let sha256: String
 
     init(prefix: String = "", count: Int, sha256: String) {
         (self.prefix, self.count, self.sha256) = (prefix, count, sha256)
@@ -20,7 +20,7 @@ public struct TensorValues: Sendable, Hashable {
     /// The identity of a checkpoint's weights.
     ///
     /// Cost: one pass over the tensors.
-    public init(of checkpoint: Checkpoint, prefix: String = "") throws {
+    package init(of checkpoint: Checkpoint, prefix: String = "") throws {
         let tensors = Self.counted(checkpoint, prefix)
         let lines = try Parallel.map(tensors.count, lanes: Compute.current.threads) { index in
             let tensor = tensors[index]

@@ -7,16 +7,16 @@ import Tensor
 /// Finds weights: published files, files at a path, included demo weights or synthetic ones.
 public struct WeightLocator: Sendable {
     /// Folder of published files that are not from the Hugging Face Hub, and of files copied there by hand.
-    public let cache: URL
+    package let cache: URL
     /// Cache of the Hugging Face Hub, shared with Python.
-    public let hub: HubCache
+    package let hub: HubCache
     /// Folder of the included demo weights, one `NETWORK.safetensors` each.
-    public let demoFolder: URL?
+    package let demoFolder: URL?
 
     /// - Parameter environment: `I2VBENCH_CACHE` names the cache; without it, `XDG_CACHE_HOME` and then
     ///   `HOME` contain it. The variables of `HubCache` name the hub's.
     /// - Parameter home: the home folder where `HOME` is not set.
-    public init(environment: [String: String], home: URL, demoFolder: URL? = nil) {
+    package init(environment: [String: String], home: URL, demoFolder: URL? = nil) {
         let home = HubCache.home(environment) ?? home
         func folder(_ name: String) -> URL? {
             environment[name].flatMap { $0.isEmpty ? nil : URL(fileURLWithPath: $0, isDirectory: true) }
@@ -37,7 +37,7 @@ public struct WeightLocator: Sendable {
     ///   refused before it is loaded.
     /// - Throws: `CheckpointError.unavailable` if a published file is missing, with its expected path and its source;
     ///   `.otherWeights` for a file of another network; the errors of `Checkpoint.open` for a file that cannot be used.
-    public func weights(for network: String, _ choice: WeightChoice, isPublishedSize: Bool = false) throws
+    package func weights(for network: String, _ choice: WeightChoice, isPublishedSize: Bool = false) throws
         -> any WeightSource
     {
         if let official = try? OfficialFile.file(for: network), official.isData {
@@ -88,7 +88,7 @@ public struct WeightLocator: Sendable {
     ///
     /// A folder may be the cache of another program, a copy of a repository, a diffusers pipeline or one of its components.
     /// Official file names come first; without one, the files' contents decide.
-    public func resolve(_ path: String, for network: String) throws -> String {
+    package func resolve(_ path: String, for network: String) throws -> String {
         guard let kind = PathKind(at: path) else { throw CheckpointError.absent(path: path) }
         if kind == .file { return path }
         let folder = URL(fileURLWithPath: path, isDirectory: true)
@@ -121,7 +121,7 @@ public struct WeightLocator: Sendable {
     }
 
     /// Path of a published file in one of the caches; nil if it is missing. The user's own copy comes first.
-    public func officialFile(for file: OfficialFile) -> URL? {
+    package func officialFile(for file: OfficialFile) -> URL? {
         (file.variants + file.substitutes).lazy.compactMap { variant in
             Self.candidates(variant, in: cache).first(where: Self.isFile) ?? hubFile(variant.origin)
                 ?? mirroredFile(variant)
@@ -152,7 +152,7 @@ public struct WeightLocator: Sendable {
     }
 
     /// The included demo weights of `network`, if there are any.
-    public func demoFile(for network: String) -> URL? {
+    package func demoFile(for network: String) -> URL? {
         // At the demo's size, DINOv2 is the same network as DINO.
         let name = network == "dinov2_vitb14" ? "dino_vitb16" : network
         let file = demoFolder?.appendingPathComponent("\(name).safetensors")
@@ -191,7 +191,7 @@ extension OfficialFile {
 extension WeightIdentity {
     /// The identity that these weights have today. Results may have been stored when the same weights counted as
     /// others in another published file.
-    public var current: WeightIdentity { Self.earlier[sha256] ?? self }
+    package var current: WeightIdentity { Self.earlier[sha256] ?? self }
 
     /// What a reader must know about weights that were taken for an official file but are not verified to be it.
     package var caveat: String? {
@@ -210,7 +210,7 @@ extension WeightIdentity {
     }
 
     /// Hashes that the same weights had as another published file.
-    public var formerHashes: [String] { Self.earlier.filter { $0.value.sha256 == sha256 }.keys.sorted() }
+    package var formerHashes: [String] { Self.earlier.filter { $0.value.sha256 == sha256 }.keys.sorted() }
 
     /// Today's identities by the hashes of editions, alone and with the aesthetic head, whose hash is made of both.
     private static let earlier: [String: WeightIdentity] = {
@@ -229,8 +229,8 @@ extension WeightIdentity {
 }
 
 /// The weights in an open checkpoint, under their state-dict names.
-public final class CheckpointWeights: WeightSource {
-    public let checkpoint: Checkpoint
+package final class CheckpointWeights: WeightSource {
+    package let checkpoint: Checkpoint
     private let claim: Provenance?
     /// The registered files that this one is taken for, by its name or its place in a cache.
     private let namesakes: [OfficialFile]
@@ -238,15 +238,15 @@ public final class CheckpointWeights: WeightSource {
     private let digests: FileDigests
     private let known = Mutex<WeightIdentity?>(nil)
     private let shapes: [String: [Int]]
-    public let names: Set<String>?
+    package let names: Set<String>?
 
     /// Metadata key under which this package records the origin of weights that it writes.
-    public static let provenanceKey = "i2vbench.provenance"
+    package static let provenanceKey = "i2vbench.provenance"
 
     /// - Parameter provenance: origin of the weights, used if neither the file's metadata nor its hash decides it.
     ///   Only a hash can make weights official; a claim that they are counts as `unverified`.
     /// - Parameter name: display name, for files whose path does not tell it, as in a cache of hashes.
-    public convenience init(
+    package convenience init(
         _ checkpoint: Checkpoint, provenance: Provenance? = nil, name: String? = nil,
         digests: FileDigests = .current
     ) {
@@ -274,7 +274,7 @@ public final class CheckpointWeights: WeightSource {
     /// Origin, name and hash of the weights. Published weights have those of the publisher's file, whatever file holds them.
     ///
     /// Cost: one pass over the file for the hash, the first time, and another one where its values have to decide.
-    public var identity: WeightIdentity {
+    package var identity: WeightIdentity {
         known.withLock { known in
             if let known { return known }
             let sha256 = digests.digest(of: checkpoint)
@@ -294,9 +294,9 @@ public final class CheckpointWeights: WeightSource {
         }
     }
 
-    public func shape(of name: String) -> [Int]? { shapes[name] }
+    package func shape(of name: String) -> [Int]? { shapes[name] }
 
-    public func tensor(_ name: String, shape: [Int]) throws -> Tensor {
+    package func tensor(_ name: String, shape: [Int]) throws -> Tensor {
         let tensor = try checkpoint.tensor(name)
         checkpoint.release(name)
         precondition(tensor.shape == shape, "\(name): \(shape) asked for, \(tensor.shape) announced")

@@ -12,23 +12,23 @@ import Tensor
 /// text and image guidance → VAE. Further chunks start from the last latent. Random numbers equal those of PyTorch's
 /// CPU generator with the request's seed.
 /// Source: arXiv 2402.04324; released pipeline.
-public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGenerator {
-    public static let descriptor = GeneratorDescriptor(
+package struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGenerator {
+    package static let descriptor = GeneratorDescriptor(
         id: "consisti2v", title: "ConsistI2V",
         summary: "latent diffusion with first-frame conditioning and FrameInit",
         source: "Ren et al. 2024, arXiv 2402.04324",
         networks: ["consisti2v_unet", "sd_vae_encoder", "sd_vae_decoder", "sd_text_encoder"],
         components: ConsistI2VComponent.all.map(\.declaration))
     /// Increased when outputs change.
-    public static let version = 1
+    package static let version = 1
 
-    public let model: ConsistI2VModel
-    public let settings: ConsistI2VSettings
+    package let model: ConsistI2VModel
+    package let settings: ConsistI2VSettings
     /// How many guidance copies share a forward pass of the U-Net. Pixels do not depend on it.
-    public let batch: BatchSize
+    package let batch: BatchSize
 
     /// - Throws: `GeneratorError` for settings out of range, `CheckpointError` for missing weights.
-    public init(_ setup: GeneratorSetup) throws {
+    package init(_ setup: GeneratorSetup) throws {
         try self.init(.openIncludingSmall(setup), setup)
     }
 
@@ -48,7 +48,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
 
     /// - Throws: `GeneratorError.setting` for the first setting that is out of range, `MediaError` for a layout video
     ///   that cannot be read.
-    public init(model: ConsistI2VModel, settings: ConsistI2VSettings, batch: BatchSize = .automatic) throws {
+    package init(model: ConsistI2VModel, settings: ConsistI2VSettings, batch: BatchSize = .automatic) throws {
         var settings = settings
         try settings.validate(reduction: model.configuration.autoencoder.reduction, schedule: model.schedule)
         if model.isSmall {
@@ -66,7 +66,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
         (self.model, self.settings, self.batch) = (model, settings, batch)
     }
 
-    public var identity: GeneratorIdentity {
+    package var identity: GeneratorIdentity {
         GeneratorIdentity(
             id: Self.id, version: Self.version,
             settings: settings.summary.merging(model.summary) { own, _ in own },
@@ -74,19 +74,19 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
     }
 
     /// The method's name, with the parts that are switched off.
-    public var title: String { ablation.title(of: Self.descriptor.title) }
+    package var title: String { ablation.title(of: Self.descriptor.title) }
 
-    public var progressSteps: Int { settings.chunks * settings.steps }
+    package var progressSteps: Int { settings.chunks * settings.steps }
 
     /// A component is on if both the settings and the checkpoint have it.
-    public var ablation: Ablation {
+    package var ablation: Ablation {
         let removed = ConsistI2VComponent.all.filter {
             !settings[keyPath: $0.setting] || $0.isMissing(from: model.configuration.unet)
         }
         return Ablation(without: removed.map(\.declaration.name))
     }
 
-    public func ablated(_ ablation: Ablation) throws -> any VideoGenerator {
+    package func ablated(_ ablation: Ablation) throws -> any VideoGenerator {
         var changed = settings
         for component in ConsistI2VComponent.all {
             changed[keyPath: component.setting] = ablation.has(component.declaration)
@@ -94,7 +94,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
         return try ConsistI2VGenerator(model: model, settings: changed, batch: batch)
     }
 
-    public var abilities: GeneratorAbilities {
+    package var abilities: GeneratorAbilities {
         var abilities = ownAbilities
         abilities.describe(model)
         abilities.describe(settings.guidance)
@@ -132,9 +132,9 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
             + "\(differences.joined(separator: ", ")). The file's values are used; edit it to follow the script"
     }
 
-    public var firstFrameCheck: FirstFrameCheck? { settings.firstFrameCheck }
+    package var firstFrameCheck: FirstFrameCheck? { settings.firstFrameCheck }
 
-    public var cost: GenerationCost {
+    package var cost: GenerationCost {
         let reduction = model.configuration.autoencoder.reduction
         let forward = UNetCost(
             model.configuration.unet, height: settings.height / reduction,
@@ -156,7 +156,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
 }
 
 extension ConsistI2VGenerator {
-    public func generate(
+    package func generate(
         _ request: GenerationRequest, output: String?, progress: (Int, Int) throws -> Void,
         frame: (RGBImage) throws -> Void
     ) throws -> GeneratedVideo {
@@ -184,17 +184,17 @@ extension ConsistI2VGenerator {
             flopsPerForward: cost.flopsPerForward)
     }
 
-    public var streams: Bool { settings.chunks > 1 }
+    package var streams: Bool { settings.chunks > 1 }
 
-    public var framesPerSecond: Double { settings.framesPerSecond }
+    package var framesPerSecond: Double { settings.framesPerSecond }
 
-    public func finishedParts(_ request: GenerationRequest, output: String) throws -> Int {
+    package func finishedParts(_ request: GenerationRequest, output: String) throws -> Int {
         min(try chunkFolder(request, output: output)?.finished ?? 0, settings.chunks)
     }
 
-    public func discardParts(of output: String) throws { try ChunkFolder.removeAll(of: output) }
+    package func discardParts(of output: String) throws { try ChunkFolder.removeAll(of: output) }
 
-    public func generate(_ requests: [GenerationRequest], progress: (Int, Int) throws -> Void) throws
+    package func generate(_ requests: [GenerationRequest], progress: (Int, Int) throws -> Void) throws
         -> [GeneratedVideo]
     {
         try abilities.check(Compute.current.precision)
@@ -218,13 +218,13 @@ extension ConsistI2VGenerator {
         }
     }
 
-    public var videosAtOnce: Int {
+    package var videosAtOnce: Int {
         // One large video keeps all cores busy. A batch would be no faster, and would only delay the first result.
         if batch == .automatic, Compute.current.device.runner == nil, mapBytes > Self.smallMap { return 1 }
         return max(copyLimit(lanes: lanes(videos: .max)) / settings.guidance.mode.copies, 1)
     }
 
-    public func rest() { model.release() }
+    package func rest() { model.release() }
 
     /// Where finished chunks are kept; videos of one chunk have none.
     private func chunkFolder(_ request: GenerationRequest, output: String?) throws -> ChunkFolder? {
@@ -313,7 +313,7 @@ extension ConsistI2VGenerator {
 }
 
 /// The networks of one ConsistI2V model.
-public typealias ConsistI2VModel = DiffusionModel<ConsistI2VUNet>
+package typealias ConsistI2VModel = DiffusionModel<ConsistI2VUNet>
 
 extension ConsistI2VModel {
     /// The settings that a user's checkpoint was trained with. They go before a test set's, and the user's options before both.
@@ -335,10 +335,10 @@ extension ConsistI2VModel {
 }
 
 extension ConsistI2VUNet: DiffusionUNet {
-    public static let modelTitle = "ConsistI2V"
+    package static let modelTitle = "ConsistI2V"
 
     /// The published model.
-    public static let fullConfiguration = DiffusionConfiguration(unet: ConsistI2VConfig())
+    package static let fullConfiguration = DiffusionConfiguration(unet: ConsistI2VConfig())
 
-    public static let demoFolder = "demo"
+    package static let demoFolder = "demo"
 }

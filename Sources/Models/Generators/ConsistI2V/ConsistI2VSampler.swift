@@ -21,7 +21,7 @@ package protocol NoisePredictor: Sendable {
 
 extension ConsistI2VUNet: NoisePredictor {
     /// Conditioning that the model's configuration switches off stays off.
-    public func predictNoise(
+    package func predictNoise(
         sample: Tensor, firstFrame: Tensor, text: TextContext, timestep: Int, frameStride: Int,
         conditioning: FirstFrameConditioning
     ) throws -> Tensor {

@@ -1,7 +1,7 @@
 import Networks
 
 extension ConsistI2VSettings {
-    public static var options: [SettingOption<Self>] {
+    package static var options: [SettingOption<Self>] {
         let groups: [[SettingOption<Self>]] = [
             [presetOption], samplerOptions, ConsistI2VComponent.all.map(\.option), layoutOptions,
             frameInitOptions,
@@ -10,7 +10,7 @@ extension ConsistI2VSettings {
         return Array(groups.joined())
     }
 
-    public static func validate(_ values: GeneratorOptionValues) throws {
+    package static func validate(_ values: GeneratorOptionValues) throws {
         try validateLayout(values)
         guard values["no-frameinit"] != nil else { return }
         for option in layoutOptions + frameInitOptions {

@@ -3,11 +3,11 @@ import Records
 
 /// All settings that decide a ConsistI2V video, apart from weights and request. Defaults are those of the released
 /// inference configuration.
-public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart {
-    @ConfigKey("width") public var width = 256
-    @ConfigKey("height") public var height = 256
+package struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart {
+    @ConfigKey("width") package var width = 256
+    @ConfigKey("height") package var height = 256
     /// Number of frames. The first is the input image, encoded and decoded by the VAE.
-    @ConfigKey("frames") public var frames = 16
+    @ConfigKey("frames") package var frames = 16
     @ConfigKey("steps") package var steps = 50
     /// nil for DDIM, so that its videos keep their identity.
     @ConfigKey("sampler") package var sampler: SamplingMethod? = nil
@@ -28,7 +28,7 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
     /// FrameInit settings; nil starts from plain noise.
     package var frameInit: FrameInit? = FrameInit()
     package var conditioning = FirstFrameConditioning()
-    @ConfigKey("frames_per_second") public var framesPerSecond = 8.0
+    @ConfigKey("frames_per_second") package var framesPerSecond = 8.0
     @ConfigKey("image_fit") package var imageFit: ImageFit? = nil
     package var layout = LayoutSource.still
     /// Number of chunks. Above 1, the video is longer, and each chunk continues from the last latent of the one before.
@@ -36,7 +36,7 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
     /// Whether FrameInit is also used for chunks after the first, each with its own first frame.
     package var continuesWithFrameInit = true
 
-    public init() {}
+    package init() {}
 
     package enum Preset: String, Sendable, Codable, CaseIterable {
         /// The settings of the released scripts: α = 1.
@@ -79,7 +79,7 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
     package var totalFrames: Int { chunks * (frames - 1) + 1 }
 
     /// FrameInit that is off is `null`; what differs from a single chunk with a still layout is there only if it does.
-    public func encode(to encoder: any Encoder) throws {
+    package func encode(to encoder: any Encoder) throws {
         var values = encoder.container(keyedBy: ConfigName.self)
         try write(to: &values)
         try values.encode(frameInit, forKey: "frameinit")
@@ -136,7 +136,7 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
         }
     }
 
-    public var warnings: [String] {
+    package var warnings: [String] {
         (frameStride > 5 ? ["frame stride \(frameStride): the model was trained with 1 to 5."] : [])
             + (frames != 16 ? ["frames \(frames): the model was trained on 16 frames."] : [])
     }

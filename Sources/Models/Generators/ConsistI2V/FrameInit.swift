@@ -9,12 +9,12 @@ import Tensor
 /// Differs: at odd sizes the filter is not symmetric, the inverse is complex, and its imaginary part is dropped,
 /// as in the reference.
 /// Source: arXiv 2402.04324 section 4.3, equations 7 and 8.
-public struct FrameInit: Sendable, Hashable, Codable {
+package struct FrameInit: Sendable, Hashable, Codable {
     /// Noise step τ of the layout, an index into the training timesteps.
-    public var timestep: Int
-    public var filter: FrequencyFilter
+    package var timestep: Int
+    package var filter: FrequencyFilter
 
-    public init(timestep: Int = 850, filter: FrequencyFilter = FrequencyFilter()) {
+    package init(timestep: Int = 850, filter: FrequencyFilter = FrequencyFilter()) {
         (self.timestep, self.filter) = (timestep, filter)
     }
 
@@ -29,7 +29,7 @@ public struct FrameInit: Sendable, Hashable, Codable {
     ///   - layout: clean latents `[B, F or 1, h, w, C]`; a single frame is repeated.
     ///   - noise: `[B, F, h, w, C]`.
     /// - Returns: noise of the same shape.
-    public func callAsFunction(layout: Tensor, noise: Tensor, schedule: DDIMSchedule) -> Tensor {
+    package func callAsFunction(layout: Tensor, noise: Tensor, schedule: DDIMSchedule) -> Tensor {
         let diffused = schedule.diffuse(
             Self.repeated(layout, frames: noise.shape[1]), noise: noise, timestep: timestep)
         return Self.mix(diffused, noise, filter: filter)
@@ -101,20 +101,20 @@ public struct FrameInit: Sendable, Hashable, Codable {
 /// The ideal threshold (not squared) and the box's use of H for both axes are the released implementation's.
 /// Differs: a box wider than the grid is cut at its border.
 /// Source: FreeInit, arXiv 2312.07537; released ConsistI2V implementation.
-public struct FrequencyFilter: Sendable, Hashable, Codable {
+package struct FrequencyFilter: Sendable, Hashable, Codable {
     /// Shape of the filter.
-    public enum Kind: String, Sendable, Codable, Hashable, CaseIterable {
+    package enum Kind: String, Sendable, Codable, Hashable, CaseIterable {
         case gaussian, butterworth, ideal, box
     }
 
-    public var kind: Kind
+    package var kind: Kind
     /// Normalised stop frequencies D₀ in space and time, from 0 (nothing passes) to 1.
-    public var spatialStop: Double
-    public var temporalStop: Double
+    package var spatialStop: Double
+    package var temporalStop: Double
     /// Order n of the Butterworth filter.
-    public var order: Int
+    package var order: Int
 
-    public init(
+    package init(
         _ kind: Kind = .gaussian, spatialStop: Double = 0.25, temporalStop: Double = 0.25, order: Int = 4
     ) {
         (self.kind, self.spatialStop, self.temporalStop, self.order) = (

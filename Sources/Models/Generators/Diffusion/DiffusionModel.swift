@@ -8,7 +8,7 @@ import Synchronization
 import Tensor
 
 /// The denoiser of a latent diffusion model, with the properties that differ between models.
-public protocol DiffusionUNet: Network where Config: ExtendedUNetConfig {
+package protocol DiffusionUNet: Network where Config: ExtendedUNetConfig {
     /// Name of the model in error messages, such as `ConsistI2V`.
     static var modelTitle: String { get }
     static var fullConfiguration: DiffusionConfiguration<Config> { get }
@@ -19,19 +19,19 @@ public protocol DiffusionUNet: Network where Config: ExtendedUNetConfig {
 }
 
 extension DiffusionUNet {
-    public static func demoFolder(of component: DiffusionComponent) -> String {
+    package static func demoFolder(of component: DiffusionComponent) -> String {
         "\(demoFolder)/\(component.rawValue)"
     }
 }
 
 /// Sizes of the networks of a latent diffusion model and its noise schedule.
-public struct DiffusionConfiguration<UNet: Codable & Sendable & Hashable>: Codable, Sendable, Hashable {
-    public var unet: UNet
-    public var autoencoder: AutoencoderConfig
-    public var textEncoder: TextEncoderConfig
-    public var scheduler: DDIMSchedulerConfig
+package struct DiffusionConfiguration<UNet: Codable & Sendable & Hashable>: Codable, Sendable, Hashable {
+    package var unet: UNet
+    package var autoencoder: AutoencoderConfig
+    package var textEncoder: TextEncoderConfig
+    package var scheduler: DDIMSchedulerConfig
 
-    public init(
+    package init(
         unet: UNet, autoencoder: AutoencoderConfig = AutoencoderConfig(),
         textEncoder: TextEncoderConfig = TextEncoderConfig(),
         scheduler: DDIMSchedulerConfig = DDIMSchedulerConfig()
@@ -42,7 +42,7 @@ public struct DiffusionConfiguration<UNet: Codable & Sendable & Hashable>: Codab
 }
 
 /// The parts of a latent diffusion model, named as in a diffusers folder.
-public enum DiffusionComponent: String, Sendable, CaseIterable {
+package enum DiffusionComponent: String, Sendable, CaseIterable {
     case unet
     case autoencoder = "vae"
     case textEncoder = "text_encoder"
@@ -57,7 +57,7 @@ private let checkedLayouts = Mutex<Set<[String]>>([])
 /// posteriors of first frames are cached. On the CPU, a large model releases its text encoder after each use, because
 /// loading it takes no time compared with a video. On a GPU it would take longer than the video, so the text
 /// encoder stays loaded.
-public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
+package final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     package typealias Configuration = DiffusionConfiguration<UNet.Config>
     package typealias Component = DiffusionComponent
     /// Token ids of a prompt, padded to the text encoder's length.

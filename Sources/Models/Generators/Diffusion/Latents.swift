@@ -9,7 +9,7 @@ extension StableDiffusionAutoencoder {
     /// `z = (mean + std · n) · scale`, with one draw `[F, C, h, w]`. As in the reference, latents are samples and not
     /// means, so the first frame of a video varies with the seed.
     /// Shapes: images `[F, H, W, 3]` in [-1, 1], result `[1, F, h, w, C]`.
-    public func latents(of images: Tensor, random: inout some NormalSource) throws -> Tensor {
+    package func latents(of images: Tensor, random: inout some NormalSource) throws -> Tensor {
         try latents(moments: encodeMoments(images), random: &random)
     }
 
@@ -25,7 +25,7 @@ extension StableDiffusionAutoencoder {
     /// Bytes are `⌊255 · clamp(x / 2 + 0.5)⌋`: truncated, not rounded.
     /// Shapes: latents `[1, F, h, w, C]`.
     /// - Throws: `GeneratorError.notFinite`.
-    public func frames(of latents: Tensor) throws -> [RGBImage] {
+    package func frames(of latents: Tensor) throws -> [RGBImage] {
         let folded = latents.reshaped(Array(latents.shape[1...]))
         return try (0..<folded.shape[0]).map { index in
             let decoded = try decode(folded[index..<index + 1]).checked(after: "decoding frame \(index)")
@@ -76,26 +76,26 @@ extension NormalSource {
 /// | both | (negative, noise), (negative, image), (prompt, image) | `e_u + s_i (e_i - e_u) + s_t (e_b - e_i)` |
 ///
 /// Source: arXiv 2402.04324 section 5; released pipeline.
-public struct Guidance: Sendable, Hashable {
+package struct Guidance: Sendable, Hashable {
     /// Which conditions guide; the rows of the table above.
-    public enum Mode: Sendable { case none, text, both }
+    package enum Mode: Sendable { case none, text, both }
 
     /// Scale s_t of text guidance.
-    public var text: Double
+    package var text: Double
     /// Scale s_i of image guidance.
-    public var image: Double
+    package var image: Double
     /// φ of `e ← φ·e·std(e_t)/std(e) + (1-φ)·e` (arXiv 2305.08891 section 3.4). Only used in text mode.
-    public var rescale: Double
+    package var rescale: Double
 
-    public init(text: Double, image: Double = 1, rescale: Double = 0) {
+    package init(text: Double, image: Double = 1, rescale: Double = 0) {
         (self.text, self.image, self.rescale) = (text, image, rescale)
     }
 
     /// The mode that follows from the scales. Image guidance above 1 needs all three copies, whatever the text scale.
-    public var mode: Mode { image > 1 ? .both : text > 1 ? .text : .none }
+    package var mode: Mode { image > 1 ? .both : text > 1 ? .text : .none }
 
     /// Combines the predictions `[copies, …]`, in the order of the table, to a guided one `[1, …]`.
-    public func combine(_ predictions: Tensor) -> Tensor {
+    package func combine(_ predictions: Tensor) -> Tensor {
         func copy(_ index: Int) -> Tensor { predictions[index..<index + 1] }
         let (textScale, imageScale) = (Float(text), Float(image))
         switch mode {

@@ -8,11 +8,11 @@ import Tensor
 /// For a model that predicts the velocity v, `x̂₀ = √ᾱ·x - √(1-ᾱ)·v` and `e = √ᾱ·v + √(1-ᾱ)·x`.
 /// Arithmetic is Float32 in the reference's order; ᾱ is accumulated in Double, as PyTorch's `cumprod` does.
 /// Source: arXiv 2010.02502 equations 12 and 16; arXiv 2305.08891 for zero terminal SNR; DDIMScheduler (diffusers 0.21).
-public struct DDIMSchedule: Sendable {
+package struct DDIMSchedule: Sendable {
     /// ᾱ of every training timestep.
-    public let alphasCumprod: [Float]
+    package let alphasCumprod: [Float]
     /// ᾱ after the last step.
-    public let finalAlpha: Float
+    package let finalAlpha: Float
     private let stepsOffset: Int
     private let spacing: String
     private let prediction: Prediction
@@ -25,7 +25,7 @@ public struct DDIMSchedule: Sendable {
     }
 
     /// - Throws: `GeneratorError.schedulerConfig` for an unsupported schedule.
-    public init(_ config: DDIMSchedulerConfig = DDIMSchedulerConfig()) throws {
+    package init(_ config: DDIMSchedulerConfig = DDIMSchedulerConfig()) throws {
         try config.validate()
         let betas = Self.betas(config)
         alphasCumprod = Self.alphaProducts(
@@ -37,7 +37,7 @@ public struct DDIMSchedule: Sendable {
     }
 
     /// Number of training timesteps.
-    public var trainingSteps: Int { alphasCumprod.count }
+    package var trainingSteps: Int { alphasCumprod.count }
 
     /// Timesteps for sampling in `steps` steps, highest first. `leading` spacing gives multiples of `⌊T / steps⌋`
     /// plus the offset; `trailing` and `linspace` begin at the last training timestep.
@@ -253,7 +253,7 @@ package struct ImageSampler {
 /// Noise schedule and method of the sampler, in the keys of `scheduler/scheduler_config.json`.
 ///
 /// Defaults are those of ConsistI2V, which differ from Stable Diffusion's. The class of the scheduler does not choose the sampler of videos.
-public struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
+package struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
     @ConfigKey("num_train_timesteps") package var trainingSteps = 1000
     @ConfigKey("beta_start") package var betaStart = 0.00085
     @ConfigKey("beta_end") package var betaEnd = 0.012
@@ -272,7 +272,7 @@ public struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
     /// For PNDM: whether to skip the Runge-Kutta steps at the start.
     @ConfigKey("skip_prk_steps") package var skipsRungeKutta: Bool? = nil
 
-    public init() {}
+    package init() {}
 
     package static var stableDiffusion: DDIMSchedulerConfig {
         var config = DDIMSchedulerConfig()

@@ -98,15 +98,12 @@ package struct WorkerProgram: Sendable, Hashable {
     }
 }
 
-@available(*, deprecated, renamed: "OptionValue")
-public typealias WorkerValue = OptionValue
-
 /// The value of an option: a number, a text, true or false, or several of them by name.
 public indirect enum OptionValue: Sendable, Hashable, Codable {
     case integer(Int), number(Double), text(String), flag(Bool), table([String: OptionValue])
 
     /// Reads what is given as `name=value`.
-    public init(parsing text: String) {
+    package init(parsing text: String) {
         let number = Double(text).flatMap { $0.isFinite ? $0 : nil }
         self =
             Int(text).map(Self.integer) ?? number.map(Self.number) ?? Bool(text).map(Self.flag)

@@ -174,11 +174,11 @@ package struct LookBackGenerator: BundledGenerator {
 package typealias LookBackModel = DiffusionModel<LookBackUNet>
 
 extension LookBackUNet: DiffusionUNet {
-    public static let modelTitle = "look-back"
+    package static let modelTitle = "look-back"
 
     /// Stable Diffusion 1.5 with look-back modules. It uses the text tower of CLIP ViT-L/14 and the image model's noise
     /// schedule.
-    public static let fullConfiguration: DiffusionConfiguration<LookBackConfig> = {
+    package static let fullConfiguration: DiffusionConfiguration<LookBackConfig> = {
         var configuration = DiffusionConfiguration(unet: LookBackConfig())
         configuration.textEncoder.hiddenSize = 768
         configuration.textEncoder.intermediateSize = 3072
@@ -190,10 +190,10 @@ extension LookBackUNet: DiffusionUNet {
         return configuration
     }()
 
-    public static let demoFolder = "lookback"
+    package static let demoFolder = "lookback"
 
     /// The VAE and the text encoder are shared with the other demo-size model.
-    public static func demoFolder(of component: DiffusionComponent) -> String {
+    package static func demoFolder(of component: DiffusionComponent) -> String {
         component == .unet ? "\(demoFolder)/unet" : ConsistI2VUNet.demoFolder(of: component)
     }
 }

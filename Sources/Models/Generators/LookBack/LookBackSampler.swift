@@ -14,7 +14,7 @@ package protocol FramePredictor: Sendable {
 }
 
 extension LookBackUNet: FramePredictor {
-    public func predictNoise(sample: Tensor, text: TextContext, timestep: Int, holdsFirstFrame: Bool) throws
+    package func predictNoise(sample: Tensor, text: TextContext, timestep: Int, holdsFirstFrame: Bool) throws
         -> Tensor
     {
         try self(sample: sample, text: text, timestep: timestep, holdsFirstFrame: holdsFirstFrame)

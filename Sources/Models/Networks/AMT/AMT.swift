@@ -2,37 +2,37 @@ import Checkpoints
 import Tensor
 
 /// Configuration of AMT; defaults are the small model's.
-public struct AMTConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct AMTConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { AMT.name }
 
     /// Channels of the pyramid at 1/2, 1/4, 1/8 and 1/16 of the size.
-    @ConfigKey("pyramid_dims") public var pyramidWidths = [20, 32, 44, 56]
+    @ConfigKey("pyramid_dims") package var pyramidWidths = [20, 32, 44, 56]
     /// Channels of the correlation encoder's three stages; the stem has those of the first.
-    @ConfigKey("stage_dims") public var stageWidths = [32, 64, 96]
+    @ConfigKey("stage_dims") package var stageWidths = [32, 64, 96]
     /// Channels of the feature maps that are correlated.
-    @ConfigKey("feature_dim") public var featureWidth = 84
-    @ConfigKey("corr_levels") public var correlationLevels = 4
-    @ConfigKey("corr_radius") public var correlationRadius = 3
+    @ConfigKey("feature_dim") package var featureWidth = 84
+    @ConfigKey("corr_levels") package var correlationLevels = 4
+    @ConfigKey("corr_radius") package var correlationRadius = 3
     /// Number of side channels, which pass through extra convolutions in the decoders' residual blocks.
-    @ConfigKey("skip_channels") public var sideWidth = 20
+    @ConfigKey("skip_channels") package var sideWidth = 20
     /// Number of flow fields, masks and residuals from the last decoder.
-    @ConfigKey("num_flows") public var fields = 3
+    @ConfigKey("num_flows") package var fields = 3
     /// Channels of the correlation features in the update blocks.
-    @ConfigKey("corr_dim") public var updateCorrelationWidth = 64
+    @ConfigKey("corr_dim") package var updateCorrelationWidth = 64
     /// Channels of the flow features in the update blocks.
-    @ConfigKey("flow_dim") public var updateFlowWidth = 20
+    @ConfigKey("flow_dim") package var updateFlowWidth = 20
     /// Channels of the combined features in the update blocks.
-    @ConfigKey("fc_dim") public var updateJointWidth = 68
+    @ConfigKey("fc_dim") package var updateJointWidth = 68
     /// Hidden channels of the update blocks.
-    @ConfigKey("hidden_dim") public var updateWidth = 76
+    @ConfigKey("hidden_dim") package var updateWidth = 76
 
-    public init() {}
+    package init() {}
 
     /// Frame sides must be multiples of this.
-    public static let unit = 16
+    package static let unit = 16
 
     /// Smallest side of a padded frame. It leaves two cells in the coarsest correlation level.
-    public var smallestSide: Int { max(Self.unit, 8 * (1 << (correlationLevels - 1)) * 2) }
+    package var smallestSide: Int { max(Self.unit, 8 * (1 << (correlationLevels - 1)) * 2) }
 
     var lookupWidth: Int { 2 * correlationLevels * (2 * correlationRadius + 1) * (2 * correlationRadius + 1) }
 
@@ -58,10 +58,10 @@ public struct AMTConfig: Codable, Hashable, Sendable, NetworkConfig {
 /// Source: Li et al. 2023 (arXiv 2304.09790), AMT-S.
 /// Differs: correlations are read by direct index arithmetic. Every pair is encoded separately, because the mean of the
 /// pair is subtracted: with zero padding, features of a frame depend on the subtracted mean.
-public struct AMT: Network {
-    public static let name = "amt_s"
+package struct AMT: Network {
+    package static let name = "amt_s"
 
-    public let config: AMTConfig
+    package let config: AMTConfig
     private let featureEncoder: FrameEncoder
     private let encoder: AMTPyramidEncoder
     /// For the levels 4, 3, 2 and 1.
@@ -71,7 +71,7 @@ public struct AMT: Network {
     private let combination: [Convolution2D]
     private let graph = DeviceGraph()
 
-    public init(_ config: AMTConfig, weights: WeightScope) throws {
+    package init(_ config: AMTConfig, weights: WeightScope) throws {
         try config.validate()
         self.config = config
         featureEncoder = try FrameEncoder(
@@ -102,7 +102,7 @@ public struct AMT: Network {
     /// - Parameter time: position between the two frames, in (0, 1).
     /// - Parameter scale: size at which flows are estimated, relative to the frames.
     /// - Throws: `NetworkError.input` for frames of different sizes or with unsupported sides.
-    public func callAsFunction(
+    package func callAsFunction(
         between first: Tensor, and second: Tensor, time: Float = 0.5, scale: Double = 1, trace: Trace? = nil
     ) throws -> Tensor {
         let (height, width) = try workingSize(first, second, scale: scale)
@@ -200,12 +200,12 @@ public struct AMT: Network {
     }
 
     /// Bytes that correlations of pairs of frames take beside everything else.
-    public static func correlationBytes(pairs: Int, pixels: Int) -> Int {
+    package static func correlationBytes(pairs: Int, pixels: Int) -> Int {
         AMTCorrelations.mapBytes(pairs: pairs, places: pixels / 64)
     }
 
     /// The padding that gives frames supported sides at a scale. It repeats border pixels.
-    public static func padding(height: Int, width: Int, scale: Double = 1) -> Padding2D {
+    package static func padding(height: Int, width: Int, scale: Double = 1) -> Padding2D {
         .toMultiples(of: Int(Double(AMTConfig.unit) / scale), height: height, width: width)
     }
 }

@@ -99,7 +99,7 @@ package struct CameraMotion: Sendable, Hashable {
 extension CoTracker {
     /// Equally spaced points in frames of that size, row by row: `[side², 2]`. The margin is 1/64 of the width on all
     /// four sides.
-    public static func grid(side: Int, height: Int, width: Int) -> Tensor {
+    package static func grid(side: Int, height: Int, width: Int) -> Tensor {
         let margin = Double(width) / 64
         func places(_ extent: Int) -> [Float] {
             let step = (Double(extent) - 2 * margin) / Double(max(side - 1, 1))
@@ -114,7 +114,7 @@ extension CoTracker {
     ///
     /// - Parameter frame: the frame of this index, `[1, H, W, 3]`, RGB 0…255, any size.
     /// - Throws: `NetworkError.input` for fewer than 5 frames, the error of a device, or that of `frame`.
-    public func gridTracks(_ count: Int, trace: Trace? = nil, frame: (Int) throws -> Tensor) throws
+    package func gridTracks(_ count: Int, trace: Trace? = nil, frame: (Int) throws -> Tensor) throws
         -> PointTracks
     {
         let (height, width) = CameraMotion.frameSize

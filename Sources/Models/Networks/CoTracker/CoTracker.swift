@@ -3,19 +3,19 @@ import Foundation
 import Tensor
 
 /// Configuration of CoTracker2; defaults are the published model's.
-public struct CoTrackerConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct CoTrackerConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { CoTracker.name }
 
     /// Width of the update transformer.
-    @ConfigKey("hidden_size") public var width = 384
+    @ConfigKey("hidden_size") package var width = 384
     /// Attention heads of the update transformer.
-    @ConfigKey("num_heads") public var heads = 8
+    @ConfigKey("num_heads") package var heads = 8
     /// Number of blocks along time, and of blocks between points.
-    @ConfigKey("depth") public var depth = 6
+    @ConfigKey("depth") package var depth = 6
     /// Number of learned points through which the tracked ones exchange information.
-    @ConfigKey("num_virtual_tracks") public var virtualPoints = 64
+    @ConfigKey("num_virtual_tracks") package var virtualPoints = 64
 
-    public init() {}
+    package init() {}
 
     func validate() throws {
         try requirePositive($heads)
@@ -25,11 +25,11 @@ public struct CoTrackerConfig: Codable, Hashable, Sendable, NetworkConfig {
 }
 
 /// Tracks of N points through T frames.
-public struct PointTracks: Sendable {
+package struct PointTracks: Sendable {
     /// `[T, N, 2]`: x and y in pixels; the centre of the first pixel is (0, 0).
-    public var positions: Tensor
+    package var positions: Tensor
     /// `[T, N]`: probability that the point is visible.
-    public var visibility: Tensor
+    package var visibility: Tensor
 }
 
 /// CoTracker2: follows points of the first frame through a video, all of them together.
@@ -39,12 +39,12 @@ public struct PointTracks: Sendable {
 /// Shapes: frames `[T, H, W, 3]`, RGB 0…255, at least 5, sides multiples of 4; queries `[N, 2]`, x and y in pixels.
 /// Source: Karaev et al. 2023 (arXiv 2307.07635), version 2 of the published code.
 /// Differs: features are computed once for each frame and only where a window needs them; all queries are in frame 0.
-public struct CoTracker: Network {
-    public static let name = "cotracker2"
+package struct CoTracker: Network {
+    package static let name = "cotracker2"
     /// Refinements of every window.
-    public static let iterations = 6
+    package static let iterations = 6
     /// Minimum number of frames. The published code answers (0, 0) for the last frame of shorter videos.
-    public static let fewestFrames = 5
+    package static let fewestFrames = 5
     /// Frames of a window, and from one window to the next.
     static let (window, step) = (8, 4)
     /// Frame pixels per cell of a feature map, along each side.
@@ -59,7 +59,7 @@ public struct CoTracker: Network {
     static let tokenWidth =
         2 + 4 * frequencies + levels * (2 * radius + 1) * (2 * radius + 1) + featureWidth + 2
 
-    public let config: CoTrackerConfig
+    package let config: CoTrackerConfig
     private let encoder: CoTrackerEncoder
     private let transformer: CoTrackerTransformer
     private let tables: CoTrackerTables
@@ -69,7 +69,7 @@ public struct CoTracker: Network {
     private let encoderGraph = DeviceGraph()
     private let transformerGraph = DeviceGraph()
 
-    public init(_ config: CoTrackerConfig, weights: WeightScope) throws {
+    package init(_ config: CoTrackerConfig, weights: WeightScope) throws {
         try config.validate()
         self.config = config
         let width = Self.featureWidth
@@ -84,7 +84,8 @@ public struct CoTracker: Network {
     /// Follows `queries` through all frames.
     ///
     /// - Throws: `NetworkError.input` for unsupported shapes, or the error of a device that refuses the network.
-    public func callAsFunction(_ frames: Tensor, queries: Tensor, trace: Trace? = nil) throws -> PointTracks {
+    package func callAsFunction(_ frames: Tensor, queries: Tensor, trace: Trace? = nil) throws -> PointTracks
+    {
         try callAsFunction(frames.shape[0], queries: queries, trace: trace) { frames[$0..<$0 + 1] }
     }
 
@@ -92,7 +93,7 @@ public struct CoTracker: Network {
     ///
     /// - Parameter frame: the frame of this index, `[1, H, W, 3]`.
     /// - Throws: as above, or the error of `frame`.
-    public func callAsFunction(
+    package func callAsFunction(
         _ count: Int, queries: Tensor, trace: Trace? = nil, frame: (Int) throws -> Tensor
     ) throws -> PointTracks {
         try Self.require(

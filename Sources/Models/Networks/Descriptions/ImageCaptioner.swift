@@ -4,17 +4,17 @@ import Tensor
 /// Tags and captions images with Tag2Text.
 ///
 /// Source: VBench, `scene` dimension.
-public struct ImageCaptioner: Sendable {
-    public let network: Tag2Text
-    public let tokenizer: WordPieceTokenizer
-    public let tagList: TagList
+package struct ImageCaptioner: Sendable {
+    package let network: Tag2Text
+    package let tokenizer: WordPieceTokenizer
+    package let tagList: TagList
     /// Converts images to the network's input.
-    public let preprocessing: Preprocessing
+    package let preprocessing: Preprocessing
     private let prompt: [Int32]
     private let encoderStart, padding, end: Int32
 
     /// - Throws: `NetworkError.configuration` if the network does not match the tag list or the tokenizer.
-    public init(network: Tag2Text, tokenizer: WordPieceTokenizer, tagList: TagList) throws {
+    package init(network: Tag2Text, tokenizer: WordPieceTokenizer, tagList: TagList) throws {
         let config = network.config
         try config.require(config.$tagCount, "\(tagList.names.count), the length of the tag list") {
             $0 == tagList.names.count
@@ -32,12 +32,12 @@ public struct ImageCaptioner: Sendable {
     }
 
     /// The captioner with the published vocabulary and tags.
-    public init(network: Tag2Text) throws {
+    package init(network: Tag2Text) throws {
         try self.init(network: network, tokenizer: WordPieceTokenizer(), tagList: .embedded())
     }
 
     /// Tags and captions images. Results do not depend on the other images.
-    public func callAsFunction(_ images: [RGBImage]) throws -> [ImageCaption] {
+    package func callAsFunction(_ images: [RGBImage]) throws -> [ImageCaption] {
         guard !images.isEmpty else { return [] }
         let groups = stride(from: 0, to: images.count, by: Tag2Text.imagesAtOnce).map {
             preprocessing(Array(images[$0..<min($0 + Tag2Text.imagesAtOnce, images.count)]))
@@ -46,7 +46,7 @@ public struct ImageCaptioner: Sendable {
     }
 
     /// Tags and captions one image.
-    public func caption(_ image: RGBImage) throws -> ImageCaption { try self([image])[0] }
+    package func caption(_ image: RGBImage) throws -> ImageCaption { try self([image])[0] }
 
     /// Ids of the list of tags as the tag encoder takes them.
     package func tagTokens(_ tags: [Int]) -> [Int32] {
@@ -86,32 +86,32 @@ public struct ImageCaptioner: Sendable {
 }
 
 /// The tags and caption of an image.
-public struct ImageCaption: Sendable, Hashable, Codable {
+package struct ImageCaption: Sendable, Hashable, Codable {
     /// Indices of the tags, ascending.
-    public let tagIndices: [Int]
+    package let tagIndices: [Int]
     /// Names of the tags.
-    public let tags: [String]
+    package let tags: [String]
     /// The caption without its prompt.
-    public let text: String
+    package let text: String
     /// Mean log-probability of the caption's tokens.
-    public let score: Float
+    package let score: Float
 }
 
 /// The names of the tags that a tagger knows.
 ///
 /// The index of a tag is its line number, counted from 0. Different tags may have the same name.
-public struct TagList: Sendable {
-    public let names: [String]
+package struct TagList: Sendable {
+    package let names: [String]
 
-    public init(_ names: [String]) { self.names = names }
+    package init(_ names: [String]) { self.names = names }
 
     /// Reads a file with one name per line, optionally gzipped.
     ///
     /// - Throws: `TokenizerError.vocabulary` naming the file.
-    public init(file: String) throws { names = try TextLines.read(file, each: "tag") }
+    package init(file: String) throws { names = try TextLines.read(file, each: "tag") }
 
     /// The 3,429 tags of Tag2Text 14M, included in this package.
-    public static func embedded() throws -> TagList { try loadedEmbedded.get() }
+    package static func embedded() throws -> TagList { try loadedEmbedded.get() }
 
     private static let loadedEmbedded = Result {
         try TagList(file: TextLines.bundled("tag2text-3429.txt.gz"))

@@ -3,21 +3,21 @@ import Foundation
 import Tensor
 
 /// Configuration of the VAE, in the keys of its `config.json`; defaults are Stable Diffusion 2.1's.
-public struct AutoencoderConfig: Codable, Hashable, Sendable, CheckedConfig {
+package struct AutoencoderConfig: Codable, Hashable, Sendable, CheckedConfig {
     package var network: String { StableDiffusionAutoencoder.name }
 
-    @ConfigKey("in_channels") public var inChannels = 3
-    @ConfigKey("out_channels") public var outChannels = 3
-    @ConfigKey("latent_channels") public var latentChannels = 4
-    @ConfigKey("block_out_channels") public var blockOutChannels = [128, 256, 512, 512]
-    @ConfigKey("layers_per_block") public var layersPerBlock = 2
-    @ConfigKey("norm_num_groups") public var normNumGroups = 32
-    @ConfigKey("scaling_factor") public var scalingFactor = 0.18215
+    @ConfigKey("in_channels") package var inChannels = 3
+    @ConfigKey("out_channels") package var outChannels = 3
+    @ConfigKey("latent_channels") package var latentChannels = 4
+    @ConfigKey("block_out_channels") package var blockOutChannels = [128, 256, 512, 512]
+    @ConfigKey("layers_per_block") package var layersPerBlock = 2
+    @ConfigKey("norm_num_groups") package var normNumGroups = 32
+    @ConfigKey("scaling_factor") package var scalingFactor = 0.18215
 
-    public init() {}
+    package init() {}
 
     /// Pixels per latent cell along each side.
-    public var reduction: Int { 1 << (blockOutChannels.count - 1) }
+    package var reduction: Int { 1 << (blockOutChannels.count - 1) }
 
     package func validate() throws {
         try requirePositive($inChannels, $outChannels, $latentChannels, $layersPerBlock, $normNumGroups)
@@ -31,34 +31,34 @@ public struct AutoencoderConfig: Codable, Hashable, Sendable, CheckedConfig {
 ///
 /// Images are processed one at a time, so memory does not grow with their number.
 /// Source: AutoencoderKL (diffusers), Stable Diffusion 2.1 configuration.
-public struct StableDiffusionAutoencoder: Network {
-    public static let name = "sd_vae"
+package struct StableDiffusionAutoencoder: Network {
+    package static let name = "sd_vae"
 
-    public let config: AutoencoderConfig
+    package let config: AutoencoderConfig
     private let encoder: AutoencoderEncoder
     private let decoder: AutoencoderDecoder
 
-    public init(_ config: AutoencoderConfig, weights: WeightScope) throws {
+    package init(_ config: AutoencoderConfig, weights: WeightScope) throws {
         self.config = config
         encoder = try AutoencoderEncoder(config, weights: weights)
         decoder = try AutoencoderDecoder(config, weights: weights)
     }
 
     /// Encodes images to the mean and log-variance of their latents: `[N, H, W, 3]` in [-1, 1] to `[N, H/8, W/8, 8]`.
-    public func encodeMoments(_ images: Tensor) throws -> Tensor {
+    package func encodeMoments(_ images: Tensor) throws -> Tensor {
         .stacked(try (0..<images.shape[0]).map { try encoder(images[$0..<$0 + 1]) })
     }
 
     /// Draws latents: `mean + exp(clamp(logvar, -30, 20) / 2) · noise`.
     ///
     /// Shapes: moments `[N, h, w, 2L]`, noise and result `[N, h, w, L]`.
-    public func sample(moments: Tensor, noise: Tensor) -> Tensor {
+    package func sample(moments: Tensor, noise: Tensor) -> Tensor {
         let (mean, deviation) = Self.split(moments)
         return mean + deviation.combined(noise) { $0 * $1 }
     }
 
     /// Mean and standard deviation of moments `[N, h, w, 2L]`.
-    public static func split(_ moments: Tensor) -> (mean: Tensor, deviation: Tensor) {
+    package static func split(_ moments: Tensor) -> (mean: Tensor, deviation: Tensor) {
         let half = moments.width / 2
         let mean = moments.columns(0..<half)
         let logVariance = moments.columns(half..<2 * half)
@@ -66,7 +66,7 @@ public struct StableDiffusionAutoencoder: Network {
     }
 
     /// Decodes latents that still include the scaling factor: `[N, h, w, 4]` to `[N, H, W, 3]`.
-    public func decode(_ latents: Tensor) throws -> Tensor {
+    package func decode(_ latents: Tensor) throws -> Tensor {
         let unscaled = latents.mapped { [factor = Float(config.scalingFactor)] in $0 / factor }
         return .stacked(try (0..<latents.shape[0]).map { try decoder(unscaled[$0..<$0 + 1]) })
     }

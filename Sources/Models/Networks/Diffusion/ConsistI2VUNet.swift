@@ -2,19 +2,19 @@ import Checkpoints
 import Tensor
 
 /// Configuration of the ConsistI2V U-Net, in the keys of its `unet/config.json`; defaults are the published model's.
-public struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, CheckedConfig {
-    public var unet = UNetConfig(ConsistI2VUNet.name)
-    @ConfigKey("use_temporal") public var useTemporal = true
-    @ConfigKey("n_temp_heads") public var temporalHeads = 8
-    @ConfigKey("temp_pos_embedding") public var temporalPositionEmbedding = "rotary"
-    @ConfigKey("use_frame_stride_condition") public var useFrameStrideCondition = true
-    @ConfigKey("n_frames") public var frames = 16
+package struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, CheckedConfig {
+    package var unet = UNetConfig(ConsistI2VUNet.name)
+    @ConfigKey("use_temporal") package var useTemporal = true
+    @ConfigKey("n_temp_heads") package var temporalHeads = 8
+    @ConfigKey("temp_pos_embedding") package var temporalPositionEmbedding = "rotary"
+    @ConfigKey("use_frame_stride_condition") package var useFrameStrideCondition = true
+    @ConfigKey("n_frames") package var frames = 16
     /// `concat`: every frame's spatial attention also sees frame 1; `input_only`: it does not.
-    @ConfigKey("first_frame_condition_mode") public var firstFrameConditionMode = "concat"
+    @ConfigKey("first_frame_condition_mode") package var firstFrameConditionMode = "concat"
     /// Whether temporal attention also sees frame 1's 3×3 neighbourhood.
-    @ConfigKey("augment_temporal_attention") public var augmentTemporalAttention = true
+    @ConfigKey("augment_temporal_attention") package var augmentTemporalAttention = true
 
-    public init() {}
+    package init() {}
 
     /// The kinds of first-frame conditioning that the model has.
     package var conditioning: FirstFrameConditioning {
@@ -66,14 +66,14 @@ public struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig,
 /// dividing P.
 /// Source: arXiv 2402.04324 section 4; released implementation.
 /// Differs: the modes `none` and `conv2d` are not supported, because no weights were published for them.
-public struct ConsistI2VUNet: Network {
-    public static let name = "consisti2v_unet"
+package struct ConsistI2VUNet: Network {
+    package static let name = "consisti2v_unet"
 
-    public let config: ConsistI2VConfig
+    package let config: ConsistI2VConfig
     private let trunk: UNetTrunk
     private let strideEmbedding: TimestepEmbedding
 
-    public init(_ config: ConsistI2VConfig, weights scope: WeightScope) throws {
+    package init(_ config: ConsistI2VConfig, weights scope: WeightScope) throws {
         try config.validate()
         self.config = config
         trunk = try UNetTrunk(scope, UNetLayerFactory(config.unet, temporalHeads: config.temporalHeads))
@@ -83,13 +83,13 @@ public struct ConsistI2VUNet: Network {
     }
 
     /// Projects prompts `[P, T, D]` to the keys and values of all text attention layers.
-    public func prepare(text: Tensor) -> TextContext { trunk.prepare(text: text) }
+    package func prepare(text: Tensor) -> TextContext { trunk.prepare(text: text) }
 
     /// The first-frame conditioning of the configuration.
-    public var configuredConditioning: FirstFrameConditioning { config.conditioning }
+    package var configuredConditioning: FirstFrameConditioning { config.conditioning }
 
     /// Predicts the noise of frames 2…F.
-    public func callAsFunction(
+    package func callAsFunction(
         sample: Tensor, firstFrame: Tensor, text: TextContext, timestep: Int, frameStride: Int,
         conditioning: FirstFrameConditioning? = nil, trace: Trace? = nil
     ) throws -> Tensor {

@@ -3,14 +3,14 @@ import Tensor
 
 /// Configuration of the look-back U-Net: the keys of Stable Diffusion's `unet/config.json` and two of its own; defaults
 /// are Stable Diffusion 1.5's and the paper's.
-public struct LookBackConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, CheckedConfig {
-    public var unet = UNetConfig(LookBackUNet.name)
+package struct LookBackConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, CheckedConfig {
+    package var unet = UNetConfig(LookBackUNet.name)
     /// Number of frames that the look-back convolution sees, including the current one.
-    @ConfigKey("look_back_depth") public var lookBackDepth = 5
+    @ConfigKey("look_back_depth") package var lookBackDepth = 5
     /// Height and width of the look-back convolution's kernel.
-    @ConfigKey("look_back_kernel") public var lookBackKernel = 5
+    @ConfigKey("look_back_kernel") package var lookBackKernel = 5
 
-    public init() {
+    package init() {
         (unet.crossAttentionDim, unet.attentionHeadDim) = (768, [8, 8, 8, 8])
         unet.useLinearProjection = false
     }
@@ -33,13 +33,13 @@ public struct LookBackConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, C
 /// image model.
 /// Shapes: sample `[B, F, h, w, 4]`, result `[P, F, h, w, 4]` for P prompts, B dividing P.
 /// Source: "Implicit Semi-Auto-Regressive Image-to-Video Diffusion", section 2. No weights were published.
-public struct LookBackUNet: Network {
-    public static let name = "lookback_unet"
+package struct LookBackUNet: Network {
+    package static let name = "lookback_unet"
 
-    public let config: LookBackConfig
+    package let config: LookBackConfig
     private let trunk: UNetTrunk
 
-    public init(_ config: LookBackConfig, weights scope: WeightScope) throws {
+    package init(_ config: LookBackConfig, weights scope: WeightScope) throws {
         try config.validate()
         self.config = config
         let lookBack = (config.lookBackDepth, config.lookBackKernel)
@@ -48,13 +48,13 @@ public struct LookBackUNet: Network {
     }
 
     /// Projects prompts `[P, T, D]` to the keys and values of all text attention layers.
-    public func prepare(text: Tensor) -> TextContext { trunk.prepare(text: text) }
+    package func prepare(text: Tensor) -> TextContext { trunk.prepare(text: text) }
 
     /// Predicts the noise of all frames.
     ///
     /// - Parameter holdsFirstFrame: whether look-back modules leave frame 0 unchanged, so that it is predicted as by
     ///   the image model.
-    public func callAsFunction(
+    package func callAsFunction(
         sample: Tensor, text: TextContext, timestep: Int, holdsFirstFrame: Bool = false,
         trace: Trace? = nil
     ) throws -> Tensor {

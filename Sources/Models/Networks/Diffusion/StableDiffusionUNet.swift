@@ -2,8 +2,8 @@ import Checkpoints
 import Tensor
 
 /// Configuration of Stable Diffusion's U-Net, in the keys of its `unet/config.json`; defaults are 2.1-base's.
-public struct StableDiffusionUNetConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, CheckedConfig {
-    public var unet = UNetConfig(StableDiffusionUNet.name)
+package struct StableDiffusionUNetConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, CheckedConfig {
+    package var unet = UNetConfig(StableDiffusionUNet.name)
     /// Latent height and width that the model was trained for.
     @ConfigKey("sample_size") package var sampleSize = 64
 
@@ -22,13 +22,13 @@ public struct StableDiffusionUNetConfig: Codable, Hashable, Sendable, ExtendedUN
 /// Whatever guidance copies share before the first text attention is computed once.
 /// Shapes: sample `[B, h, w, 4]`, result `[P, h, w, 4]` for P prompts, B dividing P.
 /// Source: arXiv 2112.10752; UNet2DConditionModel (diffusers), Stable Diffusion 2.1-base configuration.
-public struct StableDiffusionUNet: Network {
-    public static let name = "sd_unet"
+package struct StableDiffusionUNet: Network {
+    package static let name = "sd_unet"
 
     package let config: StableDiffusionUNetConfig
     private let trunk: UNetTrunk
 
-    public init(_ config: StableDiffusionUNetConfig, weights scope: WeightScope) throws {
+    package init(_ config: StableDiffusionUNetConfig, weights scope: WeightScope) throws {
         try config.validate()
         self.config = config
         trunk = try UNetTrunk(scope, UNetLayerFactory(config.unet))

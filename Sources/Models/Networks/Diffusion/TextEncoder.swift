@@ -3,7 +3,7 @@ import Tensor
 
 /// Configuration of the text encoder, in the keys of its `config.json`; defaults are Stable Diffusion 2.1's
 /// (OpenCLIP ViT-H/14 without its last layer).
-public struct TextEncoderConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct TextEncoderConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { StableDiffusionTextEncoder.name }
 
     @ConfigKey("vocab_size") package var vocabSize = 49408
@@ -15,7 +15,7 @@ public struct TextEncoderConfig: Codable, Hashable, Sendable, NetworkConfig {
     @ConfigKey("hidden_act") package var hiddenAct = "gelu"
     @ConfigKey("layer_norm_eps") package var layerNormEps = 1e-5
 
-    public init() {}
+    package init() {}
 }
 
 /// The CLIP text tower that conditions Stable Diffusion.

@@ -2,13 +2,13 @@ import Checkpoints
 import Tensor
 
 /// Which attention layers also see the first frame (the paper's S.Cond. and T.Cond.).
-public struct FirstFrameConditioning: Sendable, Hashable, Codable {
+package struct FirstFrameConditioning: Sendable, Hashable, Codable {
     /// Spatial self-attention of every frame also attends to frame 1's tokens.
-    public var spatial: Bool
+    package var spatial: Bool
     /// Temporal self-attention also attends to frame 1's 3×3 neighbourhood of the pixel.
-    public var temporal: Bool
+    package var temporal: Bool
 
-    public init(spatial: Bool = true, temporal: Bool = true) {
+    package init(spatial: Bool = true, temporal: Bool = true) {
         (self.spatial, self.temporal) = (spatial, temporal)
     }
 }
@@ -16,7 +16,7 @@ public struct FirstFrameConditioning: Sendable, Hashable, Codable {
 /// Keys and values of the prompts for all text attention layers of the U-Net, computed once for all steps.
 ///
 /// The reference computes them in every forward pass, and in temporal attention once for every pixel.
-public struct TextContext: Sendable {
+package struct TextContext: Sendable {
     /// The prompts themselves, `[P, T, D]`.
     let prompts: Tensor
     /// Keys and values `[P, T, C]` for every transformer, in construction order.

@@ -3,28 +3,28 @@ import Foundation
 import Tensor
 
 /// The keys of Stable Diffusion's `unet/config.json`, which all U-Nets here have; defaults are 2.1-base's.
-public struct UNetConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct UNetConfig: Codable, Hashable, Sendable, NetworkConfig {
     package let network: String
 
-    @ConfigKey("in_channels") public var inChannels = 4
-    @ConfigKey("out_channels") public var outChannels = 4
-    @ConfigKey("block_out_channels") public var blockOutChannels = [320, 640, 1280, 1280]
-    @ConfigKey("layers_per_block") public var layersPerBlock = 2
-    @ConfigKey("cross_attention_dim") public var crossAttentionDim = 1024
+    @ConfigKey("in_channels") package var inChannels = 4
+    @ConfigKey("out_channels") package var outChannels = 4
+    @ConfigKey("block_out_channels") package var blockOutChannels = [320, 640, 1280, 1280]
+    @ConfigKey("layers_per_block") package var layersPerBlock = 2
+    @ConfigKey("cross_attention_dim") package var crossAttentionDim = 1024
     /// Head **counts** of the spatial transformers by block, or one for all; the key's name is historical.
-    @ConfigKey("attention_head_dim", reading: headCounts) public var attentionHeadDim = [5, 10, 20, 20]
-    @ConfigKey("norm_num_groups") public var normNumGroups = 32
-    @ConfigKey("norm_eps") public var normEps = 1e-5
+    @ConfigKey("attention_head_dim", reading: headCounts) package var attentionHeadDim = [5, 10, 20, 20]
+    @ConfigKey("norm_num_groups") package var normNumGroups = 32
+    @ConfigKey("norm_eps") package var normEps = 1e-5
     /// Whether `proj_in` and `proj_out` are stored as linear layers or as 1×1 convolutions; they compute the same.
-    @ConfigKey("use_linear_projection") public var useLinearProjection = true
-    @ConfigKey("down_block_types") public var downBlockTypes = [
+    @ConfigKey("use_linear_projection") package var useLinearProjection = true
+    @ConfigKey("down_block_types") package var downBlockTypes = [
         "CrossAttnDownBlock2D", "CrossAttnDownBlock2D", "CrossAttnDownBlock2D", "DownBlock2D",
     ]
-    @ConfigKey("up_block_types") public var upBlockTypes = [
+    @ConfigKey("up_block_types") package var upBlockTypes = [
         "UpBlock2D", "CrossAttnUpBlock2D", "CrossAttnUpBlock2D", "CrossAttnUpBlock2D",
     ]
 
-    public init() { self.init(StableDiffusionUNet.name) }
+    package init() { self.init(StableDiffusionUNet.name) }
 
     package init(_ network: String) { self.network = network }
 
@@ -64,14 +64,14 @@ public struct UNetConfig: Codable, Hashable, Sendable, NetworkConfig {
 
 /// The configuration of a U-Net that has keys of its own beside those that all have.
 @dynamicMemberLookup
-public protocol ExtendedUNetConfig: Codable, Hashable, Sendable {
+package protocol ExtendedUNetConfig: Codable, Hashable, Sendable {
     var unet: UNetConfig { get set }
 }
 
 extension ExtendedUNetConfig {
     package var network: String { unet.network }
 
-    public subscript<Value>(dynamicMember path: WritableKeyPath<UNetConfig, Value>) -> Value {
+    package subscript<Value>(dynamicMember path: WritableKeyPath<UNetConfig, Value>) -> Value {
         get { unet[keyPath: path] }
         set { unet[keyPath: path] = newValue }
     }

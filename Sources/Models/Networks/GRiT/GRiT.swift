@@ -8,10 +8,10 @@ import Tensor
 /// Backbone, feature pyramid, class-agnostic proposals, three stages of refinement, a text decoder.
 /// Source: Wu et al. 2022 (arXiv 2212.00280), ViT-B, the object detection task, as VBench runs it.
 /// Differs: the mask head is not run, because masks are not used.
-public struct GRiT: Network {
-    public static let name = "grit_b"
+package struct GRiT: Network {
+    package static let name = "grit_b"
 
-    public let config: GRiTConfig
+    package let config: GRiTConfig
     private let backbone: GridTransformer
     private let pyramid: FeaturePyramid
     private let proposals: ProposalHead
@@ -26,7 +26,7 @@ public struct GRiT: Network {
     /// Levels that boxes are pooled from.
     private static let pooledLevels = 3
 
-    public init(_ config: GRiTConfig, weights scope: WeightScope) throws {
+    package init(_ config: GRiTConfig, weights scope: WeightScope) throws {
         try config.validate()
         self.config = config
         backbone = try GridTransformer(scope("backbone")("bottom_up"), config)
@@ -39,7 +39,7 @@ public struct GRiT: Network {
     }
 
     /// Masks, an alias of the text decoder, normalisation constants, counters.
-    public static func isOptional(_ tensor: String) -> Bool {
+    package static func isOptional(_ tensor: String) -> Bool {
         ["roi_heads.mask_head.", "roi_heads.text_decoder_det.", "pixel_mean", "pixel_std"].contains {
             tensor.hasPrefix($0)
         } || ["num_batches_tracked", "position_ids"].contains { tensor.hasSuffix($0) }
@@ -124,7 +124,7 @@ public struct GRiT: Network {
     /// Shapes: images `[B, H, W, 3]` of RGB values 0…255. Results do not depend on the other images.
     /// - Throws: `NetworkError.input` for images of another shape, and for features that are not numbers, so that a
     ///   failed detection is not mistaken for an empty image.
-    public func detect(_ images: Tensor) throws -> [[Detection]] { try detect(images, withCaptions: false) }
+    package func detect(_ images: Tensor) throws -> [[Detection]] { try detect(images, withCaptions: false) }
 
     /// The begin token of the dense captioning task. The same decoder then writes a phrase instead of a name.
     static let captionToken = 104
@@ -219,7 +219,7 @@ public struct GRiT: Network {
     ///
     /// Plain synthetic weights find hundreds of regions per image and never end a description, so a single video would
     /// take an hour.
-    public static func sparing(_ weights: any WeightSource) -> any WeightSource {
+    package static func sparing(_ weights: any WeightSource) -> any WeightSource {
         guard weights.identity.provenance == .synthetic else { return weights }
         let config = GRiTConfig()
         let background = config.cascadeWeights.indices.map { stage -> AdjustedWeights.Adjustment in
@@ -231,17 +231,17 @@ public struct GRiT: Network {
 }
 
 /// An object found by GRiT, with its description.
-public struct Detection: Sendable, Hashable {
+package struct Detection: Sendable, Hashable {
     /// Position in pixels of the given image.
-    public let box: Box
+    package let box: Box
     /// Confidence that there is an object, 0…1. It decides which detections are kept.
-    public let objectness: Float
+    package let objectness: Float
     /// Token ids of the description, without begin and end tokens.
-    public let tokens: [Int]
+    package let tokens: [Int]
     /// Mean log-probability of the description's tokens.
-    public let logProbability: Float
+    package let logProbability: Float
     /// `√(objectness · e^logProbability)`.
-    public let score: Float
+    package let score: Float
     /// Token ids of the caption, if one was asked for.
     package var captionTokens: [Int]?
 }

@@ -1,67 +1,67 @@
 /// Configuration of GRiT. Defaults are those of the published ViT-B object detector as VBench runs it.
-public struct GRiTConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct GRiTConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { GRiT.name }
 
     /// Of the red, green and blue channels, on the scale 0…255.
-    @ConfigKey("pixel_mean") public var pixelMean: [Float] = [123.675, 116.28, 103.53]
-    @ConfigKey("pixel_std") public var pixelDeviation: [Float] = [58.395, 57.12, 57.375]
+    @ConfigKey("pixel_mean") package var pixelMean: [Float] = [123.675, 116.28, 103.53]
+    @ConfigKey("pixel_std") package var pixelDeviation: [Float] = [58.395, 57.12, 57.375]
 
-    @ConfigKey("patch_size") public var patchSize = 16
-    @ConfigKey("embed_dim") public var width = 768
-    @ConfigKey("depth") public var depth = 12
-    @ConfigKey("num_heads") public var heads = 12
+    @ConfigKey("patch_size") package var patchSize = 16
+    @ConfigKey("embed_dim") package var width = 768
+    @ConfigKey("depth") package var depth = 12
+    @ConfigKey("num_heads") package var heads = 12
     /// Side of the images for which the backbone's position table was trained.
-    @ConfigKey("pretrain_img_size") public var positionImageSize = 224
+    @ConfigKey("pretrain_img_size") package var positionImageSize = 224
     /// Side of the images for which the relative positions of the global blocks were trained.
-    @ConfigKey("img_size") public var imageSize = 1024
+    @ConfigKey("img_size") package var imageSize = 1024
     /// Side of the attention windows, in patches.
-    @ConfigKey("window_size") public var windowSize = 14
+    @ConfigKey("window_size") package var windowSize = 14
     /// Indices of the blocks that attend to the whole image. The others attend within windows.
-    @ConfigKey("global_attn_indexes") public var globalBlocks = [2, 5, 8, 11]
+    @ConfigKey("global_attn_indexes") package var globalBlocks = [2, 5, 8, 11]
 
     /// Channels of every pyramid level.
-    @ConfigKey("fpn_channels") public var pyramidWidth = 256
-    @ConfigKey("num_box_convs") public var proposalConvolutions = 4
-    @ConfigKey("num_groups") public var proposalGroups = 32
+    @ConfigKey("fpn_channels") package var pyramidWidth = 256
+    @ConfigKey("num_box_convs") package var proposalConvolutions = 4
+    @ConfigKey("num_groups") package var proposalGroups = 32
     /// Minimum heat of a candidate.
-    @ConfigKey("inference_th") public var proposalThreshold: Float = 1e-4
+    @ConfigKey("inference_th") package var proposalThreshold: Float = 1e-4
     /// Maximum number of candidates per pyramid level.
-    @ConfigKey("pre_nms_topk_test") public var proposalsPerLevel = 1000
+    @ConfigKey("pre_nms_topk_test") package var proposalsPerLevel = 1000
     /// IoU above which overlapping proposals are removed.
-    @ConfigKey("nms_th_test") public var proposalOverlap = 0.9
+    @ConfigKey("nms_th_test") package var proposalOverlap = 0.9
     /// Number of proposals per image. There are more only if scores are tied.
-    @ConfigKey("post_nms_topk_test") public var proposals = 256
+    @ConfigKey("post_nms_topk_test") package var proposals = 256
 
     /// Side of the feature grid that is pooled from a box for classification and regression.
-    @ConfigKey("pooler_resolution") public var poolSize = 7
-    @ConfigKey("fc_dim") public var boxWidth = 1024
+    @ConfigKey("pooler_resolution") package var poolSize = 7
+    @ConfigKey("fc_dim") package var boxWidth = 1024
     /// Divisors of the box regression, one row per stage of the cascade.
-    @ConfigKey("bbox_reg_weights") public var cascadeWeights: [[Float]] = [
+    @ConfigKey("bbox_reg_weights") package var cascadeWeights: [[Float]] = [
         [10, 10, 5, 5], [20, 20, 10, 10], [30, 30, 15, 15],
     ]
     /// Minimum objectness of a detection.
-    @ConfigKey("test_score_thresh") public var scoreThreshold: Float = 0.5
+    @ConfigKey("test_score_thresh") package var scoreThreshold: Float = 0.5
     /// IoU above which overlapping detections are removed.
-    @ConfigKey("test_nms_thresh") public var detectionOverlap = 0.5
-    @ConfigKey("test_topk_per_image") public var detectionsPerImage = 256
+    @ConfigKey("test_nms_thresh") package var detectionOverlap = 0.5
+    @ConfigKey("test_topk_per_image") package var detectionsPerImage = 256
 
     /// Side of the feature grid that is pooled from a box for its description.
-    @ConfigKey("object_feat_pooler_resolution") public var textPoolSize = 14
-    @ConfigKey("hidden_size") public var textWidth = 768
-    @ConfigKey("num_layers") public var textLayers = 6
-    @ConfigKey("attention_heads") public var textHeads = 12
-    @ConfigKey("feedforward_size") public var textInnerWidth = 3072
-    @ConfigKey("vocab_size") public var vocabularySize = 30522
-    @ConfigKey("max_position_embeddings") public var textPositions = 1024
-    @ConfigKey("begin_token_id") public var beginToken = 101
-    @ConfigKey("eos_token_id") public var endToken = 102
+    @ConfigKey("object_feat_pooler_resolution") package var textPoolSize = 14
+    @ConfigKey("hidden_size") package var textWidth = 768
+    @ConfigKey("num_layers") package var textLayers = 6
+    @ConfigKey("attention_heads") package var textHeads = 12
+    @ConfigKey("feedforward_size") package var textInnerWidth = 3072
+    @ConfigKey("vocab_size") package var vocabularySize = 30522
+    @ConfigKey("max_position_embeddings") package var textPositions = 1024
+    @ConfigKey("begin_token_id") package var beginToken = 101
+    @ConfigKey("eos_token_id") package var endToken = 102
     /// Maximum number of tokens of a description, including the begin token.
-    @ConfigKey("max_steps") public var maximumTokens = 40
-    @ConfigKey("beam_size") public var beams = 1
+    @ConfigKey("max_steps") package var maximumTokens = 40
+    @ConfigKey("beam_size") package var beams = 1
     /// Number of continuations per beam in each step.
-    @ConfigKey("per_node_beam_size") public var candidatesPerBeam = 1
+    @ConfigKey("per_node_beam_size") package var candidatesPerBeam = 1
 
-    public init() {}
+    package init() {}
 
     func validate() throws {
         try requirePositive(

@@ -200,7 +200,7 @@ struct CascadeHead: Sendable {
 }
 
 /// An axis-aligned rectangle in pixels, left and top inclusive, right and bottom exclusive.
-public struct Box: Sendable, Hashable, Codable {
+package struct Box: Sendable, Hashable, Codable {
     package var left, top, right, bottom: Float
 
     package init(left: Float, top: Float, right: Float, bottom: Float) {

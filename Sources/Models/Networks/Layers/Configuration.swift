@@ -1,7 +1,7 @@
 /// A property of a configuration under its key in the checkpoint's own JSON, or in the reference's constructor:
 /// `@ConfigKey("embed_dim") var width = 768`. Where a file leaves the key out, the value stays.
 @propertyWrapper
-public struct ConfigKey<Value: Codable & Hashable & Sendable>: Hashable, Sendable {
+package struct ConfigKey<Value: Codable & Hashable & Sendable>: Hashable, Sendable {
     package typealias Reading = @Sendable (ConfigReader, ConfigName) throws -> Value?
 
     /// Copies of a configuration share it. It changes only while a file is read into a new one.
@@ -14,7 +14,7 @@ public struct ConfigKey<Value: Codable & Hashable & Sendable>: Hashable, Sendabl
     private var box: Box
     private let reading: Reading
 
-    public init(wrappedValue: Value, _ name: String) {
+    package init(wrappedValue: Value, _ name: String) {
         self.init(wrappedValue: wrappedValue, name) { try $0.decodeIfPresent(Value.self, forKey: $1) }
     }
 
@@ -23,16 +23,16 @@ public struct ConfigKey<Value: Codable & Hashable & Sendable>: Hashable, Sendabl
         (self.name, box, self.reading) = (name, Box(wrappedValue), reading)
     }
 
-    public var wrappedValue: Value {
+    package var wrappedValue: Value {
         get { box.value }
         set { box = Box(newValue) }
     }
 
-    public var projectedValue: Self { self }
+    package var projectedValue: Self { self }
 
-    public static func == (left: Self, right: Self) -> Bool { left.box.value == right.box.value }
+    package static func == (left: Self, right: Self) -> Bool { left.box.value == right.box.value }
 
-    public func hash(into hasher: inout Hasher) { hasher.combine(box.value) }
+    package func hash(into hasher: inout Hasher) { hasher.combine(box.value) }
 }
 
 package typealias ConfigReader = KeyedDecodingContainer<ConfigName>
@@ -86,7 +86,7 @@ extension ConfigPart {
         Mirror(reflecting: self).children.compactMap { $0.value as? any ConfigField }
     }
 
-    public func encode(to encoder: any Encoder) throws {
+    package func encode(to encoder: any Encoder) throws {
         var file = encoder.container(keyedBy: ConfigName.self)
         try write(to: &file)
     }
@@ -110,7 +110,7 @@ package protocol KeyedConfig: ConfigPart, Decodable {
 }
 
 extension KeyedConfig {
-    public init(from decoder: any Decoder) throws {
+    package init(from decoder: any Decoder) throws {
         self.init()
         try read(decoder.container(keyedBy: ConfigName.self))
     }

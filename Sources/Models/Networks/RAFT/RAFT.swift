@@ -2,43 +2,43 @@ import Checkpoints
 import Tensor
 
 /// Configuration of RAFT; defaults are the full model's.
-public struct RAFTConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct RAFTConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { RAFT.name }
 
     /// Channels of the encoders' three stages; the stem has those of the first.
-    @ConfigKey("stage_dims") public var stageWidths = [64, 96, 128]
+    @ConfigKey("stage_dims") package var stageWidths = [64, 96, 128]
     /// Strides of the encoders' three stages; the stem has 2.
-    @ConfigKey("stage_strides") public var stageStrides = [1, 2, 2]
+    @ConfigKey("stage_strides") package var stageStrides = [1, 2, 2]
     /// Channels of the feature maps that are correlated.
-    @ConfigKey("feature_dim") public var featureWidth = 256
+    @ConfigKey("feature_dim") package var featureWidth = 256
     /// Channels of the recurrent state.
-    @ConfigKey("hidden_dim") public var hiddenWidth = 128
+    @ConfigKey("hidden_dim") package var hiddenWidth = 128
     /// Channels of the context features, which the recurrent unit sees in every iteration.
-    @ConfigKey("context_dim") public var contextWidth = 128
+    @ConfigKey("context_dim") package var contextWidth = 128
     /// Number of levels of the correlation pyramid.
-    @ConfigKey("corr_levels") public var correlationLevels = 4
+    @ConfigKey("corr_levels") package var correlationLevels = 4
     /// Radius of the correlation window around each target, in cells.
-    @ConfigKey("corr_radius") public var correlationRadius = 4
+    @ConfigKey("corr_radius") package var correlationRadius = 4
     /// Channels of the motion encoder's two layers for the correlation.
-    @ConfigKey("motion_corr_dims") public var motionCorrelationWidths = [256, 192]
+    @ConfigKey("motion_corr_dims") package var motionCorrelationWidths = [256, 192]
     /// Channels of the motion encoder's two layers for the flow.
-    @ConfigKey("motion_flow_dims") public var motionFlowWidths = [128, 64]
+    @ConfigKey("motion_flow_dims") package var motionFlowWidths = [128, 64]
     /// Channels of the motion encoder's output, including the flow.
-    @ConfigKey("motion_dim") public var motionWidth = 128
+    @ConfigKey("motion_dim") package var motionWidth = 128
     /// Channels inside the flow head and the upsampling head.
-    @ConfigKey("head_dim") public var headWidth = 256
+    @ConfigKey("head_dim") package var headWidth = 256
     /// Larger frames are resized to this longest side before they are compared; nil for no limit.
-    @ConfigKey("longest_side") public var longestSide: Int? = nil
+    @ConfigKey("longest_side") package var longestSide: Int? = nil
     /// Refinements of the flow that metrics use.
     @ConfigKey("iters") package var iterations: Int = RAFT.iterations
 
-    public init() {}
+    package init() {}
 
     /// Frame pixels per cell of a feature map, along each side.
-    public var downsampling: Int { stageStrides.reduce(2, *) }
+    package var downsampling: Int { stageStrides.reduce(2, *) }
 
     /// Smallest side of a padded frame. It leaves two cells in the coarsest correlation level.
-    public var smallestSide: Int { downsampling * (1 << (correlationLevels - 1)) * 2 }
+    package var smallestSide: Int { downsampling * (1 << (correlationLevels - 1)) * 2 }
 
     /// Values of one correlation lookup.
     var lookupWidth: Int { correlationLevels * (2 * correlationRadius + 1) * (2 * correlationRadius + 1) }
@@ -81,19 +81,19 @@ extension NetworkConfig {
 /// Source: Teed and Deng 2020 (arXiv 2003.12039), the full model trained on FlyingThings.
 /// Differs: correlations are read by direct index arithmetic; the context's part of the recurrent unit's convolutions
 /// is added as one sum.
-public struct RAFT: Network {
-    public static let name = "raft_things"
+package struct RAFT: Network {
+    package static let name = "raft_things"
     /// Number of iterations that VBench uses.
-    public static let iterations = 20
+    package static let iterations = 20
 
-    public let config: RAFTConfig
+    package let config: RAFTConfig
     private let featureEncoder, contextEncoder: FrameEncoder
     private let update: RAFTUpdate
     private let featureGraph = DeviceGraph()
     private let contextGraph = DeviceGraph()
     private let flowGraph = DeviceGraph()
 
-    public init(_ config: RAFTConfig, weights: WeightScope) throws {
+    package init(_ config: RAFTConfig, weights: WeightScope) throws {
         try config.validate()
         self.config = config
         featureEncoder = try FrameEncoder(
@@ -108,7 +108,7 @@ public struct RAFT: Network {
     /// Features of each frame for the correlation, `[B, H/n, W/n, D]`, n = `config.downsampling`.
     ///
     /// - Throws: `NetworkError.input` for frames whose sides are too small or not multiples of n.
-    public func features(_ frames: Tensor) throws -> Tensor {
+    package func features(_ frames: Tensor) throws -> Tensor {
         try check(frames)
         return try featureGraph(frames) { featureEncoder(Self.normalised($0)) }
     }
@@ -116,7 +116,7 @@ public struct RAFT: Network {
     /// Initial state and context features of frames that come first in a pair.
     ///
     /// - Throws: as `features`.
-    public func context(_ frames: Tensor) throws -> RAFTContext {
+    package func context(_ frames: Tensor) throws -> RAFTContext {
         try check(frames)
         let tensors = try contextGraph([frames]) {
             let both = contextEncoder(Self.normalised($0[0]))
@@ -132,7 +132,7 @@ public struct RAFT: Network {
     /// Cost: `B · (H·W/n²)²` correlations are kept in memory.
     ///
     /// - Throws: the error of a device that refuses the network.
-    public func flow(
+    package func flow(
         from first: Tensor, _ context: RAFTContext, to second: Tensor, iterations: Int = RAFT.iterations,
         trace: Trace? = nil
     ) throws -> RAFTFlow {
@@ -181,7 +181,7 @@ public struct RAFT: Network {
     /// Flow from each frame of `first` to that of `second`.
     ///
     /// - Throws: `NetworkError.input` for frames of different sizes, or as `features`.
-    public func callAsFunction(
+    package func callAsFunction(
         from first: Tensor, to second: Tensor, iterations: Int = RAFT.iterations, trace: Trace? = nil
     ) throws -> RAFTFlow {
         try Self.require(
@@ -214,10 +214,10 @@ public struct RAFT: Network {
     }
 
     /// Counters of training steps.
-    public static func isOptional(_ tensor: String) -> Bool { tensor.hasSuffix("num_batches_tracked") }
+    package static func isOptional(_ tensor: String) -> Bool { tensor.hasSuffix("num_batches_tracked") }
 
     /// Pads frames `[B, H, W, 3]` to supported sides by repeating border pixels.
-    public func padded(_ frames: Tensor) -> Tensor {
+    package func padded(_ frames: Tensor) -> Tensor {
         frames.replicatePadded(
             .toMultiples(of: config.downsampling, height: frames.shape[1], width: frames.shape[2]))
     }
@@ -245,7 +245,7 @@ extension Trace {
 /// The context features and initial state that RAFT computes from the first frame of a pair.
 ///
 /// Shapes: `[B, H/n, W/n, …]`, n = `config.downsampling`, one entry per frame.
-public struct RAFTContext: Sendable {
+package struct RAFTContext: Sendable {
     /// State, context features, and what these contribute to the recurrent unit.
     let tensors: [Tensor]
 
@@ -260,11 +260,11 @@ public struct RAFTContext: Sendable {
 }
 
 /// Optical flow from one frame to another, horizontal component first.
-public struct RAFTFlow: Sendable {
+package struct RAFTFlow: Sendable {
     /// `[B, H/n, W/n, 2]`, n = `config.downsampling`, in cells of that grid.
-    public let coarse: Tensor
+    package let coarse: Tensor
     /// `[B, H, W, 2]` in pixels of the frame.
-    public let fine: Tensor
+    package let fine: Tensor
 }
 
 extension NetworkDescriptor {

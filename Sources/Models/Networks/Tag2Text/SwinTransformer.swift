@@ -8,7 +8,7 @@ import Tensor
 /// Shapes: `[B, R, R, 3]` (normalised) to `[B, 1 + T, D]`.
 /// Source: Liu et al. 2021 (arXiv 2103.14030), as used by Tag2Text.
 /// Differs: relative positions for another window size are an error; the reference resamples them.
-public struct SwinTransformer: Sendable {
+package struct SwinTransformer: Sendable {
     private let imageSize: Int
     private let patches: PatchEmbedding
     private let patchNorm: LayerNorm

@@ -3,7 +3,7 @@ import Foundation
 import Tensor
 
 /// Configuration of Tag2Text, in the names of the reference's configuration files; defaults are Swin-B 14M's.
-public struct Tag2TextConfig: Codable, Hashable, Sendable, NetworkConfig {
+package struct Tag2TextConfig: Codable, Hashable, Sendable, NetworkConfig {
     package var network: String { Tag2Text.name }
 
     @ConfigKey("image_size") package var imageSize = 384
@@ -30,7 +30,7 @@ public struct Tag2TextConfig: Codable, Hashable, Sendable, NetworkConfig {
     @ConfigKey("num_hidden_layers") package var layers = 12
     @ConfigKey("num_attention_heads") package var heads = 12
     @ConfigKey("intermediate_size") package var intermediateSize = 3072
-    @ConfigKey("max_position_embeddings") public var positions = 512
+    @ConfigKey("max_position_embeddings") package var positions = 512
     @ConfigKey("layer_norm_eps") package var layerNormEpsilon = 1e-12
 
     @ConfigKey("prompt") package var prompt = "a picture of "
@@ -91,19 +91,19 @@ public struct Tag2TextConfig: Codable, Hashable, Sendable, NetworkConfig {
 /// An image encoder, a tag head over its tokens, an encoder for the tags of the image, and a text decoder.
 /// Source: Huang et al. 2023 (arXiv 2303.05657), Swin-B trained on 14 million images.
 /// Differs: keys and values of earlier tokens are cached instead of recomputed, with the same results.
-public struct Tag2Text: Network {
-    public static let name = "tag2text_swinb"
+package struct Tag2Text: Network {
+    package static let name = "tag2text_swinb"
     /// Images that go through the encoders at once.
     static let imagesAtOnce = 2
 
-    public let config: Tag2TextConfig
+    package let config: Tag2TextConfig
     /// Images `[B, R, R, 3]` (normalised) to tokens `[B, 1 + T, W]`.
-    public let image: SwinTransformer
+    package let image: SwinTransformer
     private let head: TagHead
     private let encoder: TagEncoder
     let decoder: CaptionDecoder
 
-    public init(_ config: Tag2TextConfig, weights: WeightScope) throws {
+    package init(_ config: Tag2TextConfig, weights: WeightScope) throws {
         try config.validate()
         self.config = config
         image = try SwinTransformer(config, weights: weights("visual_encoder"))
@@ -120,7 +120,7 @@ public struct Tag2Text: Network {
     }
 
     /// Heads that are only used for training.
-    public static func isOptional(_ tensor: String) -> Bool {
+    package static func isOptional(_ tensor: String) -> Bool {
         !["visual_encoder.", "vision_multi.", "tag_encoder.", "text_decoder.", "label_embed.", "fc."]
             .contains(where: tensor.hasPrefix)
     }
@@ -141,7 +141,7 @@ public struct Tag2Text: Network {
     /// Encodes the tags of images to states `[B, T, D]`.
     /// - Parameter tagTokens: token ids of the joined tags, one padded row per image.
     /// - Throws: `NetworkError.input` for rows or ids that do not fit.
-    public func encode(_ tagTokens: [[Int32]], image tokens: Tensor, padding: Int32 = 0) throws -> Tensor {
+    package func encode(_ tagTokens: [[Int32]], image tokens: Tensor, padding: Int32 = 0) throws -> Tensor {
         try encoder(tagTokens, image: tokens, padding: padding)
     }
 

@@ -90,7 +90,7 @@ package struct ContactSheet: Sendable {
 
 extension RGBImage {
     /// Enlarges the image by repeating every pixel `factor` times in both directions.
-    public func magnified(by factor: Int) -> RGBImage {
+    package func magnified(by factor: Int) -> RGBImage {
         guard factor > 1 else { return self }
         var result: [UInt8] = []
         result.reserveCapacity(pixels.count * factor * factor)

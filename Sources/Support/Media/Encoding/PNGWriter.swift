@@ -4,7 +4,7 @@ import Files
 /// Encodes RGB images as 8-bit PNG. The same image always gives the same bytes (for one version of zlib).
 public enum PNGWriter {
     /// Returns the bytes of a PNG file.
-    public static func encode(_ image: RGBImage) -> [UInt8] {
+    package static func encode(_ image: RGBImage) -> [UInt8] {
         var bytes: [UInt8] = [0x89, 0x50, 0x4E, 0x47, 0x0D, 0x0A, 0x1A, 0x0A]
         append("IHDR", bigEndian(image.width) + bigEndian(image.height) + [8, 2, 0, 0, 0], to: &bytes)
         // Filtered rows repeat little but runs of one byte; looking for more takes several times as long.

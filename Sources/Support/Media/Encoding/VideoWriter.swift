@@ -6,10 +6,10 @@ import Foundation
 /// The same frames give the same bytes on any machine with the same libraries, because there is only one encoder thread
 /// and the container stores no dates or library versions. The file appears at its path only when `finish` has completed
 /// it.
-public final class VideoWriter {
-    public let path: String
-    public let width: Int
-    public let height: Int
+package final class VideoWriter {
+    package let path: String
+    package let width: Int
+    package let height: Int
     private let sink: any FrameSink
     private var frames = 0
 
@@ -20,7 +20,7 @@ public final class VideoWriter {
     ///
     /// Throws: `MediaError.unencodable` for unsupported sizes or an unknown extension, `.unwritable` if the file cannot
     /// be created.
-    public init(
+    package init(
         path: String, width: Int, height: Int, frameRate: FrameRate, encoding: VideoEncoding? = nil,
         comment: String? = nil, keepsOther: Bool = false
     ) throws {
@@ -54,7 +54,7 @@ public final class VideoWriter {
     /// Adds a frame. Throws: `MediaError`.
     ///
     /// - Precondition: the frame has the writer's size.
-    public func append(_ image: RGBImage) throws {
+    package func append(_ image: RGBImage) throws {
         precondition(
             image.width == width && image.height == height,
             "a frame of \(image.width)×\(image.height) for a video of \(width)×\(height)")
@@ -63,7 +63,7 @@ public final class VideoWriter {
     }
 
     /// Completes the file and moves it to its path. Without this call, nothing is kept. Throws: `MediaError`.
-    public func finish() throws {
+    package func finish() throws {
         guard frames > 0 else {
             throw MediaError.unencodable(
                 path: path, found: "a video without frames", advice: "Add at least one.")
@@ -72,7 +72,7 @@ public final class VideoWriter {
     }
 
     /// Writes a complete video. Throws: `MediaError`.
-    public static func write(
+    package static func write(
         _ frames: [RGBImage], to path: String, frameRate: FrameRate, encoding: VideoEncoding? = nil,
         comment: String? = nil, keepsOther: Bool = false
     ) throws {
@@ -98,11 +98,11 @@ public enum VideoEncoding: Sendable, Hashable {
     case pngFolder
 
     /// Visually lossless H.264.
-    public static let standard = VideoEncoding.h264(quality: 10)
+    package static let standard = VideoEncoding.h264(quality: 10)
 
     /// Chooses the encoding by file name: `.mp4`, `.mkv`, or a folder if there is no extension; nil for other
     /// extensions.
-    public init?(path: String, quality: Double = 10) {
+    package init?(path: String, quality: Double = 10) {
         let name = path.split(separator: "/").last ?? ""
         guard !path.hasSuffix("/"), let dot = name.lastIndex(of: "."), dot != name.startIndex else {
             self = .pngFolder

@@ -4,34 +4,34 @@ import Foundation
 /// The result tables of papers about the included models and metrics.
 public struct PublishedResults: Sendable, Codable, Equatable {
     /// A paper.
-    public struct Source: Sendable, Codable, Equatable {
-        public var id: String
-        public var title: String
+    package struct Source: Sendable, Codable, Equatable {
+        package var id: String
+        package var title: String
         /// Where to find it, such as an arXiv number.
-        public var reference: String
+        package var reference: String
     }
 
-    public var sources: [Source]
-    public var tables: [PublishedTable]
+    package var sources: [Source]
+    package var tables: [PublishedTable]
 
     /// Ids of tables that reports refer to.
-    public enum TableID {
+    package enum TableID {
         /// Quality and cost without FrameInit, temporal and spatial conditioning in turn.
-        public static let ablation = "consisti2v_ablation"
+        package static let ablation = "consisti2v_ablation"
         /// Similarity to the input image.
-        public static let inputSimilarity = "lookback_isim"
+        package static let inputSimilarity = "lookback_isim"
         /// The eight metrics of I2V-Bench.
-        public static let i2vBench = "consisti2v_i2v_bench"
+        package static let i2vBench = "consisti2v_i2v_bench"
         /// Quality on UCF-101 and MSR-VTT, and what people preferred.
-        public static let study = "consisti2v_ucf101_msrvtt"
+        package static let study = "consisti2v_ucf101_msrvtt"
         package static let textToVideo = "consisti2v_text_to_video"
         /// VBench-I2V's leaderboard, and the suite behind it.
-        public static let vbenchI2V = "vbench_i2v_leaderboard"
-        public static let vbenchSuite = "vbench-i2v"
+        package static let vbenchI2V = "vbench_i2v_leaderboard"
+        package static let vbenchSuite = "vbench-i2v"
     }
 
     /// The tables included in the program, from `published-results.json`.
-    public static let bundled: PublishedResults = {
+    package static let bundled: PublishedResults = {
         let text = Data(Bundle.module.text("published-results.json").utf8)
         do {
             return try JSONDecoder().decode(PublishedResults.self, from: text)
@@ -40,10 +40,10 @@ public struct PublishedResults: Sendable, Codable, Equatable {
         }
     }()
 
-    public func table(_ id: String) -> PublishedTable? { tables.first { $0.id == id } }
+    package func table(_ id: String) -> PublishedTable? { tables.first { $0.id == id } }
 
     /// Only these tables, with their sources; nil if there are none.
-    public func selecting(_ ids: [String]) -> PublishedResults? {
+    package func selecting(_ ids: [String]) -> PublishedResults? {
         let chosen = tables.filter { ids.contains($0.id) }
         let named = Set(chosen.flatMap { table in [table.source] + table.rows.compactMap(\.source) })
         return chosen.isEmpty
@@ -51,7 +51,7 @@ public struct PublishedResults: Sendable, Codable, Equatable {
     }
 
     /// Ids of the tables that are relevant for a run, by metric and suite.
-    public func relevant(toSuite suite: String, metrics: Set<String>) -> [String] {
+    package func relevant(toSuite suite: String, metrics: Set<String>) -> [String] {
         tables.filter { table in
             if let metric = table.metric { return table.suite == suite && metrics.contains(metric) }
             return table.columns.contains { column in
@@ -61,7 +61,7 @@ public struct PublishedResults: Sendable, Codable, Equatable {
     }
 
     /// `ConsistI2V: Enhancing … (arXiv 2402.04324), table 3`.
-    public func citation(of table: PublishedTable) -> String {
+    package func citation(of table: PublishedTable) -> String {
         guard let source = sources.first(where: { $0.id == table.source }) else { return table.source }
         return "\(source.title) (\(source.reference)), table \(table.number)"
     }
@@ -69,9 +69,9 @@ public struct PublishedResults: Sendable, Codable, Equatable {
 
 /// A table as printed in a paper. Its numbers are shown beside ours but never ranked with them, because videos,
 /// weights and machines differ.
-public struct PublishedTable: Sendable, Codable, Equatable {
+package struct PublishedTable: Sendable, Codable, Equatable {
     /// How numbers are rounded.
-    public enum Rounding: String, Sendable, Codable { case rounded, truncated }
+    package enum Rounding: String, Sendable, Codable { case rounded, truncated }
 
     /// A cost of generation that a table can list.
     package enum Cost: String, Sendable, Codable {
@@ -84,7 +84,7 @@ public struct PublishedTable: Sendable, Codable, Equatable {
     }
 
     /// A cell that is known to be wrong.
-    public struct Misprint: Sendable, Codable, Equatable {
+    package struct Misprint: Sendable, Codable, Equatable {
         package var row: String
         package var column: String
         /// The correct value, according to the rest of the table.
@@ -92,8 +92,8 @@ public struct PublishedTable: Sendable, Codable, Equatable {
     }
 
     /// One column of the table.
-    public struct Column: Sendable, Codable, Equatable {
-        public var id: String
+    package struct Column: Sendable, Codable, Equatable {
+        package var id: String
         package var title: String
         /// Our equivalent metric; nil if we do not measure it.
         package var metric: String?
@@ -111,7 +111,7 @@ public struct PublishedTable: Sendable, Codable, Equatable {
     }
 
     /// One model or system.
-    public struct Row: Sendable, Codable, Equatable {
+    package struct Row: Sendable, Codable, Equatable {
         package var name: String
         /// Values by column id; empty cells are omitted.
         package var values: [String: Double]
@@ -124,29 +124,29 @@ public struct PublishedTable: Sendable, Codable, Equatable {
         package var note: String?
     }
 
-    public var id: String
+    package var id: String
     /// Id of the source.
-    public var source: String
+    package var source: String
     /// Number of the table in the source.
-    public var number: String
-    public var title: String
+    package var number: String
+    package var title: String
     /// Data set, protocol and machine, in a few words.
-    public var setting: String
+    package var setting: String
     /// Id of the suite behind its numbers, if we have it.
-    public var suite: String?
+    package var suite: String?
     /// The metric of all cells, if rows are categories and columns are models.
-    public var metric: String?
+    package var metric: String?
     /// Rounding of all cells; omitted for normal rounding.
-    public var rounding: Rounding?
+    package var rounding: Rounding?
     /// Factor from our stored values to the printed ones, if `metric` is set.
-    public var scale: Double?
-    public var columns: [Column]
-    public var rows: [Row]
-    public var misprints: [Misprint]?
-    public var notes: [String]?
+    package var scale: Double?
+    package var columns: [Column]
+    package var rows: [Row]
+    package var misprints: [Misprint]?
+    package var notes: [String]?
 
     /// Ids of all our suites behind its numbers.
-    public var suites: Set<String> { Set(columns.compactMap(\.suite) + [suite].compactMap { $0 }) }
+    package var suites: Set<String> { Set(columns.compactMap(\.suite) + [suite].compactMap { $0 }) }
 
     /// What `--table` calls it.
     package var fileName: String {
@@ -156,7 +156,7 @@ public struct PublishedTable: Sendable, Codable, Equatable {
     package var isAblation: Bool { rows.contains { $0.toggles != nil } }
 
     /// The name of the row over all categories.
-    public static let allCategories = "All"
+    package static let allCategories = "All"
 
     /// The correct content of a misprinted cell, if known.
     package func meant(_ column: String, of row: String) -> Double? {
