@@ -220,12 +220,7 @@ extension SuiteDefinition {
     ///
     /// Throws: `SuiteError.unreadable` when the file cannot be read, `SuiteError.definition` naming the file and the field.
     package init(file: String) throws {
-        let text: String
-        do {
-            text = try String(contentsOf: URL(fileURLWithPath: file), encoding: .utf8)
-        } catch {
-            throw SuiteError.unreadable(file: file, reason: error.systemReason)
-        }
+        let text = try ManifestText.text(of: file)
         do {
             self = try YAMLDecoder().decode(SuiteDefinition.self, from: text)
         } catch {

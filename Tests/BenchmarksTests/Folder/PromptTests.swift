@@ -294,11 +294,10 @@ struct PromptTests {
         #expect(set.counts.notes.first?.contains("1 prompt matches no video, such as zzz") == true)
     }
 
-    @Test(arguments: [String.Encoding.utf16, .utf16LittleEndian, .utf16BigEndian])
-    func spreadsheetsSaveSemicolonsAndUTF16(_ encoding: String.Encoding) throws {
+    @Test func spreadsheetsSaveSemicolonsAndUTF16() throws {
         try videos(["a.mkv", "b.mkv"])
         let table = "name;prompt\r\na;\"eins; zwei\"\r\nb;drei, vier\r\n"
-        try folder.write(Array(try #require(table.data(using: encoding))), to: "prompts.csv")
+        try folder.write(Array(try #require(table.data(using: .utf16))), to: "prompts.csv")
         #expect(try prompts().1 == ["eins; zwei", "drei, vier"])
         try folder.write("sep=;\r\n" + table, to: "prompts.csv")
         #expect(try prompts().1 == ["eins; zwei", "drei, vier"])

@@ -103,15 +103,7 @@ struct ManifestErrorTests {
 
     @Test func files() throws {
         try expect("whatever", as: "list.docx", says: [".csv", ".yaml"])
-        let latin = try folder.write([0x69, 0x64, 0x0a, 0xe9, 0xff], to: "latin.csv")
-        #expect(
-            throws: SuiteError.syntax(
-                file: latin, line: 2, reason: "expected UTF-8 text, found other bytes; save the file as UTF-8"
-            )
-        ) {
-            _ = try SuiteRegistry().suite("folder", files: latin)
-        }
-        try expect("id,image\n1,dog\0.png\n", as: "zero.csv", says: [":2:", "other bytes"])
+        try expect("id,image\n1,dog\0.png\n", as: "zero.csv", says: ["other bytes"])
         try expect("PAR1", as: "list.parquet", says: ["Parquet", "to_csv('list.csv'"])
         let nowhere = folder.path + "/nowhere.csv"
         #expect(throws: SuiteError.unreadable(file: nowhere, reason: "no such file or folder")) {

@@ -257,30 +257,32 @@ package enum ManifestText {
         )
     }
 
-    /// UTF-8 text, or UTF-16 as spreadsheets save it, without byte-order mark; line ends are left as they are.
-    ///
-    /// Throws: `SuiteError.unreadable`, `SuiteError.syntax` naming the line with other bytes.
+    /// The text of an input of an experiment, as `text(of:)` reads it.
     package static func read(_ file: String) throws -> String {
         // Others may come to lie beside it.
         for path in [file, file.parentFolder] { FileDigests.current.see(path) }
         if file.fileEnding == "txt" { try requireSize(of: file, atMost: Limits.promptFileBytes) }
-        let bytes: Data
+        return try text(of: file)
+    }
+
+    /// Reads UTF-8, or UTF-16 with a byte-order mark. The mark is dropped; line ends are left as they are.
+    ///
+    /// Throws: `SuiteError.unreadable`; `SuiteError.definition` for other encodings.
+    package static func text(of file: String) throws -> String {
+        let otherEncoding = SuiteError.definition(
+            file: file, reason: "expected UTF-8 text, found other bytes; save the file as UTF-8")
+        let text: String
         do {
-            bytes = try Data(contentsOf: URL(fileURLWithPath: file))
+            var encoding = String.Encoding.utf8
+            text = try String(contentsOf: URL(fileURLWithPath: file), usedEncoding: &encoding)
+        } catch CocoaError.fileReadCorruptFile, CocoaError.fileReadUnknownStringEncoding {
+            throw otherEncoding
         } catch {
             throw SuiteError.unreadable(
                 file: file, reason: PathKind(at: file) == nil ? "no such file" : error.systemReason)
         }
-        let (encoding, mark) = encoding(bytes)
-        guard let text = String(data: bytes.dropFirst(mark), encoding: encoding),
-            !text.containsASCII(anyOf: "\0")
-        else {
-            let lines = bytes.split(separator: 0x0a, omittingEmptySubsequences: false)
-            let odd = lines.firstIndex { $0.contains(0) || String(data: $0, encoding: .utf8) == nil }
-            throw SuiteError.syntax(
-                file: file, line: (odd ?? 0) + 1,
-                reason: "expected UTF-8 text, found other bytes; save the file as UTF-8")
-        }
+        // UTF-16 without a mark can be valid UTF-8, with a zero in every other byte.
+        guard !text.containsASCII(anyOf: "\0") else { throw otherEncoding }
         return text
     }
 
@@ -290,20 +292,6 @@ package enum ManifestText {
         text.replacing("\u{a0}", with: " ")
             .split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }
             .map { line in String(line.map { $0.isNewline ? " " : $0 }) }
-    }
-
-    /// The encoding and the length of its mark. Text in UTF-16 without a mark has a zero in every other byte.
-    private static func encoding(_ bytes: Data) -> (String.Encoding, mark: Int) {
-        let head = Array(bytes.prefix(4))
-        if head.starts(with: [0xef, 0xbb, 0xbf]) { return (.utf8, 3) }
-        if head == [0xff, 0xfe, 0, 0] { return (.utf32LittleEndian, 4) }
-        if head.starts(with: [0xff, 0xfe]) { return (.utf16LittleEndian, 2) }
-        if head.starts(with: [0xfe, 0xff]) { return (.utf16BigEndian, 2) }
-        return switch head.map({ $0 == 0 }) {
-        case [false, true, false, true]: (.utf16LittleEndian, 0)
-        case [true, false, true, false]: (.utf16BigEndian, 0)
-        default: (.utf8, 0)
-        }
     }
 }
 
