@@ -19,20 +19,13 @@ import Testing
         #expect(frames == [1, 2].map { gradient(width: 16, height: 12, seed: $0) })
     }
 
-    /// Two squares that move over a ground, in a palette of 2 bits a pixel; every frame holds only what changes.
-    @Test func animatedPNGOfFewColours() throws {
-        let frames = try MediaDecoder().frames(at: fixture("packed.png"))
-        let colours: [[UInt8]] = [[10, 20, 30], [200, 50, 50], [50, 200, 50]]
-        let expected = (0..<4).map { frame in
-            let moving = 8 + 4 * frame..<24 + 4 * frame
-            let pixels = (0..<64 * 64).flatMap { place in
-                let (row, column) = (place / 64, place % 64)
-                let isFirst = moving ~= row && 8..<24 ~= column
-                return colours[isFirst ? 1 : 40..<56 ~= row && moving ~= column ? 2 : 0]
-            }
-            return RGBImage(width: 64, height: 64, pixels: pixels)
-        }
-        #expect(frames == expected)
+    /// The file has a palette of 2 bits a pixel, and every frame holds only what changes. FFmpeg 5 would give wrong frames.
+    @Test func anAnimatedPNGOfFewColoursIsRejected() throws {
+        let path = fixture("packed.png")
+        let error = #expect(throws: MediaError.self) { try MediaDecoder().frames(at: path) }
+        #expect(error?.exitCode == 65)
+        #expect(error?.description.contains(path) == true)
+        #expect(error?.description.contains("Save it as RGB") == true)
     }
 
     @Test func animatedWebP() throws {
@@ -53,10 +46,10 @@ import Testing
             return reader.properties.notes.filter { $0.contains("transparen") }
         }
         #expect(try notes("hole.gif") == [MediaProperties.whiteTransparency])
-        for name in ["hole.png", "hole.webp", "hole-packed.png"] {
+        for name in ["hole.png", "hole.webp"] {
             #expect(try notes(name) == [MediaProperties.droppedTransparency], "\(name)")
         }
-        for name in ["three.png", "three.gif", "three.webp", "packed.png"] {
+        for name in ["three.png", "three.gif", "three.webp"] {
             #expect(try notes(name) == [], "\(name)")
         }
     }

@@ -79,7 +79,10 @@ public final class VideoReader: FrameSource {
         case .webp where try ImageStructure(path: path, signature).isAnimated:
             return try WebPSource(path: path)
         case .png where try ImageStructure(path: path, signature).isPackedAnimation:
-            return try PackedPNGSource(path: path)
+            // libav 5 misreads the frames of such files that replace only a part of the image.
+            throw MediaError.unsupported(
+                path: path, found: "an animated PNG with fewer than 8 bits per pixel",
+                advice: "Save it as RGB (in Pillow, `frame.convert(\"RGB\")`), or as a folder of frames.")
         // Newer versions of libav would show one tile of many.
         case .heic:
             throw MediaError.unsupported(
