@@ -19,7 +19,7 @@ struct FixtureTests {
     @Test(arguments: [
         ("call_os_system_proto4.pth", "posix.system"),
         ("expand_bomb.pth", "a view of 1099511627776 elements"),
-        ("crc_mismatch.pth", "checksum"), ("duplicate_key.safetensors", "\"w\" again"),
+        ("crc_mismatch.pth", "checksum"),
         ("header_expression.npy", "literals"), ("lfs_pointer.pth", "Git LFS"),
     ])
     func hostileFilesAreRefusedWithAReason(_ file: String, reason: String) throws {

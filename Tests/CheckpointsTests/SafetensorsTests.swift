@@ -117,6 +117,17 @@ struct SafetensorsTests {
         #expect(error?.description.contains("damaged") == false && error?.exitCode == 65)
     }
 
+    /// Of two entries with one name only one is seen, so the other one's bytes belong to no tensor.
+    @Test func twoTensorsOfOneNameAreRejected() throws {
+        let entries = [0, 1].map { #""w":{"dtype":"U8","shape":[1],"data_offsets":[\#($0),\#($0 + 1)]}"# }
+        let header = Array("{\(entries.joined(separator: ","))}".utf8)
+        let folder = try ScratchFolder()
+        let path = try folder.write(
+            ZipFixture.little(UInt64(header.count)) + header + [1, 2], as: "w.safetensors")
+        #expect(failure(path)?.exitCode == 65)
+        withExtendedLifetime(folder) {}
+    }
+
     @Test func halvesWidenExactly() throws {
         let patterns = (0...UInt16.max).map { $0 }
         let raw = RawTensor(

@@ -20,12 +20,16 @@ enum SafetensorsReader {
             throw damaged("a header inside the file", "\(length) bytes of header in \(file.count)")
         }
         let header: SafetensorsHeader
-        do { header = try SafetensorsHeader(text) } catch let damage as Damage {
+        do {
+            header = try JSONDecoder().decode(SafetensorsHeader.self, from: Data(text))
+        } catch let damage as Damage {
             throw damaged(damage.expected, damage.found)
+        } catch {
+            throw damaged("a JSON object as its header", "other bytes")
         }
         let start = cursor.position
         var end = 0
-        for field in header.fields.sorted(by: { ($0.begin, $0.end) < ($1.begin, $1.end) }) {
+        for field in header.fields {
             guard field.begin == end, field.end >= end else {
                 throw damaged(
                     "tensors one after the other",
@@ -54,6 +58,68 @@ enum SafetensorsReader {
         }
         return CheckpointContents(
             container: .safetensors, tensors: tensors, metadata: header.metadata, files: [file])
+    }
+}
+
+/// The JSON at the start of a safetensors file. Decoding throws `Damage` for a malformed entry.
+private struct SafetensorsHeader: Decodable {
+    struct Field {
+        let name: String
+        let type: String
+        let shape: [Int]
+        let begin: Int
+        let end: Int
+    }
+
+    private struct Name: CodingKey {
+        let stringValue: String
+        var intValue: Int? { nil }
+
+        init(stringValue: String) { self.stringValue = stringValue }
+        init?(intValue: Int) { nil }
+    }
+
+    private struct Entry: Decodable {
+        enum CodingKeys: String, CodingKey {
+            case type = "dtype"
+            case shape
+            case offsets = "data_offsets"
+        }
+
+        let type: String
+        let shape: [Int]
+        let offsets: [Int]
+
+        var isValid: Bool {
+            offsets.count == 2 && shape.count <= 64 && (shape + offsets).allSatisfy { $0 >= 0 }
+        }
+    }
+
+    /// In the order of their elements in the file.
+    private(set) var fields: [Field] = []
+    private(set) var metadata: [String: String] = [:]
+
+    init(from decoder: any Decoder) throws {
+        let entries = try decoder.container(keyedBy: Name.self)
+        for key in entries.allKeys {
+            let name = key.stringValue
+            if name == "__metadata__" {
+                guard let texts = try? entries.decode([String: String].self, forKey: key) else {
+                    throw Damage("only text in __metadata__", "other values")
+                }
+                metadata = texts
+                continue
+            }
+            guard let entry = try? entries.decode(Entry.self, forKey: key), entry.isValid else {
+                throw Damage(
+                    "a dtype, a shape and two data_offsets for \"\(name)\"", "missing or invalid values")
+            }
+            fields.append(
+                Field(
+                    name: name, type: entry.type, shape: entry.shape, begin: entry.offsets[0],
+                    end: entry.offsets[1]))
+        }
+        fields.sort { ($0.begin, $0.end, $0.name) < ($1.begin, $1.end, $1.name) }
     }
 }
 
