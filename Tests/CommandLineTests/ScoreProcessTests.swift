@@ -168,8 +168,8 @@ struct ScoreProcessTests {
         #expect(metric.status == 64)
         #expect(
             metric.errors.hasPrefix(
-                "error: unknown metric “temporal_flikering”. Did you mean temporal_flickering or temporal_flickering@long? "
-                    + "`i2vbench list metrics` shows all names."))
+                "error: unknown metric “temporal_flikering”. Did you mean temporal_flickering or temporal_flickering@long "
+                    + "or temporal_flickering@static? `i2vbench list metrics` shows all names."))
         let folder = try Tool.run(["score", clip, "--out", "/proc/nowhere"])
         #expect(folder.status == 1 && folder.errors.contains("/proc/nowhere"))
         let suite = try Tool.run(["run", "demoo", "--out", workspace.path("out")])

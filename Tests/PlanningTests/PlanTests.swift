@@ -38,6 +38,10 @@ struct PlanTests {
         #expect(NearestNames.nearest(to: "flicker", in: known) == ["temporal_flickering"])
         #expect(NearestNames.nearest(to: "CLIPSIM", in: known).first == "clipsim")
         #expect(NearestNames.nearest(to: "fvd", in: known).isEmpty)
+        for typo in ["lcipsim", "clipsin", "lipsin"] {
+            #expect(NearestNames.nearest(to: typo, in: known).first == "clipsim")
+        }
+        #expect(NearestNames.nearest(to: "temporal_flikering", in: ["temporal_style@long"]).isEmpty)
     }
 
     @Test("The hash tells plans apart by what decides their numbers, and by nothing else")
