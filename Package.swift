@@ -65,9 +65,8 @@ let layers: KeyValuePairs<String, Set<String>> = [
     "Support": ["Records", "Media", "Files", "Hashing", "SourceCommit"],
     "Compute": ["Tensor", "CKernels", "KernelCases", "Accelerator", "Statistics"],
     "System": [
-        "CCurl", "CFFTW3f", "CImageIO", "CJPEG", "CLibAV", "CONNXRuntime", "COpenBLAS", "COpenSSL",
-        "CProcess",
-        "CWebP", "CZlib",
+        "CArchive", "CCurl", "CFFTW3f", "CImageIO", "CJPEG", "CLibAV", "CLocale", "CONNXRuntime", "COpenBLAS",
+        "COpenSSL", "CPNG", "CProcess", "CWebP", "CZlib",
     ],
 ]
 
@@ -119,6 +118,12 @@ let package = Package(
             name: "CJPEG", path: "Sources/System/CJPEG", pkgConfig: "libjpeg",
             providers: [.apt(["libjpeg-dev"])]),
         .systemLibrary(
+            name: "CPNG", path: "Sources/System/CPNG", pkgConfig: "libpng16",
+            providers: [.apt(["libpng-dev"])]),
+        .systemLibrary(
+            name: "CArchive", path: "Sources/System/CArchive", pkgConfig: "libarchive",
+            providers: [.apt(["libarchive-dev"])]),
+        .systemLibrary(
             name: "CWebP", path: "Sources/System/CWebP", pkgConfig: "libwebpdemux",
             providers: [.apt(["libwebp-dev"])]),
         .systemLibrary(
@@ -133,8 +138,9 @@ let package = Package(
             name: "CONNXRuntime", path: "Sources/System/CONNXRuntime", linkerSettings: [.linkedLibrary("dl")]),
         .target(name: "COpenBLAS", path: "Sources/System/COpenBLAS"),
         .target(name: "CProcess", path: "Sources/System/CProcess"),
+        .target(name: "CLocale", path: "Sources/System/CLocale"),
         .target(name: "CLibAV", path: "Sources/System/CLibAV", linkerSettings: [.linkedLibrary("dl")]),
-        .target(name: "CImageIO", dependencies: ["CJPEG"], path: "Sources/System/CImageIO"),
+        .target(name: "CImageIO", dependencies: ["CJPEG", "CPNG"], path: "Sources/System/CImageIO"),
 
         .systemLibrary(
             name: "COpenSSL", path: "Sources/System/COpenSSL", pkgConfig: "libcrypto",
@@ -152,7 +158,7 @@ let package = Package(
         module(
             "Workers", path: "Sources/Models/Generators/External", ["Records", "Files", "Hashing", "Tensor"],
             resources: [.copy("adapters")]),
-        module("Files", ["CZlib"]),
+        module("Files", ["CArchive", "CLocale"]),
         module("Records", ["Hashing"]),
         module(
             "Samples",
@@ -160,7 +166,7 @@ let package = Package(
         module(
             "Media",
             ["CKernels", "Records", "Tensor", "Files", "Hashing", "CImageIO", "CLibAV", "CWebP", "CZlib"]),
-        module("Checkpoints", ["Records", "Tensor", "Files", "Hashing", "CZlib"]),
+        module("Checkpoints", ["Records", "Tensor", "Files", "Hashing"]),
         module("Downloads", ["Checkpoints", "Files", "Hashing", "Tensor", "CCurl"]),
         module("Statistics", ["CKernels", "COpenBLAS", "Tensor"]),
         module("Tokenizers", ["Tensor", "CZlib"], resources: [.copy("Resources")]),
@@ -222,7 +228,7 @@ let package = Package(
         module(
             "Experiments",
             [
-                "Harness", "KernelCases", "CKernels", "CLibAV", "COpenSSL", "CZlib",
+                "Harness", "KernelCases", "CArchive", "CKernels", "CLibAV", "COpenSSL", "CPNG", "CZlib",
                 .product(name: "Yams", package: "Yams"),
             ],
             resources: [.copy("Study/Questions"), .copy("Sweep/Plans")]),

@@ -118,17 +118,7 @@ package struct DemoExport: Sendable {
         let name = "\(category)/\(clip.id)"
         let frames = clip.frames(settings.frames)
         let video = format == .png ? name : "\(name).\(format.rawValue)"
-        if format == .npz {
-            let shape = [frames.count, settings.height, settings.width, 3]
-            try Self.write(
-                [.init("frames", RawTensor(type: .uint8, shape: shape, bytes: frames.flatMap(\.pixels)))],
-                to: "\(folder)/\(video)", replaceable: replaceable)
-        } else {
-            try VideoWriter.write(
-                frames, to: "\(folder)/\(video)", frameRate: FrameRate(settings.framesPerSecond),
-                encoding: format == .png ? .pngFolder : nil,
-                keepsOther: !replaceable.contains("\(folder)/\(video)"))
-        }
+        try writeVideo(frames, to: "\(folder)/\(video)", replaceable: replaceable)
         let flow = includesFlow ? "flow/\(name).npz" : nil
         if let flow {
             try Self.write(flowArrays(of: clip), to: "\(folder)/\(flow)", replaceable: replaceable)
@@ -144,6 +134,23 @@ package struct DemoExport: Sendable {
             "fps": settings.framesPerSecond,
         ]
         return try CanonicalJSON.text(row) + "\n"
+    }
+
+    private func writeVideo(_ frames: [RGBImage], to path: String, replaceable: Set<String>) throws {
+        // Another encoder may give the same frames other bytes, and experiments would take the clip for a changed one.
+        if format != .mp4, PathKind(at: path) != nil, (try? MediaDecoder().frames(at: path)) == frames {
+            return
+        }
+        if format == .npz {
+            let shape = [frames.count, settings.height, settings.width, 3]
+            try Self.write(
+                [.init("frames", RawTensor(type: .uint8, shape: shape, bytes: frames.flatMap(\.pixels)))],
+                to: path, replaceable: replaceable)
+        } else {
+            try VideoWriter.write(
+                frames, to: path, frameRate: FrameRate(settings.framesPerSecond),
+                encoding: format == .png ? .pngFolder : nil, keepsOther: !replaceable.contains(path))
+        }
     }
 
     private func flowArrays(of clip: DemoClip) -> [NumpyArchiveEntry] {

@@ -36,8 +36,7 @@ package struct InputExport: Sendable {
         let results = Parallel.map(samples.count, lanes: Compute.current.threads) { index in
             defer { progress(done.add(1, ordering: .relaxed).newValue, samples.count) }
             return Result {
-                try Self.write(
-                    PNGWriter.encode(suite.firstFrame(of: samples[index])), to: "\(folder)/\(paths[index])")
+                try Self.write(suite.firstFrame(of: samples[index]), to: "\(folder)/\(paths[index])")
             }
         }
         for result in results { try result.get() }
@@ -60,6 +59,12 @@ package struct InputExport: Sendable {
             text.containsASCII(anyOf: "\",\r\n") ? "\"" + text.replacing("\"", with: "\"\"") + "\"" : text
         }
         return rows.map { $0.map(field).joined(separator: ",") + "\n" }.joined()
+    }
+
+    /// An existing image is compared by its pixels, because its bytes depend on the encoder that wrote it.
+    private static func write(_ image: RGBImage, to path: String) throws {
+        if PathKind(at: path) == .file, (try? MediaDecoder().image(at: path)) == image { return }
+        try write(PNGWriter.encode(image), to: path)
     }
 
     private static func write(_ bytes: [UInt8], to path: String) throws {

@@ -21,6 +21,8 @@ loader="$(readelf --program-headers "$build/i2vbench" | sed -n 's/.*interpreter:
 cc -static -O2 -s -Wall -Werror -DLOADER="\"$loader\"" -o "$root/bin/i2vbench" Packaging/launcher.c
 install --mode 755 --strip "$build/i2vbench" "$files/"
 scripts/resources.sh "$build" | xargs --delimiter='\n' cp --recursive --target-directory "$files"
+# libarchive needs this locale for names that are not ASCII, and the other machine may lack it. See Sources/System/CLocale.
+install -D --mode 644 /usr/lib/locale/C.[uU]*8/LC_CTYPE "$files/C.utf8/LC_CTYPE"
 # The program opens these by name when it needs them.
 mapfile -t opened < <(strings "$build/i2vbench" | grep -E '^lib(av[a-z]+|swscale|openblas)\.so\.[0-9]+$' | sort --unique)
 # ONNX Runtime, CUDA and NVIDIA's driver ask for these parts of the C library. The machine's own may be missing or belong

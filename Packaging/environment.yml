@@ -11,7 +11,9 @@ dependencies:
   - fftw
   - openblas * pthreads*
   - libjpeg-turbo
+  - libpng
   - libwebp-base
+  - libarchive >=3.6
   - libcurl
   - openssl
   - zlib

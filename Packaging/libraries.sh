@@ -3,17 +3,17 @@
 # Usage: Packaging/libraries.sh PROGRAM FOLDER [LIBRARY…]   (libraries that the program opens by name)
 # Prints the paths of the libraries that it copied.
 #
-# Debian's libav and libcurl ask for about 50 libraries that decoding, H.264 and HTTPS never call: encoders, window systems,
-# other protocols. Small stubs with the same names take their places. Calling a stub's function ends the program with an
-# error that names it, except for the functions in stub-returns-zero.txt.
+# Debian's libav, libcurl and libarchive ask for about 50 libraries that decoding, H.264, HTTPS, ZIP and tar never call:
+# encoders, window systems, other protocols, and libxml2 with ICU. Small stubs with the same names take their places. Calling
+# a stub's function ends the program with an error that names it, except for the functions in stub-returns-zero.txt.
 set -euo pipefail
 
 readonly program="$1" folder="$2"
 shift 2
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 
-# What libav and libcurl really call. libzvbi is opened for the teletext in recorded broadcasts.
-readonly trimmed='^lib(avcodec|avformat|avutil|swresample|curl)\.'
+# What these libraries really call. libzvbi is opened for the teletext in recorded broadcasts.
+readonly trimmed='^lib(avcodec|avformat|avutil|swresample|curl|archive)\.'
 readonly called='^lib(avcodec|avutil|swresample|x264|gme|zvbi|dav1d|webp|webpmux|lzma|bz2|z|m|c|nghttp2|ssl|crypto|idn2|psl)\.'
 
 needed() { readelf --dynamic "$1" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p'; }

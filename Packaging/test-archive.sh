@@ -28,6 +28,19 @@ inside demo render --category balls --count 2 --out /tmp/videos
 inside score /tmp/videos --weights demo --metrics temporal_flickering,subject_consistency,clipsim --out /tmp/score
 inside run demo --limit 2 --metrics subject_consistency,clipsim,fvd --out /tmp/demo --store /tmp/demo.sqlite
 [[ -s "$root/tmp/demo/report.md" ]] || { printf 'the demo left no report\n' >&2; exit 1; }
+# ZIP files are read and written without the machine's libarchive and locales, and libxml2 must not bring ICU.
+python3 -c '
+import sys, zipfile
+header = b"{\x27descr\x27: \x27|u1\x27, \x27fortran_order\x27: False, \x27shape\x27: (8, 16, 16, 3), }\n"
+with zipfile.ZipFile(sys.argv[1], "w", zipfile.ZIP_DEFLATED) as archive:
+    archive.writestr("vid\u00e9o.npy", b"\x93NUMPY\1\0" + bytes([len(header), 0]) + header + bytes(8 * 16 * 16 * 3))
+' "$root/tmp/array.npz"
+inside score /tmp/array.npz --metrics temporal_flickering --out /tmp/array
+python3 -c 'import sys, zipfile; sys.exit(zipfile.ZipFile(sys.argv[1]).testzip())' "$root/tmp/array/scores.xlsx"
+if compgen -G "$root/opt/moved/lib/i2vbench/libicu*" >&2; then
+    printf 'the archive contains ICU, see above\n' >&2
+    exit 1
+fi
 # GPUs need ONNX Runtime, which has to open with no other libraries than those of the archive.
 runtime="$root/tmp/.local/share/i2vbench/onnxruntime"
 mkdir -p "$runtime"

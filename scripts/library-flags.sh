@@ -9,7 +9,7 @@ set -euo pipefail
 declare -A printed=()
 
 print_headers() {
-    [[ -z ${printed[$1]:-} && ! $1 =~ ^/usr/include(/[^/]*-linux-gnu.*)?/?$ ]] || return 0
+    [[ -z ${printed[$1]:-} && ! $1 =~ ^/usr/include(/[^/]*-linux-gnu.*|/libpng16)?/?$ ]] || return 0
     printed[$1]=1
     printf '%s\n' -Xcc "-I$1"
 }

@@ -121,10 +121,11 @@ installation_advice() {
         echo 'Install them with scripts/setup.sh, or as root with apt-get install.'
     elif has_program dnf; then
         echo "As root, with RPM Fusion's FFmpeg, which has x264: dnf install openblas-devel fftw-devel ffmpeg-devel
-         libjpeg-turbo-devel libwebp-devel sqlite-devel openssl-devel zlib-devel libcurl-devel pkgconf-pkg-config
+         libjpeg-turbo-devel libpng-devel libwebp-devel sqlite-devel openssl-devel zlib-devel libarchive-devel
+         libcurl-devel pkgconf-pkg-config
        The SQLite of RHEL 8 and 9 is too old; use conda-forge there."
     elif has_program pacman; then
-        echo 'As root: pacman -S openblas fftw ffmpeg libjpeg-turbo libwebp sqlite openssl zlib curl pkgconf'
+        echo 'As root: pacman -S openblas fftw ffmpeg libjpeg-turbo libpng libwebp sqlite openssl zlib libarchive curl pkgconf'
     else
         echo "Install them with this system's package manager, or add their folders to PKG_CONFIG_PATH."
     fi

@@ -1,4 +1,5 @@
 import Benchmarks
+import Checkpoints
 import DemoClips
 import Foundation
 import Media
@@ -66,6 +67,24 @@ struct ExistingFileTests {
             try await render(name.hasSuffix("npz") ? .npz : .mp4, to: folder)
         }
         #expect(try text(file) == "{\"video\": \"mine.mp4\"}\n")
+    }
+
+    /// Experiments know these files by their hashes, and would generate and score again.
+    @Test func demoClipsFromAnotherEncoderKeepTheirBytes() async throws {
+        let folder = try TemporaryFolder()
+        try await render(.png, to: folder)
+        let frame = folder.path + "/balls/balls-0000/frame_00001.png"
+        let otherFrame = try folder.changeBytes(ofPNG: frame)
+        try await render(.png, to: folder)
+        #expect(FileManager.default.contents(atPath: frame) == otherFrame)
+
+        try await render(.npz, to: folder)
+        let array = folder.path + "/balls/balls-0000.npz"
+        let frames = try Checkpoint.open(array).raw("frames")
+        try NumpyArchiveWriter.write([NumpyArchiveEntry("frames", frames)], to: array, compressed: true)
+        let otherArray = FileManager.default.contents(atPath: array)
+        try await render(.npz, to: folder)
+        #expect(FileManager.default.contents(atPath: array) == otherArray)
     }
 
     @Test(arguments: [DemoExport.Format.mp4, .npz])

@@ -38,6 +38,13 @@ final class TemporaryFolder {
         return try write(PNGWriter.encode(RGBImage(width: 6, height: 4, pixels: pixels)), to: name)
     }
 
+    /// Gives a PNG file other bytes and the same pixels, and returns the bytes.
+    func changeBytes(ofPNG file: String) throws -> Data {
+        let bytes = try Data(contentsOf: URL(fileURLWithPath: file)) + [0]
+        try bytes.write(to: URL(fileURLWithPath: file))
+        return bytes
+    }
+
     /// A lossless video whose frames have the given grey levels.
     @discardableResult
     func video(_ name: String, greys: [UInt8]) throws -> String {

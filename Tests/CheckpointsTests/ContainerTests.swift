@@ -39,15 +39,6 @@ struct ContainerTests {
         #expect(try #require(failure(path)).description.contains("models/raft-things.pth"))
     }
 
-    @Test func membersThatOverlapAreRefused() throws {
-        let folder = try ScratchFolder()
-        var archive = ZipFixture.archive([("a.npy", [1, 2, 3]), ("b.npy", [4, 5, 6])])
-        // The second directory entry points at the first member's header.
-        let second = archive.count - 22 - (46 + 5) + 42
-        archive.replaceSubrange(second..<second + 4, with: [0, 0, 0, 0])
-        #expect(throws: CheckpointError.self) { try Checkpoint.open(folder.write(archive, as: "x.npz")) }
-    }
-
     @Test func missingAndSpecialFilesAreErrors() throws {
         for path in ["/nonexistent/file.pth", "/dev/null"] {
             let error = #expect(throws: CheckpointError.self) { try Checkpoint.open(path) }

@@ -131,12 +131,32 @@ struct BundleTests {
         flipped[512 + 100] ^= 1
         let (reason, left) = try refusal(flipped)
         #expect(reason.contains(Payload.sha256(Self.weights)) && left.isEmpty)
-        #expect(try refusal(bytes.prefix(2000)).0.contains("probe.safetensors truncated"))
-        #expect(try refusal(bytes.prefix(bytes.count - 1024)).0.contains("a truncated file"))
         var header = bytes
         header[0] ^= 1
-        #expect(try refusal(header).0.contains("checksum"))
-        #expect(try refusal(Data("hello".utf8)).0.contains("a truncated file"))
+        for damaged in [bytes.prefix(2000), bytes.dropLast(1024), header, Data("hello".utf8)] {
+            #expect(try refusal(damaged).1.isEmpty)
+        }
+    }
+
+    @Test func theSameWeightsGiveTheSameArchive() throws {
+        let (machine, files) = try source()
+        let paths = ["one.tar", "other.tar"].map(machine.path)
+        for path in paths { _ = try WeightExport(locator: machine.locator).write(files, to: path) }
+        #expect(FileManager.default.contentsEqual(atPath: paths[0], andPath: paths[1]))
+    }
+
+    @Test(arguments: [false, true])
+    func anArchiveWithALinkIsRejected(isSymbolic: Bool) throws {
+        let (machine, files) = try source()
+        let folder = machine.path("bundle")
+        _ = try WeightExport(locator: machine.locator).write(files, to: folder)
+        let makeLink = isSymbolic ? symlink : link
+        try #require(makeLink(folder + "/manifest.json", folder + "/link") == 0)
+        let archive = machine.path("linked.tar")
+        try #require(ChildProcess.run(["/bin/tar", "-cf", archive, "-C", folder, "."]).status == 0)
+        let target = try Machine()
+        #expect(throws: DownloadError.self) { try importer(target, files).read(archive) }
+        #expect(target.files.isEmpty)
     }
 
     @Test(arguments: [

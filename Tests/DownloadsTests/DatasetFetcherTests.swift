@@ -110,7 +110,8 @@ struct DatasetFetcherTests {
     }
 
     @Test(arguments: [
-        "../outside", "a/../../outside", "../\u{301}outside", "/absolute", "a\\b", ".i2vbench-downloads/x",
+        "../outside", "a/../../outside", "../\u{301}outside", "/absolute", "..\\outside",
+        ".i2vbench-downloads/x",
     ])
     func anArchiveWithAnUnsafePathIsNotUnpacked(name: String) throws {
         let zip = ZipFixture.archive([("fine.txt", [1]), (name, [2])])
@@ -120,10 +121,22 @@ struct DatasetFetcherTests {
 
     @Test func aBombIsNotUnpacked() throws {
         var zip = ZipFixture.archive([("a", [0])])
-        // The directory's only entry follows 32 bytes of header and contents. It now says: deflated, 1 GiB.
-        zip[32 + 10] = 8
+        // The directory's only entry follows 32 bytes of header and contents. Both now say: deflated, 1 GiB.
+        for methodField in [8, 32 + 10] { zip[methodField] = 8 }
         zip.replaceSubrange(32 + 24..<32 + 28, with: ZipFixture.little(UInt32(1 << 30)))
         #expect(failure { try fetch(from: hub(zip)) }.contains("at most 64 MiB of files"))
+    }
+
+    @Test func aLinkBecomesAFileWithTheNameOfItsTarget() throws {
+        let target = Array("../outside".utf8)
+        var zip = ZipFixture.archive([("größe", target)])
+        // The directory's entry now says: made on Unix, with the mode of a link.
+        let entry = try #require(zip.firstRange(of: Array("PK\u{1}\u{2}".utf8))).lowerBound
+        zip[entry + 5] = 3
+        zip.replaceSubrange(entry + 40..<entry + 42, with: ZipFixture.little(UInt16(0o120777)))
+        try fetch(from: hub(zip))
+        #expect((try? FileManager.default.destinationOfSymbolicLink(atPath: folder + "/größe")) == nil)
+        #expect(contents("größe") == target)
     }
 
     @Test func aDamagedMemberGetsNoName() throws {

@@ -288,9 +288,9 @@ import Testing
             let directory = try #require(
                 (0..<bytes.count - 4).first { bytes[$0...].starts(with: [0x50, 0x4B, 1, 2]) })
             bytes[directory + 16] ^= 1
-            expectError(try folder.write(bytes, to: "checksum-\(name)"), "checksum")
+            expectError(try folder.write(bytes, to: "checksum-\(name)"), "CRC")
             bytes.replaceSubrange(directory + 42..<directory + 46, with: [0xFF, 0xFF, 0xFF, 0x7F])
-            expectError(try folder.write(bytes, to: "outside-\(name)"), "outside")
+            expectError(try folder.write(bytes, to: "outside-\(name)"), "zip archive")
         }
     }
 }

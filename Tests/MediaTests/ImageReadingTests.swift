@@ -77,6 +77,14 @@ import Testing
         #expect(try folder.contents == ["image.png"])
     }
 
+    @Test func anImageWithoutPixelsIsNotWritten() throws {
+        let folder = try TemporaryFolder()
+        #expect(throws: MediaError.self) {
+            try PNGWriter.write(RGBImage(width: 0, height: 4, pixels: []), to: folder.file("image.png"))
+        }
+        #expect(try folder.contents.isEmpty)
+    }
+
     @Test func theNameDoesNotDecide() throws {
         let folder = try TemporaryFolder()
         for (source, name) in [

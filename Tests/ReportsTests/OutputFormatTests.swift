@@ -1,6 +1,8 @@
 import AnalysisTestSupport
+import Files
 import Foundation
 import Reports
+import TestSupport
 import Testing
 
 @Suite struct OutputFormatTests {
@@ -58,8 +60,8 @@ import Testing
         }
         content.systems[0].title = "Übergröße & <b>"
         try Report(content).write(to: folder, formats: [.csv, .tables])
-        let workbook = String(
-            decoding: try Data(contentsOf: folder.appendingPathComponent("scores.xlsx")), as: UTF8.self)
+        let workbook = try ArchiveReader.texts(inZip: folder.appendingPathComponent("scores.xlsx")).values
+            .joined()
         #expect(workbook.contains("<t xml:space=\"preserve\">\(formula)</t>"))
         #expect(workbook.contains("<t xml:space=\"preserve\">Übergröße &amp; &lt;b&gt;</t>"))
         let scores = try String(contentsOf: folder.appendingPathComponent("scores.csv"), encoding: .utf8)

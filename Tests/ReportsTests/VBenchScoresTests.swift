@@ -120,10 +120,8 @@ import Testing
         )
         #expect(lines.contains("Videos that VBench expects are missing"))
         #expect(report.document.blocks.contains(.heading(2, "VBench-Long videos")))
-        let bytes = try Self.submission(of: report)
-        let archive = try ZipArchive(size: bytes.count) { bytes.dropFirst($1).copyBytes(to: $0) }
-        let warnings = try #require(archive.entries.first { $0.name == "WARNINGS.txt" })
-        #expect(String(decoding: bytes[warnings.range], as: UTF8.self).contains("color 2/425"))
+        let warnings = try #require(Self.submission(of: report)["WARNINGS.txt"])
+        #expect(warnings.contains("color 2/425"))
     }
 
     @Test(.needsThirdPartyFiles) func expectedPromptsAreThoseOfVBenchsList() throws {
@@ -133,23 +131,24 @@ import Testing
         #expect(Dictionary(grouping: names, by: \.self).mapValues(\.count) == VBenchCoverage.prompts)
     }
 
-    private static func submission(of report: Report) throws -> Data {
+    private static func submission(of report: Report) throws -> [String: String] {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: folder) }
         try ReportFolder.update(
             folder, replacing: [], VBenchFiles(report, videos: [:], samples: [:]).writeSubmissions)
-        return try Data(contentsOf: folder.appendingPathComponent("vbench/1-model_long_submission.zip"))
+        return try ArchiveReader.texts(
+            inZip: folder.appendingPathComponent("vbench/1-model_long_submission.zip"))
     }
 
     @Test func aCompleteSubmissionHoldsOneFileWithAllDimensions() throws {
         let report = try Self.report(.long, samples: 100, resamples: 20) { _, sample in
             Array(repeating: [0.5, Double(sample) / 100], count: 5)
         }
-        let bytes = try Self.submission(of: report)
-        let archive = try ZipArchive(size: bytes.count) { bytes.dropFirst($1).copyBytes(to: $0) }
-        #expect(archive.entries.map(\.name) == ["1-model_long_eval_results.json"])
+        let files = try Self.submission(of: report)
+        #expect(files.count == 1)
+        let text = try #require(files["1-model_long_eval_results.json"])
         let results = try #require(
-            try JSONSerialization.jsonObject(with: bytes[archive.entries[0].range]) as? [String: [Any]])
+            try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: [Any]])
         let total = VBenchScores.combined(.total) { (results[$0]?.first as? NSNumber)?.doubleValue ?? .nan }
         #expect(abs(total - (report.vbenchScores.first?.total?.value ?? .nan)) < 1e-12)
     }

@@ -40,7 +40,7 @@ package final class ReportPages {
         switch format {
         case .json: Array(try JSONRenderer().render(report, page: firstPage).utf8)
         case .latex: Array(LaTeXRenderer().render(details).utf8)
-        case .xlsx: Workbook(report).bytes
+        case .xlsx: try Workbook(report).bytes()
         case .markdown, .csv, .html, .svg: nil
         }
     }
@@ -54,7 +54,7 @@ package final class ReportPages {
                 try folder.write(events, as: EventSummary.fileName, in: .csv)
             }
             let workbook = Workbook(report)
-            try folder.write(workbook.bytes, as: workbook.fileName, in: .csv)
+            try folder.write(workbook.bytes(), as: workbook.fileName, in: .csv)
         }
         if formats.contains(.json) {
             try folder.write(

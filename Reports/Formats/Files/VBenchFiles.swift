@@ -107,15 +107,11 @@ package struct VBenchFiles: Sendable {
             let own = Export(
                 system: export.system, mode: export.mode, stem: export.stem,
                 values: export.values.filter { names.contains($0.dimension) })
-            var zip = ZipWriter()
-            var bytes = zip.member(
-                "\((export.stem as NSString).lastPathComponent)_eval_results.json",
-                Array(try results(own).utf8))
+            let resultsName = "\((export.stem as NSString).lastPathComponent)_eval_results.json"
+            var members = [(name: resultsName, text: try results(own))]
             let warnings = warnings(about: own)
-            if !warnings.isEmpty {
-                bytes += zip.member("WARNINGS.txt", Array((warnings.joined(separator: "\n") + "\n").utf8))
-            }
-            try folder.write(bytes + zip.end, as: "\(export.stem)_submission.zip", in: .vbench)
+            if !warnings.isEmpty { members.append(("WARNINGS.txt", warnings.joined(separator: "\n") + "\n")) }
+            try folder.write(ArchiveWriter.zip(members), as: "\(export.stem)_submission.zip", in: .vbench)
         }
     }
 

@@ -6,7 +6,7 @@ import Statistics
 /// `scores.xlsx`: the results for a spreadsheet, in which letters, numbers and names such as `=SUM(A1:A9)` are what they
 /// are in every language. Programs read the CSV files.
 ///
-/// Source: ECMA-376, the parts that a workbook cannot do without, in a zip file without compression.
+/// Source: ECMA-376, the parts that a workbook cannot do without, in a zip file.
 struct Workbook {
     let fileName = "scores.xlsx"
 
@@ -65,7 +65,7 @@ struct Workbook {
         }
     }
 
-    var bytes: [UInt8] {
+    func bytes() throws -> [UInt8] {
         let main = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
         let office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
         let package = "http://schemas.openxmlformats.org/package/2006"
@@ -104,9 +104,7 @@ struct Workbook {
             )
         }
         let declaration = "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n"
-        var (zip, file): (ZipWriter, [UInt8]) = (ZipWriter(), [])
-        for (name, text) in parts + bodies { file += zip.member(name, Array((declaration + text).utf8)) }
-        return file + zip.end
+        return try ArchiveWriter.zip((parts + bodies).map { name, text in (name, declaration + text) })
     }
 
     private static func row(_ cells: [Cell]) -> String {

@@ -192,7 +192,7 @@ final class MappedFile: @unchecked Sendable {
 
     /// A member of an archive as a file of its own, checked against its checksum: where it lies if it is stored, in
     /// memory if it is deflated.
-    init(_ entry: ZipArchive.Entry, of archive: MappedArchive) throws {
+    init(_ entry: ArchiveReader.Entry, of archive: MappedArchive) throws {
         path = archive.file.path + "/" + entry.name
         stamp = archive.file.stamp
         status = archive.file.status

@@ -7,9 +7,9 @@ import Foundation
 /// becomes a small file that holds the name of its target, and permissions are not restored.
 struct ArchiveUnpacker {
     private let path: String
-    private let archive: ZipArchive
+    private let archive: ArchiveReader
     /// The members that are files, without the metadata that macOS adds.
-    private let members: [ZipArchive.Entry]
+    private let members: [ArchiveReader.Entry]
 
     /// Videos do not compress, and annotations do about tenfold. An archive that unfolds much further is a ZIP bomb.
     private static let maximumExpansion = 20
@@ -24,17 +24,15 @@ struct ArchiveUnpacker {
             throw DownloadError.unreadable(path: path, reason: String(cString: strerror(errno)))
         }
         do {
-            archive = try ZipArchive(size: size) { buffer, offset in
-                max(0, pread(file.fileDescriptor, buffer.baseAddress, buffer.count, off_t(offset)))
-            }
+            archive = try ArchiveReader(.zip, file: file)
             try Self.check(archive.entries, archiveSize: size)
         } catch let damage as Damage {
             throw Self.rejection(of: path, damage)
         }
-        members = archive.entries.filter { !$0.name.hasSuffix("/") && !$0.name.hasPrefix("__MACOSX/") }
+        members = archive.entries.filter { $0.kind != .folder && !$0.name.hasPrefix("__MACOSX/") }
     }
 
-    private static func check(_ entries: [ZipArchive.Entry], archiveSize: Int) throws {
+    private static func check(_ entries: [ArchiveReader.Entry], archiveSize: Int) throws {
         guard entries.count <= maximumMembers else {
             throw Damage("at most \(maximumMembers) members", "\(entries.count)")
         }
@@ -48,9 +46,7 @@ struct ArchiveUnpacker {
                 !entry.name.utf8.contains(where: { $0 < 32 || $0 == UInt8(ascii: "\\") }),
                 !parts.contains(where: { $0.hasPrefix(".i2vbench") })
             else { throw Damage("paths inside the dataset's folder", entry.name.debugDescription) }
-            guard entry.isStored || entry.isDeflated else {
-                throw Damage("stored or deflated members", "method \(entry.method) for \"\(entry.name)\"")
-            }
+            try entry.requireSupportedCompression()
             guard entry.size <= remaining else {
                 throw Damage("at most \(ByteText.text(limit)) of files", "more, up to \"\(entry.name)\"")
             }
@@ -91,7 +87,7 @@ struct ArchiveUnpacker {
     }
 
     /// Returns whether the target has the member's contents afterwards.
-    private func place(_ member: ZipArchive.Entry, at target: String) throws -> Bool {
+    private func place(_ member: ArchiveReader.Entry, at target: String) throws -> Bool {
         // Unlike `stat`, `lstat` also sees a broken link, which must not be replaced either.
         var status = stat()
         guard lstat(target, &status) != 0 else { return try hasContents(of: member, at: target) }
@@ -104,7 +100,7 @@ struct ArchiveUnpacker {
         return true
     }
 
-    private func hasContents(of member: ZipArchive.Entry, at target: String) throws -> Bool {
+    private func hasContents(of member: ArchiveReader.Entry, at target: String) throws -> Bool {
         guard FileSystem.size(target) == member.size, let file = FileHandle(forReadingAtPath: target) else {
             return false
         }

@@ -87,7 +87,8 @@ package struct WeightExport {
 /// Writes an exported folder, or a tar archive where the name ends in `.tar`; an archive appears when it is finished.
 final class BundleWriter {
     private let path: String
-    private let archive: PartialFile?
+    /// Nil for a folder.
+    private let archive: (file: PartialFile, writer: ArchiveWriter)?
 
     /// - Throws: `DownloadError.unwritable` when something is there already or nothing can be written.
     init(_ path: String) throws {
@@ -99,7 +100,11 @@ final class BundleWriter {
                 path: path, reason: "it already exists; name a new archive or an empty folder.")
         }
         try isArchive ? FileSystem.createFolder(of: path) : FileSystem.createFolder(path)
-        archive = isArchive ? try FileSystem.writing { try PartialFile(for: path) } : nil
+        archive = try FileSystem.writing {
+            guard isArchive else { return nil }
+            let file = try PartialFile(for: path)
+            return (file, try ArchiveWriter(.tar, to: file.write))
+        }
     }
 
     func add(_ member: String, text: String) throws {
@@ -119,22 +124,19 @@ final class BundleWriter {
                 try body(file.write)
                 return try file.commit(isDurable: true)
             }
-            let header = TarHeader(path: member, size: size)
-            try header.block.withUnsafeBytes(archive.write)
-            let start = archive.count
-            try body(archive.write)
-            guard archive.count - start == size else {
-                throw DownloadError.unreadable(path: member, reason: "it changed while it was copied.")
+            do {
+                try archive.writer.add(member, size: size, body)
+            } catch let failure as ArchiveWriter.Failure {
+                throw DownloadError.unwritable(path: path, reason: "\(failure).")
             }
-            try [UInt8](repeating: 0, count: header.paddedSize - size).withUnsafeBytes(archive.write)
         }
     }
 
     func finish() throws {
         guard let archive else { return }
         try FileSystem.writing {
-            try [UInt8](repeating: 0, count: 2 * TarHeader.blockSize).withUnsafeBytes(archive.write)
-            try archive.commit(isDurable: true)
+            try archive.writer.finish()
+            try archive.file.commit(isDurable: true)
         }
     }
 }

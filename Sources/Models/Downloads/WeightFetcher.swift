@@ -364,12 +364,10 @@ extension WeightFetcher {
         guard let member = file.member else { preconditionFailure("\(file.id) is not in an archive") }
         do {
             let packed = try FileHandle(forReadingFrom: URL(fileURLWithPath: archive.path))
-            let zip = try ZipArchive(size: archive.count) {
-                max(0, pread(packed.fileDescriptor, $0.baseAddress, $0.count, off_t($1)))
+            let zip = try ArchiveReader(.zip, file: packed)
+            guard let entry = zip.entries.first(where: { $0.name == member }) else {
+                throw Damage(member, zip.entries.prefix(10).map(\.name).joined(separator: ", "))
             }
-            guard let entry = zip.entries.first(where: { $0.name == member }),
-                entry.isStored || entry.isDeflated
-            else { throw Damage(member, zip.entries.prefix(10).map(\.name).joined(separator: ", ")) }
             try FileSystem.writing(entry.size - partial.count) {
                 try zip.open(entry).read {
                     if client.isCancelled() { throw CancellationError() }

@@ -103,53 +103,41 @@ package struct WeightImport {
 /// Reads an exported folder or tar archive.
 struct BundleReader {
     let path: String
-    /// Where the bytes of each member are in an archive; nil for a folder.
-    private let members: [String: Range<Int>]?
+    /// Nil for a folder.
+    private let archive: ArchiveReader?
 
     /// - Throws: `DownloadError.unreadable` when there is nothing, `.bundle` for what is no archive of ours.
     init(_ path: String) throws {
         self.path = path
         switch PathKind(at: path) {
         case nil: throw DownloadError.unreadable(path: path, reason: "no such file or folder.")
-        case .folder: members = nil
-        case .file: members = try Self.index(path)
+        case .folder: archive = nil
+        case .file: archive = try Self.archive(at: path)
         }
     }
 
-    /// Every member's name and place. Only headers are read.
-    private static func index(_ path: String) throws -> [String: Range<Int>] {
-        let handle = try open(path)
-        defer { try? handle.close() }
-        let end = Int(try handle.seekToEnd())
-        var members: [String: Range<Int>] = [:]
-        var offset = 0
+    /// Only headers are read.
+    private static func archive(at path: String) throws -> ArchiveReader {
+        let file = try open(path)
         do {
-            while true {
-                try handle.seek(toOffset: UInt64(offset))
-                let block = Array(try handle.read(upToCount: TarHeader.blockSize) ?? Data())
-                if offset == 0, block.starts(with: [0x1F, 0x8B]) {
-                    throw TarHeader.damage("a compressed file; unpack it with gunzip first")
-                }
-                guard block.count == TarHeader.blockSize else { throw TarHeader.damage("a truncated file") }
-                guard let header = try TarHeader(block) else { break }
-                let start = offset + TarHeader.blockSize
-                guard header.size <= end - start else {
-                    throw TarHeader.damage("\(header.path) truncated")
-                }
-                let name = header.path.hasPrefix("./") ? String(header.path.dropFirst(2)) : header.path
-                switch header.kind {
-                case UInt8(ascii: "0"): members[name] = start..<start + header.size
-                case UInt8(ascii: "5"): break
-                default: throw TarHeader.damage("\(header.path), which is not a regular file")
-                }
-                offset = start + header.paddedSize
+            let gzipMark = Data([0x1F, 0x8B])
+            guard try file.read(upToCount: gzipMark.count) != gzipMark else {
+                throw Damage("no compression", "a compressed file; unpack it with gunzip first")
             }
+            let archive = try ArchiveReader(.tar, file: file)
+            if let odd = archive.entries.first(where: { $0.kind != .file && $0.kind != .folder }) {
+                throw Damage("regular files", "\(odd.name), which is none")
+            }
+            return archive
         } catch let damage as Damage {
-            throw DownloadError.bundle(
-                path: path, expected: damage.expected, found: damage.found,
-                advice: "Copy it again, or export it again with `i2vbench weights export`.")
+            throw rejection(of: path, expected: "a tar archive with \(damage.expected)", found: damage.found)
         }
-        return members
+    }
+
+    private static func rejection(of path: String, expected: String, found: String) -> DownloadError {
+        .bundle(
+            path: path, expected: expected, found: found,
+            advice: "Copy it again, or export it again with `i2vbench weights export`.")
     }
 
     private static func open(_ path: String) throws -> FileHandle {
@@ -164,16 +152,20 @@ struct BundleReader {
     ///
     /// - Throws: `DownloadError.bundle` when there is no such member, and what `body` throws.
     func read(_ member: String, _ body: (UnsafeRawBufferPointer) throws -> Void) throws {
-        let place = members == nil ? path + "/" + member : path
-        guard let range = members == nil ? FileSystem.size(place).map({ 0..<$0 }) : members?[member] else {
-            throw DownloadError.bundle(
-                path: path, expected: "a member \(member)", found: "no such file",
-                advice: "Copy it again, or export it again with `i2vbench weights export`.")
+        let missing = Self.rejection(of: path, expected: "a member \(member)", found: "no such file")
+        guard let archive else {
+            let file = "\(path)/\(member)"
+            guard FileSystem.size(file) != nil else { throw missing }
+            return try Self.open(file).readPieces(body)
         }
-        let handle = try Self.open(place)
-        defer { try? handle.close() }
-        try handle.seek(toOffset: UInt64(range.lowerBound))
-        try handle.readPieces(upTo: range.count, body)
+        // `tar -cf bundle.tar .` puts a dot before every name.
+        guard let entry = archive.entries.last(where: { $0.name == member || $0.name == "./" + member })
+        else { throw missing }
+        do {
+            try archive.open(entry).read(body)
+        } catch let damage as Damage {
+            throw Self.rejection(of: path, expected: damage.expected, found: damage.found)
+        }
     }
 
     func manifest() throws -> WeightManifest {

@@ -79,20 +79,18 @@ extension FileHandle {
         try handle.readPieces(body)
     }
 
-    /// The next bytes, at most `limit`. Foundation's own `read(upToCount:)` asks the system for a page at a time.
-    package func readPieces(upTo limit: Int = .max, _ body: (UnsafeRawBufferPointer) throws -> Void) throws {
+    /// The remaining bytes. Foundation's own `read(upToCount:)` asks the system for a page at a time.
+    package func readPieces(_ body: (UnsafeRawBufferPointer) throws -> Void) throws {
         let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 20, alignment: 16)
         defer { buffer.deallocate() }
-        var left = limit
-        while left > 0 {
-            let count = Foundation.read(fileDescriptor, buffer.baseAddress, min(left, buffer.count))
+        while true {
+            let count = Foundation.read(fileDescriptor, buffer.baseAddress, buffer.count)
             if count == 0 { return }
             if count < 0 {
                 if errno == EINTR { continue }
                 throw POSIXError(POSIXErrorCode(rawValue: errno) ?? .EIO)
             }
             try body(UnsafeRawBufferPointer(rebasing: buffer[..<count]))
-            left -= count
         }
     }
 }

@@ -54,6 +54,13 @@ struct InputExportTests {
         #expect(errorText { try InputExport(suite: suite).write(to: output) }.contains("is not overwritten"))
     }
 
+    @Test func theSamePixelsFromAnotherEncoderAreKept() throws {
+        let path = output + "/images/video9.png"
+        let other = try folder.changeBytes(ofPNG: path)
+        try InputExport(suite: suite).write(to: output)
+        #expect(FileManager.default.contents(atPath: path) == other)
+    }
+
     @Test func anIDDoesNotLeadOutOfTheFolder() throws {
         let manifest = try folder.write("id,image\n../../x,10.png\n", to: "odd.csv")
         let export = InputExport(suite: try SuiteRegistry().suite("folder", files: manifest))

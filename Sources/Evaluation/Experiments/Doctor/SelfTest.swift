@@ -1,6 +1,8 @@
+import CArchive
 import CKernels
 import CLibAV
 import COpenSSL
+import CPNG
 import CZlib
 import Downloads
 import Foundation
@@ -129,6 +131,8 @@ package struct SystemLibrary: Encodable {
             ("SQLite", SQLiteLibrary.version), ("zlib", text(zlibVersion())),
             ("FFmpeg", FFmpegLibrary.version), ("x264", FFmpegLibrary.x264Version ?? "none"),
             ("FFTW", FourierLibrary.version),
+            ("libarchive", text(archive_version_string()).replacing("libarchive ", with: "")),
+            ("libpng", text(png_get_libpng_ver(nil))),
         ].map { SystemLibrary(name: $0, version: $1) }
     }
 

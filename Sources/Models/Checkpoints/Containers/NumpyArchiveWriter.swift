@@ -6,44 +6,21 @@ import Foundation
 /// An archive is a zip file of `.npy` members. The same entries give the same bytes. The file appears under its name
 /// only when it is complete.
 package enum NumpyArchiveWriter {
-    /// What a zip of the old kind can say about sizes and offsets, and zlib about buffers; statistics are far below.
-    private static let largest = 0xFFE0_0000
-
     /// - Parameter compressed: whether to compress members. Uncompressed ones can be memory-mapped.
-    /// - Throws: `CheckpointError.unwritable` if the disk is full, the path is not writable or the archive would exceed
-    ///   4 GiB; `.unsupportedType` for element types that numpy lacks.
+    /// - Throws: `CheckpointError.unwritable` if the disk is full or the path is not writable; `.unsupportedType` for
+    ///   element types that numpy lacks.
     /// - Precondition: names are unique.
     package static func write(_ entries: [NumpyArchiveEntry], to path: String, compressed: Bool = true) throws
     {
         precondition(Set(entries.map(\.name)).count == entries.count, "two members of one name")
         try PartialFile.translating(CheckpointError.init) {
             let file = try PartialFile(for: path)
-            var zip = ZipWriter()
-            for entry in entries {
-                let bytes = try entry.bytes(file: path)
-                try requireRoom(bytes.count, path)
-                let member = zip.member(entry.name + ".npy", bytes, isDeflated: compressed)
-                try requireRoom(zip.size, path)
-                try file.write(member)
-            }
-            let end = zip.end
-            try requireRoom(zip.size + end.count, path)
-            try file.write(end)
+            let archive = try ArchiveWriter(.zip(isCompressed: compressed), to: file.write)
+            for entry in entries { try archive.add(entry.name + ".npy", entry.bytes(file: path)) }
+            try archive.finish()
             try file.commit(isDurable: true)
         }
     }
-
-    private static func requireRoom(_ size: Int, _ path: String) throws {
-        guard size <= largest else {
-            throw CheckpointError.unwritable(
-                file: path,
-                reason: "arrays larger than 4 GiB do not fit into an .npz archive. Use safetensors.")
-        }
-    }
-}
-
-extension PartialFile {
-    fileprivate func write(_ bytes: [UInt8]) throws { try bytes.withUnsafeBytes { try write($0) } }
 }
 
 package struct NumpyArchiveEntry: Sendable {

@@ -26,10 +26,11 @@ enum NumpyReader {
             let name = "\(archive.file.path), member \"\(entry.name)\""
             let path = [String(entry.name.dropLast(4))]
             _ = try archive.region(entry)
-            let stream = ZipStream(entry, archive.file.read)
-            let header = try header(name, size: entry.size) { count in
-                try [UInt8](unsafeUninitializedCapacity: count) { target, initialised in
-                    initialised = try stream.read(into: UnsafeMutableRawBufferPointer(target))
+            let header = try archive.withStream(of: entry) { stream in
+                try Self.header(name, size: entry.size) { count in
+                    try [UInt8](unsafeUninitializedCapacity: count) { target, initialised in
+                        initialised = try stream.read(into: UnsafeMutableRawBufferPointer(target))
+                    }
                 }
             }
             let region = try archive.region(entry, skipping: header.length)

@@ -72,7 +72,7 @@ enum TorchReader {
     }
 
     /// A member that torch stores as it is; compression there means that torch did not write it.
-    private static func record(_ archive: MappedArchive, _ entry: ZipArchive.Entry) throws -> ZipRegion {
+    private static func record(_ archive: MappedArchive, _ entry: ArchiveReader.Entry) throws -> ZipRegion {
         guard entry.isStored else {
             throw CheckpointError.malformed(
                 file: archive.file.path, expected: "members stored as they are",

@@ -150,7 +150,7 @@ struct ArrayFile {
     private static func open(_ path: String) throws -> (stream: any ByteStream, codec: String, member: String)
     {
         if case .numpy = try FileSignature(path: path) { return (try FileBytes(path: path), "npy", "") }
-        let archive = try ZipArchive(ofMedia: path)
+        let archive = try ArchiveReader.zip(ofMedia: path)
         let arrays = archive.entries.filter { $0.name.hasSuffix(".npy") }
         let preferred = ["frames.npy", "video.npy", "arr_0.npy"].compactMap { name in
             arrays.first { $0.name == name }
@@ -188,7 +188,9 @@ struct ArrayFile {
         }
     }
 
-    private static func isVideo(_ entry: ZipArchive.Entry, of archive: ZipArchive, _ path: String) -> Bool {
+    private static func isVideo(_ entry: ArchiveReader.Entry, of archive: ArchiveReader, _ path: String)
+        -> Bool
+    {
         guard let stream = try? MemberBytes(entry, of: archive, path: path),
             let header = try? header(of: stream, path: path), ArrayElement(header.type) != nil
         else { return false }

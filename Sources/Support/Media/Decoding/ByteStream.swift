@@ -86,54 +86,54 @@ extension ByteStream {
 /// A member of a zip file.
 final class MemberBytes: ByteStream {
     private let path: String
-    private let stream: ZipStream
+    private let stream: MemberStream
 
     /// Throws: `MediaError.unsupported` for compression other than none and deflate.
-    init(_ entry: ZipArchive.Entry, of archive: ZipArchive, path: String) throws {
-        guard entry.isStored || entry.isDeflated else {
+    init(_ entry: ArchiveReader.Entry, of archive: ArchiveReader, path: String) throws {
+        if case .other(let method) = entry.compression {
             throw MediaError.unsupported(
-                path: path, found: "zip compression \(entry.method) of \(entry.name)",
+                path: path, found: "zip compression \(method) of \(entry.name)",
                 advice: "Save the array with numpy.savez or numpy.savez_compressed.")
         }
-        (self.path, stream) = (path, archive.open(entry))
+        self.path = path
+        stream = try MediaError.translatingDamage(of: path) { try archive.open(entry) }
     }
 
     var size: Int { stream.entry.isReachable ? stream.entry.size : 0 }
 
     func read(into target: UnsafeMutableRawBufferPointer) throws -> Int {
-        do {
-            return try stream.read(into: target)
-        } catch let damage as Damage {
-            throw MediaError(damage, path: path)
-        }
+        try MediaError.translatingDamage(of: path) { try stream.read(into: target) }
     }
 
     func skip(_ count: Int) throws {
-        for start in stride(from: 0, to: count, by: 1 << 20) { _ = try read(min(1 << 20, count - start)) }
+        try MediaError.translatingDamage(of: path) { try stream.read(upTo: count) { _ in } }
     }
 }
 
-extension ZipArchive {
-    init(ofMedia path: String) throws {
+extension ArchiveReader {
+    static func zip(ofMedia path: String) throws -> ArchiveReader {
         let file = try FileBytes(path: path)
-        do {
-            try self.init(size: file.size) { target, offset in
+        return try MediaError.translatingDamage(of: path) {
+            try ArchiveReader(.zip, size: file.size) { target, offset in
                 file.seek(to: offset)
                 return try file.read(into: target)
             }
-        } catch let damage as Damage {
-            throw MediaError(damage, path: path)
         }
     }
 }
 
 extension MediaError {
-    fileprivate init(_ damage: Damage, path: String) {
-        self =
-            damage == ZipArchive.noEnd
-            ? .truncated(
+    fileprivate static func translatingDamage<Result>(of path: String, _ body: () throws -> Result) throws
+        -> Result
+    {
+        do {
+            return try body()
+        } catch let damage as Damage where damage == ArchiveReader.noEnd {
+            throw truncated(
                 path: path, framesRead: 0, reason: "the directory at the end of the zip archive is missing")
-            : .notMedia(
-                path: path, found: "a damaged zip archive: \(damage.found) instead of \(damage.expected)")
+        } catch let damage as Damage {
+            throw notMedia(
+                path: path, found: "a zip archive with \(damage.found) instead of \(damage.expected)")
+        }
     }
 }

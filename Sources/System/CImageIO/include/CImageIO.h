@@ -19,6 +19,13 @@ int cimage_jpeg_size(const uint8_t *bytes, size_t count, int *width, int *height
    tags are not looked at. Returns 0, or -1 with the reason in `message`, also when the data ends early. */
 int cimage_jpeg_decode(const uint8_t *bytes, size_t count, uint8_t *rgb, int width, int height, char *message);
 
+/* Takes the next bytes of an encoded file. */
+typedef void (*cimage_receiver)(void *context, const uint8_t *bytes, size_t count);
+
+/* Encodes width*height*3 RGB bytes as a PNG file, and passes it to `receive` in pieces. Returns 0, or -1 after printing
+   the reason. */
+int cimage_png_encode(const uint8_t *rgb, int width, int height, cimage_receiver receive, void *context);
+
 #ifdef __cplusplus
 }
 #endif
