@@ -110,11 +110,6 @@ package final class Checkpoint: Sendable {
         try tensor(named: name).withContiguousBytes(body)
     }
 
-    /// Every tensor of the state dict in its stored type, all in memory.
-    package func rawTensors() throws -> [String: RawTensor] {
-        try weights.reduce(into: [:]) { $0[$1.name] = try raw($1.name) }
-    }
-
     /// A tensor in its stored type.
     package func raw(_ name: String) throws -> RawTensor {
         let tensor = try tensor(named: name)

@@ -127,7 +127,7 @@ enum FileSystem {
     private static let advice =
         "choose another one (for weights, set I2VBENCH_CACHE and HF_HUB_CACHE)."
 
-    /// The incomplete files beside `path`: one for each machine that began it. Earlier versions had one for all.
+    /// The incomplete files beside `path`: one for each machine that began it, and the one of Python's hub client.
     static func incomplete(of path: String) -> [String] {
         let name = path.split(separator: "/").last.map(String.init) ?? path
         let present = (try? FileManager.default.contentsOfDirectory(atPath: path.parentFolder)) ?? []
