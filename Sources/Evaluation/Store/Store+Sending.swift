@@ -97,6 +97,25 @@ extension Store {
                 DELETE FROM derived_seed WHERE sample_name NOT IN (SELECT name FROM sample);
                 DELETE FROM generator WHERE id NOT IN (SELECT generator FROM variant UNION SELECT generator FROM video);
                 DELETE FROM suite WHERE id NOT IN (SELECT suite FROM run);
+                DELETE FROM crash;
+                DELETE FROM file_note WHERE content_sha256 NOT IN (SELECT sha256 FROM video WHERE sha256 NOTNULL);
+                DELETE FROM inspection WHERE sha256 NOT IN (SELECT sha256 FROM video WHERE sha256 NOTNULL);
+                """)
+        try keepPrograms(in: database)
+    }
+
+    /// Removes the scripts, options and file names that only other experiments have used.
+    private static func keepPrograms(in database: Database) throws {
+        try database.execute(
+            sql: """
+                CREATE TEMP TABLE unused AS SELECT id FROM program WHERE key NOT IN (
+                    SELECT json_extract(entry.value, '$.key')
+                    FROM (SELECT plan FROM run UNION SELECT run_plan FROM recorded_suite), json_each(plan, '$.programs') AS entry);
+                DELETE FROM program_file WHERE program IN unused;
+                DELETE FROM program_package WHERE program IN unused;
+                DELETE FROM program WHERE id IN unused;
+                DELETE FROM harmless_edit WHERE name NOT IN (SELECT name FROM program_file);
+                DROP TABLE unused
                 """)
     }
 

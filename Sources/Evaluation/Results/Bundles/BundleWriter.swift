@@ -54,6 +54,7 @@ package struct BundleWriter {
             databases: places,
             inputs: try results.flatMap(\.runs).flatMap { try inputs(of: $0, paths) }.uniqued())
         let bundle = ResultsBundle(folder: folder, contents: contents)
+        if let earlier = ResultsBundle(at: folder) { try remove(earlier, keeping: bundle, note: note) }
 
         try ReportFolder.update(folder, replacing: [], note: note) { files in
             for (results, place) in zip(results, places) {
@@ -70,6 +71,46 @@ package struct BundleWriter {
             }
             let text = try CanonicalJSON.text(contents, .readable) + "\n"
             try files.makeLasting(ResultsBundle.Contents.fileName) { try Report.write(text, to: $0) }
+        }
+    }
+
+    /// Removes what an earlier bundle in the same folder has of other experiments. Copies of the present videos stay, because their
+    /// originals may be gone.
+    private func remove(
+        _ earlier: ResultsBundle, keeping bundle: ResultsBundle, note: @escaping (String) -> Void
+    ) throws {
+        for place in earlier.contents.databases where !places.contains(place) && !place.contains("..") {
+            let path = folder.appendingPathComponent(place).path
+            unlink("\(path)/\(Self.databaseName)")
+            rmdir(path)
+        }
+        rmdir(folder.appendingPathComponent(Self.experimentsFolder).path)
+
+        let subfolders = try FileManager.default.contentsOfDirectory(atPath: folder.path).map(
+            folder.appendingPathComponent)
+        for home in [folder] + subfolders {
+            let record = ExportRecord(in: home.path)
+            guard record.hasReport, !record.isOfResults else { continue }
+            let runs = results.flatMap(\.runs).filter { bundle.home(ofTestSet: $0.name).path == home.path }
+            try removeMedia(in: home, otherThanThatOf: runs)
+            guard runs.isEmpty, home != folder else { continue }
+            try ReportFolder.update(home, replacing: Set(ReportFolder.Group.allCases), note: note) { _ in }
+            for path in [home.path + "/assets", home.path] { rmdir(path) }
+        }
+    }
+
+    private func removeMedia(in home: URL, otherThanThatOf runs: [ExperimentResults.Run]) throws {
+        let kept = try PictureSource(runs.map { (try $0.report(), $0.home) }, folder: home).mediaNames
+        for part in [ExportRecord.inputsFolder, ExportRecord.previewsFolder, ExportRecord.videosFolder] {
+            let media = home.appendingPathComponent(part)
+            // A link would lead to files that are no part of the bundle.
+            guard media.resolvingSymlinksInPath().path.hasPrefix(folder.resolvingSymlinksInPath().path + "/")
+            else { continue }
+            let names = (try? FileManager.default.contentsOfDirectory(atPath: media.path)) ?? []
+            for name in names where !kept.contains(name.prefix(PictureSource.digestLength)) {
+                try FileManager.default.removeItem(at: media.appendingPathComponent(name))
+            }
+            rmdir(media.path)
         }
     }
 

@@ -26,15 +26,16 @@ struct GalleryFiles {
         try report.gallery(input: input) { try path($0, previews) }
     }
 
-    /// Says which videos a bundle lacks because their files are gone; nil if it has all.
+    /// Says which videos a bundle lacks because their files are gone or have changed; nil if it has all.
     func missingVideos(beside previews: PreviewFiles) -> String? {
         let missing = report.units.map(report.key).compactMap(source.video).filter { video in
             let copy = folder.appendingPathComponent(Self.copyName(of: video.file))
-            return !MediaPath(video.path).exists && !previews.has(video) && !exists(copy)
+            return !video.isUnchanged && !previews.has(video) && !exists(copy)
         }.map(\.path).uniqued()
         guard !missing.isEmpty else { return nil }
         let names = missing.prefix(5).joined(separator: ", ") + (missing.count > 5 ? ", …" : "")
-        return "the bundle lacks \(CountText.text(missing.count, "video")) whose file is missing: \(names)"
+        return
+            "the bundle lacks \(CountText.text(missing.count, "video")) whose file is missing or has changed: \(names)"
     }
 
     private static func copyName(of file: VideoFile) -> String {
@@ -81,7 +82,7 @@ struct GalleryFiles {
         let original = URL(fileURLWithPath: report.store.absolute(file.path))
         guard bundles else { return reference(original) }
         if let copy { return copy }
-        if file.hasWebEnding { return Self.copyName(of: file) }
+        if file.hasWebEnding || !video.isUnchanged { return Self.copyName(of: file) }
         // Without a preview, as where FFmpeg has no H.264 encoder, the page links to a copy of the folder of frames.
         let name = "\(Self.videos)/\(file.sha256.prefix(16))-\(original.lastPathComponent)"
         _ = try bundled(original, as: name)
@@ -93,6 +94,7 @@ struct GalleryFiles {
         let original = report.store.absolute(file.path)
         guard bundles else { return original }
         guard PathKind(at: original) == .file || file.hasWebEnding else { return nil }
+        guard (try? FileHash.of(original)) == file.sha256 else { return Self.copy(of: file, in: folder) }
         let name = Self.freeCopyName(of: file, in: folder)
         return exists(try bundled(URL(fileURLWithPath: original), as: name)) ? name : nil
     }

@@ -54,9 +54,11 @@ struct PictureSource {
         try PartialFile.translating(MediaError.init) { try PartialFile.write(earlier, to: path) }
     }
 
+    static let digestLength = 12
+
     /// The part of a picture's name that follows from what it shows.
     static func digest(_ contents: [String]) -> Substring {
-        SHA256.hex(of: contents.joined(separator: "\n").utf8).prefix(12)
+        SHA256.hex(of: contents.joined(separator: "\n").utf8).prefix(digestLength)
     }
 
     /// Draws in parallel. Returns the error of each picture whose video cannot be read, and throws any other.
@@ -91,6 +93,16 @@ extension PictureSource {
         guard let path = sample.imageHash.map(Self.name).flatMap(find) else { return nil }
         let windows = Set(videosBySample[sample.id, default: []].compactMap(\.inputWindow))
         return ShownInput(path: path, window: windows.count == 1 ? windows.first : nil)
+    }
+
+    /// How the names begin that the report's copies of images and videos can have.
+    var mediaNames: Set<Substring> {
+        var names: [String?] = []
+        for video in videos.values {
+            names += [video.file.sha256, video.id, video.inputHash, input(of: video)?.name]
+        }
+        for sample in runs.flatMap(\.report.samples) { names += [sample.imageHash, input(of: sample)?.name] }
+        return Set(names.compactMap { $0?.prefix(Self.digestLength) })
     }
 
     /// Copies the input images of some samples, as the run took them.
