@@ -298,12 +298,14 @@ let package = Package(
             ["Metrics", "Networks", "Records", "Statistics", "Tensor", "Media", "Checkpoints", "SharedCases"]),
         tests("BenchmarksTests", ["Benchmarks", "DemoClips", "Media", "Files", "Hashing", "Tensor"]),
         tests("StoreTests", ["Records", "Store", .product(name: "GRDB", package: "GRDB.swift")]),
-        testSupport("AnalysisTestSupport", ["Analysis"]),
+        testSupport("AnalysisTestSupport", ["Analysis", "Metrics"]),
         tests("AnalysisTests", ["AnalysisTestSupport"]),
         tests("ReportsTests", ["Reports", "AnalysisTestSupport"], resources: [.copy("Fixtures")]),
         // The tests of the other stages share a small sweep, which needs all of them.
         testSupport("HarnessTestSupport", ["I2VBenchKit", "TestSupport"]),
-        tests("PlanningTests", ["HarnessTestSupport"], resources: [.copy("Fixtures")]),
+        tests(
+            "PlanningTests", ["HarnessTestSupport", .product(name: "GRDB", package: "GRDB.swift")],
+            resources: [.copy("Fixtures")]),
         tests("RunningTests", ["HarnessTestSupport"]),
         tests("ResultsTests", ["HarnessTestSupport"]),
         tests("HarnessTests", ["HarnessTestSupport"]),

@@ -158,6 +158,29 @@ package enum MetricRegistry {
     }
 }
 
+extension MetricInfo {
+    /// With the traits of its descriptor. They are not stored, so that all runs are judged alike.
+    ///
+    /// A custom or imported metric, such as `clipsim@external`, is judged like the built-in one of that name.
+    package var withRegisteredTraits: MetricInfo {
+        var metric = self
+        if let own = try? MetricRegistry.metric(id) {
+            metric.declaredTraits = own.descriptor.traits
+        } else if let namesake = MetricRegistry.all.first(where: { $0.descriptor.info.name == name })?
+            .descriptor
+        {
+            var traits = namesake.traits
+            traits.rewards.formUnion(MetricTraits(family: family, inputs: inputs ?? []).rewards)
+            traits.reads = .video
+            let isTitledAlike = title.hasPrefix(namesake.title)
+            traits.shortTitle =
+                isTitledAlike ? traits.shortTitle.map { $0 + title.dropFirst(namesake.title.count) } : nil
+            metric.declaredTraits = traits
+        }
+        return metric
+    }
+}
+
 /// The name of a metric, or of a group of metrics, on the command line.
 public struct MetricName: Sendable, Hashable, ExpressibleByStringLiteral {
     public let id: String

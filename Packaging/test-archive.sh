@@ -26,7 +26,7 @@ inside --version
 inside doctor
 inside demo render --category balls --count 2 --out /tmp/videos
 inside score /tmp/videos --weights demo --metrics temporal_flickering,subject_consistency,clipsim --out /tmp/score
-inside run demo --limit 2 --metrics subject_consistency,clipsim,fvd --out /tmp/demo --store /tmp/demo.sqlite
+inside sweep demo --limit 2 --metrics subject_consistency,clipsim,fvd --out /tmp/demo
 [[ -s "$root/tmp/demo/report.md" ]] || { printf 'the demo left no report\n' >&2; exit 1; }
 # ZIP files are read and written without the machine's libarchive and locales, and libxml2 must not bring ICU.
 python3 -c '

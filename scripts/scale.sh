@@ -62,8 +62,8 @@ def generate(request):
 serve(generate, name="Noise", fps=8, options={"level": {"type": "number", "default": 1}})
 PYTHON
     cat >plan.yaml <<PLAN
-suites: [images]
-systems: [{ system: model.py, options: { level: [$(seq --separator=, "$2")] } }]
+test_sets: [images]
+models: [{ model: model.py, options: { level: [$(seq --separator=, "$2")] } }]
 metrics: temporal_flickering
 PLAN
 }

@@ -69,48 +69,27 @@ package final class ExternalJudge: Metric {
             unit: about.unit ?? "1", range: ends[0]...ends[1], direction: direction, inputs: inputs,
             features: [],
             source: "an external program: \(program.name)", scale: 1, decimals: 2)
-        // As when its results are read back, where there is no descriptor.
-        descriptor.info.declaredTraits = nil
-        let files = worker.optionFiles
+        descriptor.info = descriptor.info.withRegisteredTraits
         code = try history.code(of: worker) { [worker] in Self.settings(of: worker, options: $0) }
         worker.code = code
-        let options = code.settings.filter { $0.key.hasPrefix(Self.optionPrefix) }.map {
-            (String($0.key.dropFirst(Self.optionPrefix.count)), $0.value)
-        }
-        component = Self.component(of: worker, revision: code.revision, options: Dictionary(options) { $1 })
+        let options = ProgramHistory.Settings(code.settings).metricOptions
+        component = Self.component(of: worker, revision: code.revision, options: options)
         descriptor.info.program = name
         descriptor.info.files = Self.watchedFiles(of: worker, named: name)
-        if !files.paths.isEmpty {
-            let former = Self.component(
-                of: worker, revision: code.revision, options: worker.options.mapValues(\.text))
-            descriptor.info.formerComponent = MetricInfo.FormerComponent(
-                former, filesChanged: files.lastChange)
-        }
         self.descriptor = descriptor
     }
 
-    /// Keeps options apart from the fields of the description.
-    private static let optionPrefix = "option "
-
     private static func settings(of worker: Worker, options: [String: String]) -> ProgramHistory.Settings {
         let about = worker.description
-        let files = worker.optionFiles
         var settings = ProgramHistory.Settings(["name": about.name])
         settings.values["metric"] = id(about.name)
         settings.values["version"] = about.version?.text
         settings.values["weights"] = about.weights
         for (name, value) in options {
-            settings.values[optionPrefix + name] = value
+            settings.values[ProgramHistory.Settings.optionPrefix + name] = value
             if worker.options[name] == about.defaultValue(of: name) {
-                settings.defaults.insert(optionPrefix + name)
+                settings.defaults.insert(ProgramHistory.Settings.optionPrefix + name)
             }
-        }
-        // Earlier versions recorded only the hash of all this.
-        settings.former = [options, options.merging(files.paths) { $1 }].map { options in
-            [
-                "metric": component(of: worker, revision: worker.program.sha256, options: options).weights
-                    .sha256
-            ]
         }
         return settings
     }
@@ -120,14 +99,11 @@ package final class ExternalJudge: Metric {
     {
         let program = worker.program
         let about = worker.description
-        let essence =
-            [revision, about.version?.text ?? "", about.weights ?? ""]
-            + options.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
         return NetworkWeights(
             extractor: program.name, version: about.protocol,
             weights: WeightIdentity(
                 provenance: .custom, name: about.weights ?? program.name,
-                sha256: SHA256.hex(of: essence.joined(separator: "\n").utf8)))
+                sha256: about.hash(revision: revision, options: options)))
     }
 
     /// Its program, its file of settings and the files that its options name. `code` has what it reads.

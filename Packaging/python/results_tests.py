@@ -202,6 +202,13 @@ class SweepTests(unittest.TestCase):
         self.assertEqual(frame.groupby("suite").size().to_dict(), {"small": 6, "boats": 3})
         self.assertEqual(set(frame[frame["system"] != "real clips"]["seed"]), {0})
 
+    def test_run(self) -> None:
+        result = i2vbench.run("demo", metrics=[FLICKER], limit=2, options={"steps": 1, "ablate": True}, progress=False)
+        for name, scores in self.results["small"].systems.items():
+            if name in ("ConsistI2V", "real clips"):
+                self.assertEqual(result.systems[name][FLICKER].value, scores[FLICKER].value)
+        self.assertIn("ConsistI2V w/o FrameInit", result.systems)
+
     def test_ablate(self) -> None:
         result = i2vbench.ablate("demo", variants=["full", "S.Cond"], metrics=[FLICKER], limit=2, steps=1, progress=False)
         self.assertEqual(result.systems, self.results["small"].systems)

@@ -5,8 +5,6 @@ package struct Document: Sendable, Equatable {
     package var blocks: [Block]
     /// The data and weights behind the numbers. Tables repeat it when they are printed on their own.
     var source: [Span] = []
-    /// The names of the numbered CSV files in the order of their numbers, if that is not the order of the tables.
-    var csvOrder: [String]?
 
     package init(_ blocks: [Block] = []) { self.blocks = blocks }
 
@@ -41,14 +39,14 @@ package struct Document: Sendable, Equatable {
     /// In the order in which the names first appear.
     package var tablesByName: [NamedTables] {
         let sourceBlocks: [Block] = source.isEmpty ? [] : [.paragraph(source)]
-        return tables.grouped(by: \.names.name).map { tables in
+        return tables.grouped(by: \.name).map { tables in
             // Tables with the same scope share the caveats of the first.
             let noted = tables.indices.map { index in
                 index > 0 && tables[index].scope == tables[0].scope ? tables[index] : tables[index].standalone
             }
             var document = Document(noted.map(Block.table) + sourceBlocks)
             document.source = source
-            return NamedTables(name: tables[0].names.name, document: document)
+            return NamedTables(name: tables[0].name, document: document)
         }
     }
 

@@ -17,8 +17,6 @@ package struct Table: Sendable, Equatable {
         package var alignment: Alignment
         /// Where the title leads to: an address, or a path seen from the document.
         package var link: String?
-        /// The title in CSV files, where programs rely on an earlier one.
-        var csvTitle: String?
         /// A title over neighbouring columns, such as their test set.
         package var group: String?
         /// For a table that has no room for the title.
@@ -100,50 +98,9 @@ package struct Table: Sendable, Equatable {
         var end: RangeEnd
     }
 
-    /// What the table is called in `tables/`, without number and ending. Papers and scripts refer to these files, so they
-    /// keep their names when a heading or caption is reworded.
-    ///
-    /// Names of metrics, models and categories in them may have any characters.
-    package struct Names: Sendable, Equatable {
-        /// The name of the Markdown file, and the one that `--table` takes. Tables with the same name share a file.
-        let name: String
-        /// Further tables with the same name get `-2`, `-3`, …
-        let latex: String
-        /// The name of a numbered CSV file; nil for one that is named like the LaTeX file.
-        let csv: String?
-
-        /// One name for all formats. New tables use this, so that the numbers of the others stay as they are.
-        package init(_ name: String) {
-            self.name = FileSlug.text(name, fallback: "table")
-            latex = self.name
-            csv = nil
-        }
-
-        /// - Parameter name: nil for that of the LaTeX file.
-        package init(_ name: String? = nil, latex: String, csv: String) {
-            self.name = FileSlug.text(name ?? latex, fallback: "table")
-            self.latex = FileSlug.text(latex, fallback: "table")
-            self.csv = FileSlug.text(csv, fallback: "table")
-        }
-    }
-
-    /// Columns and rows that only the CSV file has, after the others.
-    struct CSVAdditions: Sendable, Equatable {
-        var titles: [String]
-        /// For each row of the table.
-        var cells: [[String]]
-        /// With the cells of the table's columns and of these.
-        var rows: [[String]] = []
-    }
-
-    let names: Names
-    var csvAdditions: CSVAdditions?
-    /// Replace the rows in the CSV file, which has no marks.
-    var csvRows: [[Cell]]?
-    /// Those of `csvRows`, if they are others.
-    var csvColumns: [Column]?
-    /// The names that the CSV file has for built-in models, by their shown names. Programs look for the stored ones.
-    var storedNames: [String: String] = [:]
+    /// What `--table` takes, and the name of its files in `tables/`. Tables with the same name share a file. Papers and scripts refer
+    /// to it, so it stays when a heading or caption is reworded.
+    let name: String
     /// Whether Markdown exchanges rows and columns if the table is too wide.
     var turnsToFit = false
     /// Whether it is printed as in a paper, and never split.
@@ -178,23 +135,25 @@ package struct Table: Sendable, Equatable {
     var scope = ResultScope()
 
     package init(
-        _ names: Names, title: [Span], explanation: [Span] = [], columns: [Column], rows: [[Cell]],
+        _ name: String, title: [Span], explanation: [Span] = [], columns: [Column], rows: [[Cell]],
         groupStarts: [Int] = [], note: [Span] = []
     ) {
         precondition(rows.allSatisfy { $0.count == columns.count }, "a cell for every column")
         (self.title, self.explanation, self.columns, self.rows) = (title, explanation, columns, rows)
-        (self.names, self.groupStarts, self.note) = (names, groupStarts, note)
+        (self.groupStarts, self.note) = (groupStarts, note)
+        // It may contain the name of a metric or a model, and so any character.
+        self.name = FileSlug.text(name, fallback: "table")
     }
 
     /// - Parameters:
     ///   - title: the caption's first sentence, in bold.
     ///   - text: the rest of the caption.
     init(
-        _ names: Names, _ title: String, _ text: String = "", _ columns: [Column], _ rows: [[Cell]],
+        _ name: String, _ title: String, _ text: String = "", _ columns: [Column], _ rows: [[Cell]],
         groupStarts: [Int] = [], note: [Span] = []
     ) {
         self.init(
-            names, title: [.strong(title)], explanation: text.isEmpty ? [] : [.text(" " + text)],
+            name, title: [.strong(title)], explanation: text.isEmpty ? [] : [.text(" " + text)],
             columns: columns, rows: rows, groupStarts: groupStarts, note: note)
     }
 
@@ -217,15 +176,6 @@ extension Table {
             return cell
         }
         rows = rows.map { $0.map(changed) }
-        csvRows = csvRows?.map { $0.map(changed) }
-    }
-
-    /// Keeps a column out of the pages. Programs still find it at its place in the CSV file.
-    mutating func showOnlyInCSV(_ column: Int) {
-        csvColumns = csvColumns ?? columns
-        csvRows = csvRows ?? rows
-        columns.remove(at: column)
-        for row in rows.indices { rows[row].remove(at: column) }
     }
 
     mutating func add(notes sentences: [String]) {

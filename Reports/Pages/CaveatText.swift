@@ -152,11 +152,11 @@ extension ReportContext {
         var document = sections
         var stated: Set<Caveat> = []
         document.changeTables { table in
-            if content.hasTimesOfWholeSet, ["costs", "runtime"].contains(table.names.name) {
+            if content.hasTimesOfWholeSet, ["costs", "runtime"].contains(table.name) {
                 table.add(notes: ["Times are over all categories."])
             }
-            guard ExcerptRegistry.showsScores(table.names.name) else { return }
-            if ExcerptRegistry.showsOnlyVideoScores(table.names.name) {
+            guard ExcerptRegistry.showsScores(table.name) else { return }
+            if ExcerptRegistry.showsOnlyVideoScores(table.name) {
                 table.scope.metrics = table.scope.metrics ?? idsOfVideoMetrics
             }
             // `marked` states the status.
@@ -173,6 +173,6 @@ extension ReportContext {
         document.source = [.text("Data: \(content.dataLabel). \(countPhraseInFull).")]
         if !content.weightsLabel.isEmpty { document.source += [" "] + content.weightsLabel }
         document.removeWeightsNotes()
-        return document.marked(content.provenance.suiteStatus).keepingStoredNames(of: [report])
+        return document.marked(content.provenance.suiteStatus)
     }
 }

@@ -316,16 +316,9 @@ extension ReportContext {
 extension Table.Column {
     /// The column with the names of models or variants.
     static func systems(_ title: String = "Model") -> Table.Column {
-        Table.Column(title).inCSV("System")
+        Table.Column(title)
     }
 
     /// The column with the names of test sets.
-    static var suites: Table.Column { Table.Column("Test set").inCSV("Suite") }
-
-    /// The same column under its released name in CSV files.
-    func inCSV(_ title: String) -> Table.Column {
-        var column = self
-        column.csvTitle = title
-        return column
-    }
+    static var suites: Table.Column { Table.Column("Test set") }
 }

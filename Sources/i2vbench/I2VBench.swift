@@ -41,7 +41,7 @@ struct I2VBench: AsyncParsableCommand {
             CommandGroup(
                 name: "Other",
                 subcommands: [
-                    GenerateCommand.self, StudyCommand.self, RunCommand.self, GridCommand.self,
+                    GenerateCommand.self, StudyCommand.self,
                     CacheCommand.self, LicencesCommand.self,
                     DemoCommand.self, InspectCommand.self, ConvertCommand.self, ExtractCommand.self,
                 ]),

@@ -222,7 +222,7 @@ class ProgramTests(VideoTestCase):
             (["model=tiny-wan", "flow_shift=3"], ["flow_shift", "use_dynamic_shifting"]),
         ]:
             with self.subTest(options):
-                command = [PROGRAM, "run", "demo", "--limit", "1", "--generator", "diffusers_i2v", "--out", "stopped"]
+                command = [PROGRAM, "sweep", "demo", "--limit", "1", "--generator", "diffusers_i2v", "--out", "stopped"]
                 command += [word for option in options for word in ("--generator-option", option)]
                 result = subprocess.run(command, cwd=FOLDER, capture_output=True, text=True, check=False)
                 self.assertEqual(result.returncode, 64, result.stderr)

@@ -43,7 +43,7 @@ class RanksTests(unittest.TestCase):
         self.addCleanup(lambda: [os.kill(pid, signal.SIGKILL) for pid in processes(mark)])
         launcher = Path(__file__).resolve().parent / "ranks/ranks.sh"
         options = "--limit 2 --seeds 0..299 --generator-option speed=3 --lossless --metrics temporal_flickering --quiet"
-        run = subprocess.Popen(["env", mark, PROGRAM, "run", "demo", "--generator", launcher, *options.split()], cwd=folder)
+        run = subprocess.Popen(["env", mark, PROGRAM, "sweep", "demo", "--generator", launcher, *options.split()], cwd=folder)
         video = wait_for_video(run, folder, "Ranks")
 
         # Ranks that hang in a collective do not end by themselves.

@@ -1,5 +1,6 @@
 import Analysis
 import Foundation
+import Metrics
 import Statistics
 
 /// Contents for the tests: made-up numbers of a fixed stream.
@@ -32,7 +33,8 @@ package enum SampleContent {
     ) -> MetricInfo {
         MetricInfo(
             id: id, version: 1, title: title, direction: direction, scale: 100, decimals: 2,
-            source: "VBench, as in its metric card", weights: weights, family: families[id])
+            source: "VBench, as in its metric card", weights: weights, family: families[id]
+        ).withRegisteredTraits
     }
 
     private static let families: [String: MetricFamily] = [
@@ -189,7 +191,7 @@ package enum SampleContent {
                 sha256: String(repeating: "1b", count: 32)),
         ], deviations: ["ISIM decay is the mean loss per frame; the paper gives no formula."],
         codeVersion: "0.1.0", machine: "2 cores, 24 GiB, Linux", seeds: [0], date: "2026-01-02T03:04:05Z",
-        command: "i2vbench run demo --ablate --seeds 0", run: "7", reference: "runs/demo:7")
+        command: "i2vbench ablate demo --seeds 0", run: "7", reference: "runs/demo:7")
 }
 
 extension ReportContent.SetValue {

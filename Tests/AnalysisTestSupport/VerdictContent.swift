@@ -1,5 +1,6 @@
 import Analysis
 import Foundation
+import Metrics
 import Statistics
 
 /// Ablations and comparisons of models with scores that a test chooses.
@@ -45,7 +46,8 @@ package enum VerdictContent {
     /// Adds a distribution metric, with 16 feature vectors for each video.
     package static func addDistance(to content: inout ReportContent, value: (System) -> Double) {
         content.metrics.append(
-            MetricInfo(id: "fid", version: 1, title: "FID", direction: .lower, scale: 1, source: "here"))
+            MetricInfo(id: "fid", version: 1, title: "FID", direction: .lower, scale: 1, source: "here")
+                .withRegisteredTraits)
         let videos = content.suite.samples
         content.setValues = content.systems.enumerated().map { index, system in
             let total = value(system)

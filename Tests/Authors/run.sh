@@ -26,7 +26,7 @@ compare() {
 
 if [[ ${2:-} == full ]]; then
     "$program" demo render --count 1 --category boats --out clips >/dev/null
-    compare 1 run clips --generator-weights synthetic --steps 2 --width 64 --height 64
+    compare 1 sweep clips --generator-weights synthetic --steps 2 --width 64 --height 64
     exit
 fi
 
@@ -35,7 +35,7 @@ PATH="$(dirname "$program"):$PATH" bash -ec "$example" | tee example.txt
 grep --quiet --extended-regexp '^PSNR.* ([6-9][0-9]|100)\.[0-9]' example.txt
 
 compare 8 ablate demo --factorial --steps 2
-compare 2 run demo --steps 2 --preset paper --eta 0.5 --noise progressive --image-guidance 2 --frames 8 --frame-stride 2 \
+compare 2 sweep demo --steps 2 --preset paper --eta 0.5 --noise progressive --image-guidance 2 --frames 8 --frame-stride 2 \
     --negative-prompt 'a red ball' --frameinit-filter butterworth --vary camera=none,zoom_in
-compare 1 run demo --generator-weights small --width 128 --height 128
+compare 1 sweep demo --generator-weights small --width 128 --height 128
 printf 'the generators agree\n'

@@ -14,7 +14,7 @@ from browser import browser, click, server, waiting
 
 runs, pictures = sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None
 sweep = subprocess.Popen(
-    ["i2vbench", "run", "demo", "--weights", "demo", "--limit", "8", "--steps", "8",
+    ["i2vbench", "sweep", "demo", "--weights", "demo", "--limit", "8", "--steps", "8",
      "--metrics", "temporal_flickering,dynamic_degree", "--out", f"{runs}/live", "--quiet"],
     stdout=subprocess.DEVNULL)
 while sweep.poll() is None and not os.path.exists(f"{runs}/live/store.sqlite"):

@@ -110,8 +110,8 @@ CASES = [
     Case(f"score nan.jsonl {FLICKER}", 97.14, 6),
     Case(f"score categories.jsonl {FLICKER}", videos=3, notes=("differ only in letter case",)),
     Case(f"score grey.npy {FLICKER}", videos=6),
-    Case(f"run folder --data ref.csv --weights demo --steps 1 {FLICKER}", videos=4),
-    Case(f"run folder --data ref.csv --exclude owl --weights demo --steps 1 {FLICKER}", videos=3),
+    Case(f"sweep ref.csv --weights demo --steps 1 {FLICKER}", videos=4),
+    Case(f"sweep ref.csv --exclude owl --weights demo --steps 1 {FLICKER}", videos=3),
     Case("import-scores eval_results.json --suite folder --data gen", 0.5, 6),
     Case("import-scores capitals.csv --suite folder --data gen", 3, 2),
 ]
@@ -126,6 +126,8 @@ def problems(case, program, inputs):
     if case.status != 0:
         return [f"the error lacks “{text}”: {result.stderr}" for text in case.notes if text not in result.stderr]
     record = json.loads(result.stdout)
+    if case.command.startswith("sweep"):
+        record = record[0]
     metrics = record["systems"][-1]["metrics"] if "systems" in record else record["metrics"]
     (found,) = metrics.values()
     notes = "\n".join(record["notes"])

@@ -34,7 +34,7 @@ struct AblationFolderTests {
         return Set(rows.dropFirst().compactMap { $0.components(separatedBy: ",").last })
     }
 
-    @Test func newAndReleasedPathsLeadToTheSameResults() throws {
+    @Test func eachTestSetHasOneFolder() throws {
         struct Summary: Decodable { var report: String }
         try script.run("ablate indoor \(options)")
         let printed = try JSONDecoder().decode(
@@ -43,29 +43,20 @@ struct AblationFolderTests {
         #expect(printed.report.hasSuffix("runs/outdoor-ablation/report.json"))
         #expect(try script.run("sweep outdoor --rows paper \(options)").calls == 0)
 
-        #expect(try testSets(in: "runs/folder-ablation/scores.csv") == ["indoor"])
-        for folder in ["outdoor-ablation", "outdoor-ablation/outdoor", "folder-ablation-2"] {
+        #expect(try testSets(in: "runs/indoor-ablation/scores.csv") == ["indoor"])
+        for folder in ["outdoor-ablation", "outdoor-ablation/outdoor"] {
             #expect(try testSets(in: "runs/\(folder)/scores.csv") == ["outdoor"])
             #expect(try testSets(in: "runs/\(folder)/aggregates.csv") == ["outdoor"])
         }
 
+        #expect(try FileManager.default.contentsOfDirectory(atPath: project.path("runs")).count == 2)
+
+        // Version 0.7.0 made such links.
+        try FileManager.default.createSymbolicLink(
+            atPath: project.path("runs/folder-ablation"), withDestinationPath: "indoor-ablation")
         struct Run: Decodable { var reference: String }
         let listed = try JSONDecoder().decode([Run].self, from: Data(output("runs --json").utf8))
         #expect(listed.map(\.reference) == ["runs/indoor-ablation:1", "runs/outdoor-ablation:1"])
-
-        try FileManager.default.removeItem(atPath: project.path("runs/indoor-ablation"))
-        try script.run("ablate other/indoor \(options)")
-        #expect(try project.text("runs/folder-ablation/inputs.txt") == "other/indoor\n")
-    }
-
-    @Test func aFolderWithTheFormerNameContinues() throws {
-        #expect(try script.run("run indoor --ablate \(options) --out runs/folder-ablation").calls == 4)
-        try project.write("indoor\n", to: "runs/folder-ablation/inputs.txt")
-        let before = try project.text("runs/folder-ablation/scores.csv")
-
-        #expect(try script.run("ablate indoor \(options) --recompute").calls == 0)
-        #expect(try project.text("runs/folder-ablation/scores.csv") == before)
-        #expect(try project.text("runs/indoor-ablation/scores.csv") == before)
     }
 
     @Test func shardsAndThePrintedPlanGiveTheSameAblation() throws {
@@ -76,14 +67,13 @@ struct AblationFolderTests {
         #expect(try script.run("sweep printed.yaml").calls == 0)
         #expect(
             try project.text("runs/printed/indoor/scores.csv")
-                == project.text("runs/folder-ablation/scores.csv"))
+                == project.text("runs/indoor-ablation/scores.csv"))
     }
 
-    /// `run --ablate` stores its results as `ablate` did in version 0.6.0.
-    @Test(arguments: ["ablate", "run --ablate"], ["outdoor", "other/indoor"])
-    func aReportKeepsThemApart(command: String, second: String) throws {
-        try script.run("\(command) indoor \(options) --out a")
-        try script.run("\(command) \(second) \(options) --out b")
+    @Test(arguments: ["outdoor", "other/indoor"])
+    func aReportKeepsThemApart(second: String) throws {
+        try script.run("ablate indoor \(options) --out a")
+        try script.run("ablate \(second) \(options) --out b")
         try script.run("report a b --out both")
 
         let names = second == "outdoor" ? ["indoor", "outdoor"] : ["indoor (a)", "indoor (b)"]

@@ -42,7 +42,7 @@ struct ClipCaveatTests {
     @Test func aVideoThatIsCutAlreadyChangesNoOtherClip() throws {
         try model.write((0..<16).map { scenes[0].frame(3 * $0) }, to: "real/\(scenes[0].id).mkv")
         try model.writeScript(declaring: "frame_stride=3, frames=16")
-        let run = "run real --generator model.py --lossless --metrics psnr"
+        let run = "sweep real --generator model.py --lossless --metrics psnr"
         #expect(try model.results(run).summary("psnr", of: "perfect").mean == 100)
         #expect(try caveats(after: run).contains(.found(.assumedCut)))
     }
@@ -52,7 +52,7 @@ struct ClipCaveatTests {
         try model.writeScript(declaring: "frame_stride=3, frames=16")
         for (weights, isMentioned) in [("demo", true), ("official", false)] {
             let command =
-                "run real --generator model.py --metrics flicker,fid --offline --weights \(weights) --out \(weights)"
+                "sweep real --generator model.py --metrics flicker,fid --offline --weights \(weights) --out \(weights)"
             let result = try Tool.run(
                 command.split(separator: " ").map(String.init), in: model.project.path(""))
             #expect(result.output.contains("Temporal flickering"))
@@ -93,7 +93,7 @@ struct ClipCaveatTests {
 
     @Test(arguments: [0, 1, 10]) func anInputImageFromAnotherFrame(number: Int) throws {
         try listImages(ofFrame: number)
-        let run = "run list.csv --generator still --width 32 --height 32 --metrics psnr"
+        let run = "sweep list.csv --generator still --width 32 --height 32 --metrics psnr"
         let caveat = Caveat.Kind.found(.otherInputFrame(samples: 3))
         let preview = try model.project.run("\(run) --dry-run".components(separatedBy: " "))
         #expect(preview.output.contains("--reference-offset") == (number > 0))
@@ -123,7 +123,7 @@ struct ClipCaveatTests {
         }
         let found = try caveats(
             after:
-                "run real --generator model.py --reference-stride 1 --reference-offset 0 --metrics flicker,psnr"
+                "sweep real --generator model.py --reference-stride 1 --reference-offset 0 --metrics flicker,psnr"
         )
         #expect(
             found.contains { if case .defect(let defect) = $0 { defect.kind == .repeats } else { false } })
@@ -151,7 +151,7 @@ struct ClipCaveatTests {
         try FileManager.default.removeItem(atPath: model.project.path("perfect/\(scenes[0].id).mkv"))
         try model.write((0..<20).map(scenes[1].frame), to: "real/\(scenes[1].id).mkv")
         _ = try model.results(
-            "run real --generator model.py --metrics flicker,psnr --out runs/out", status: 2)
+            "sweep real --generator model.py --metrics flicker,psnr --out runs/out", status: 2)
         let page = try model.project.text("runs/out/report.md")
         #expect(page.contains("1 of 3 videos failed."))
         #expect(page.contains("1 other video lacks a score"))

@@ -34,7 +34,7 @@ struct CustomAblationTests {
             ])
         #expect(
             try script.run(
-                "run A --generator model.py --vary no-frameinit=true,false --metrics flicker --out out"
+                "sweep A --generator model.py --vary no-frameinit=true,false --metrics flicker --out out"
             ).calls == 0)
 
         let paper = try script.project.run(

@@ -49,7 +49,7 @@ struct DatasetProcessTests {
             ["import", name, workspace.path("perfect"), "--suite", "msr-vtt"] + shared)
         #expect(imported.status == 0, "\(imported.errors)")
         return try Tool.run(
-            ["run", "msr-vtt", "--generator", "none", "--systems", name, "--weights", "demo"]
+            ["sweep", "msr-vtt", "--model", workspace.path("out/systems/\(name).json"), "--weights", "demo"]
                 + ["--metrics", "psnr,fvd@i3d-tats"] + shared)
     }
 
@@ -60,7 +60,7 @@ struct DatasetProcessTests {
     }
 
     private func report() throws -> String {
-        try String(contentsOfFile: workspace.path("out/details.md"), encoding: .utf8)
+        try String(contentsOfFile: workspace.path("out/msr-vtt/details.md"), encoding: .utf8)
     }
 
     @Test("Distribution and paired metrics see the same clip, also after a run of version 1.0", .withReports)
@@ -90,8 +90,10 @@ struct DatasetProcessTests {
                 "--data", workspace.path("msr"), "--out", workspace.path("out"), "--suite-version", version,
             ]
             _ = try Tool.run(["import", "model", workspace.path("perfect"), "--suite", "msr-vtt"] + shared)
-            let options = ["--generator", "none", "--systems", "model", "--metrics", "psnr", "--match-size"]
-            _ = try Tool.run(["run", "msr-vtt"] + options + shared)
+            let options = [
+                "--model", workspace.path("out/systems/model.json"), "--metrics", "psnr", "--match-size",
+            ]
+            _ = try Tool.run(["sweep", "msr-vtt"] + options + shared)
             return try values("SELECT value FROM score WHERE value = 100").count
         }
         #expect(try perfectScores("msr-vtt@1.0") == 0)
@@ -110,7 +112,7 @@ struct DatasetProcessTests {
     @Test("A dry run shows the warnings")
     func dryRun() throws {
         let run = try Tool.run([
-            "run", "msr-vtt", workspace.path("msr"), "--weights", "demo", "--dry-run", "--out",
+            "sweep", "msr-vtt", "--data", workspace.path("msr"), "--weights", "demo", "--dry-run", "--out",
             workspace.path("out"),
         ])
         #expect(run.status == 0, "\(run.errors)")

@@ -131,7 +131,7 @@ import Testing
             """)
         let folder = libraries.workspace.folder
         let result = try Tool.run(
-            ["run", "demo", "--device", "cuda", "--out", folder + "/out"],
+            ["sweep", "demo", "--device", "cuda", "--out", folder + "/out"],
             environment: ["I2VBENCH_ONNXRUNTIME": "", "HOME": folder, "LD_LIBRARY_PATH": folder])
         #expect(result.errors.contains(advice), "\(result.errors)")
     }
@@ -153,7 +153,8 @@ import Testing
         let workspace = try Workspace()
         try workspace.write("suites: demo\nsystems: consisti2v\n", to: "plan.yaml")
         for command in [
-            ["run", "demo", "--device", "cuda"], ["sweep", workspace.path("plan.yaml"), "--device", "cuda"],
+            ["sweep", "demo", "--device", "cuda"],
+            ["sweep", workspace.path("plan.yaml"), "--device", "cuda"],
         ] {
             let plan = try Tool.run(command + ["--dry-run"])
             #expect(plan.status == 0 && plan.output.contains("time       unknown"), "\(plan.errors)")
@@ -161,7 +162,7 @@ import Testing
     }
 
     @Test func precisionsAndNamesAreChecked() throws {
-        let half = try Tool.run(["run", "demo", "--limit", "1", "--precision", "fp16", "--dry-run"])
+        let half = try Tool.run(["sweep", "demo", "--limit", "1", "--precision", "fp16", "--dry-run"])
         #expect(half.status == 1 && half.errors.contains("precision fp16 is not available on cpu"))
         let unknown = try Tool.run(["score", "x.mp4", "--device", "gpu"])
         #expect(unknown.status == 64 && unknown.errors.contains("cuda"))

@@ -38,12 +38,11 @@ struct DriverProcessTests {
 
     @Test(
         "Problems are reported before the first video, and by a dry run",
-        arguments: ["sweep", "run", "ablate"])
+        arguments: ["sweep", "ablate"])
     func warnings(command: String) throws {
         try workspace.write("no image", to: "images/cats/c.png")
         try writePlan("metrics: [FID, IS, CLIPSIM, flicker]")
-        let model = command == "ablate" ? ["--steps", "1"] : ["--generator", "still"]
-        let options = ["images", "--weights", "demo", "--metrics", "FID,IS,CLIPSIM,flicker"] + model
+        let options = ["images", "--weights", "demo", "--metrics", "FID,IS,CLIPSIM,flicker", "--steps", "1"]
         let arguments = command == "sweep" ? ["sweep", "plan.yaml"] : [command] + options
         let dry = try run(arguments + ["--dry-run"])
         #expect(dry.status == 0, "\(dry.errors)")
@@ -84,7 +83,7 @@ struct DriverProcessTests {
     @Test func theTimeLeftIsShownDuringTheFirstVideo() throws {
         let result = try Tool.run(
             [
-                "run", "demo", "--limit", "1", "--steps", "2", "--frames", "3", "--metrics", "flicker",
+                "sweep", "demo", "--limit", "1", "--steps", "2", "--frames", "3", "--metrics", "flicker",
                 "--out",
                 workspace.path("out"),
             ], environment: ["I2VBENCH_PROGRESS_SECONDS": "0"])
@@ -95,7 +94,7 @@ struct DriverProcessTests {
     @Test("Videos that are too short for a named metric are not generated")
     func shortVideos() throws {
         let result = try run([
-            "run", "demo", "--limit", "2", "--frames", "8", "--metrics", "fvd,flicker", "--dry-run",
+            "sweep", "demo", "--limit", "2", "--frames", "8", "--metrics", "fvd,flicker", "--dry-run",
         ])
         #expect(result.status == 64 && result.errors.contains("at least 16"), "\(result.errors)")
     }
@@ -147,7 +146,8 @@ struct DriverProcessTests {
     func interruptedDevices() throws {
         let out = workspace.path("out")
         let arguments = [
-            "run", try TinyInputs.samples, "--weights", "demo", "--limit", "4", "--seeds", "0..1", "--steps",
+            "sweep", try TinyInputs.samples, "--weights", "demo", "--limit", "4", "--seeds", "0..1",
+            "--steps",
             "1", "--batch", "2", "--metrics",
             "flicker", "--out", out,
         ]
@@ -166,6 +166,6 @@ struct DriverProcessTests {
         "Lists of devices that cannot work are rejected",
         arguments: ["cuda:0,0", "cpu,cuda:0", "cuda:0,x", "cuda:0,"])
     func badDevices(list: String) throws {
-        #expect(try run(["run", "demo", "--device", list, "--dry-run"]).status == 64)
+        #expect(try run(["sweep", "demo", "--device", list, "--dry-run"]).status == 64)
     }
 }

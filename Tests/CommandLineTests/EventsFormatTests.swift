@@ -50,22 +50,26 @@ struct EventsFormatTests {
         SELECT suite, variant, sample, seed, metric, value, path FROM current_scores ORDER BY 1, 2, 3, 4, 5
         """
 
-    @Test(arguments: [
-        ["sweep", "sweep ablation.yaml"],
-        [
-            "grid",
-            "grid A --tau 1000,850 --d0 0.25,0.5 --baseline --weights demo --metrics flicker --steps 1 --frames 4 --width 32 --height 32",
-        ],
-    ])
-    func aRepeatedCommandKeepsEveryScoreAndComputesNothing(_ folderAndCommand: [String]) throws {
-        let folder = folderAndCommand[0]
+    @Test func aRepeatedCommandKeepsEveryScoreAndComputesNothing() throws {
+        let folder = "sweep"
         let before = try rows(Self.scores, in: folder)
         #expect(!before.isEmpty)
         try run("show \(folder)")
-        let repeated = try run("\(folderAndCommand[1]) --out \(folder) --verbose")
+        let repeated = try run("sweep ablation.yaml --out \(folder) --verbose")
         #expect(repeated.errors.contains("0 videos generated, 0 decoded, 0 scores"))
         #expect(try rows(Self.scores, in: folder) == before)
         #expect(try rows("PRAGMA user_version", in: folder)[0][0] == 21)
+    }
+
+    @Test func aGridContinuesAsASweep() throws {
+        let values = "SELECT path, value FROM current_scores ORDER BY 1"
+        let before = try rows(values, in: "grid")
+        #expect(!before.isEmpty)
+        let factors = "--vary tau=1000,850 --vary d0=0.25,0.5 --vary no-frameinit=false,true"
+        let options = "--weights demo --metrics flicker --steps 1 --frames 4 --width 32 --height 32"
+        let repeated = try run("sweep A \(factors) \(options) --out grid --verbose")
+        #expect(repeated.errors.contains("0 videos generated, 0 decoded, 0 scores"))
+        #expect(try rows(values, in: "grid") == before)
     }
 
     @Test func aStoppedRunKeepsItsRuleAndItsScores() throws {

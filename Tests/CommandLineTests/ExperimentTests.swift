@@ -12,7 +12,7 @@ struct ExperimentTests {
     @Test func aReplacedLevelIsNoRenamedVariant() throws {
         for name in ["a", "b", "c"] { try project.write(name, to: "\(name).ckpt") }
         for levels in ["a.ckpt,b.ckpt", "a.ckpt,c.ckpt"] {
-            try sweep.run("run A --generator model.py --metrics flicker --vary ckpt=\(levels)")
+            try sweep.run("sweep A --generator model.py --metrics flicker --vary ckpt=\(levels)")
         }
         let history = try sweep.run("runs").output
         #expect(history.contains("variants added: ") && history.contains("variants removed: "), "\(history)")
@@ -132,7 +132,7 @@ struct ExperimentTests {
     }
 
     @Test func supersededFilesAreRemovedAndTheUsersStay() throws {
-        try sweep.run("run A --generator still --metrics flicker --out runs/plan")
+        try sweep.run("sweep A --generator still --metrics flicker --out runs/plan")
         try project.write("mine", to: "runs/plan/tables/mine.md")
         try sweep.run("sweep plan.yaml")
         let files = ["aggregates.csv", "tables/summary.md", "tables/mine.md"]

@@ -21,7 +21,8 @@ struct ExportImportTests {
         #expect(swapped.output.contains("swapped/boat.npy: starts from the input image of “fox”"))
         #expect(try !project.run(line: "import Mine right --suite B").errors.contains("warning"))
 
-        try project.run(line: "run A --prompts texts.txt --generator none --systems Mine --metrics flicker")
-        #expect(try project.text("runs/folder/report.md").contains("videos of “Mine” do not start"))
+        try project.run(
+            line: "sweep A --prompts texts.txt --model runs/folder/systems/Mine.json --metrics flicker")
+        #expect(try project.text("runs/A/report.md").contains("videos of “Mine” do not start"))
     }
 }

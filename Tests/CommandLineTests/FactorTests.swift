@@ -75,7 +75,7 @@ struct FactorTests {
             ])
         let videos = "SELECT sha256 || value FROM scores_long WHERE run = 1 AND variant LIKE"
         let single =
-            "run A --weights demo --metrics flicker --frames 2 --width 32 --height 32 --steps 1 --seeds 0..1 "
+            "sweep A --weights demo --metrics flicker --frames 2 --width 32 --height 32 --steps 1 --seeds 0..1 "
             + "--text-guidance 10 --no-frameinit"
         try run(single + " --out single")
         #expect(
@@ -135,7 +135,7 @@ struct FactorTests {
     }
 
     @Test func aTestSetsNegativePromptsTakeEffectOrAreNamed() throws {
-        let command = "run set.csv --generator echo.py --weights demo --metrics flicker --steps 4"
+        let command = "sweep set.csv --generator echo.py --weights demo --metrics flicker --steps 4"
         try project.write(
             "image,prompt,negative_prompt\nA/1.png,one,blurry\nA/2.png,two,blurry\n", to: "set.csv")
         try run(command)
@@ -163,7 +163,7 @@ struct FactorTests {
         try project.write(Project.generator, to: "model.py")
         for step in [500, 1000, 20_000] { try project.write("\(step)", to: "training/checkpoint-\(step).pt") }
         let levels = [20_000, 500, 1000].map { "training/checkpoint-\($0).pt" }.joined(separator: ",")
-        try run("run A --generator model.py --metrics flicker --vary ckpt=\(levels) --out out")
+        try run("sweep A --generator model.py --metrics flicker --vary ckpt=\(levels) --out out")
         #expect(project.takeCalls() == 6)
         #expect(
             try column("SELECT variant FROM variants ORDER BY position", in: "out")

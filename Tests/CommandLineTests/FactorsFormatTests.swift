@@ -23,7 +23,7 @@ import Testing
     }
 
     @Test func resultsStayCurrent() throws {
-        let scores = try project.text("two/A/scores.csv")
+        let scores = try project.scoresWithoutTestSet(in: "two/A")
         #expect(try script.sweep(out: "two").calls == 0)
         #expect(try project.scoresWithoutTestSet(in: "two/A") == scores)
         #expect(try script.column("SELECT count(*) FROM experiments", in: "two") == [2])
@@ -68,7 +68,7 @@ import Testing
 
     @Test func foldersThatSharedADatabaseAreToldApart() throws {
         try script.run("prune shared --delete")
-        #expect(try script.run("run A --generator model.py --metrics flicker --out shared").calls == 0)
+        #expect(try script.run("sweep A --generator model.py --metrics flicker --out shared").calls == 0)
         #expect(try script.column("SELECT folder FROM experiments", in: "shared") == [".", "../beside", "."])
     }
 
@@ -85,10 +85,11 @@ import Testing
 }
 
 extension Project {
-    /// `scores.csv` with the columns that version 0.6.0 wrote.
-    func scoresWithoutTestSet(in folder: String) throws -> String {
-        let lines = try text("\(folder)/scores.csv").split(separator: "\r\n")
-        return lines.map { $0.components(separatedBy: ",").dropLast().joined(separator: ",") + "\r\n" }
-            .joined()
+    func scoresWithoutTestSet(in folder: String) throws -> [[String]] {
+        let rows = try text("\(folder)/scores.csv").split(separator: "\r\n").map {
+            $0.components(separatedBy: ",")
+        }
+        let columns = rows[0].indices.filter { !["suite", "test_set"].contains(rows[0][$0]) }
+        return rows.map { cells in columns.map { cells[$0] } }
     }
 }

@@ -184,7 +184,7 @@ struct FairComparisonTests {
             ("--image-guidance 2 --vary text-guidance=0,1", nil),
         ] as [(String, String?)])
     func levelsWithoutEffectAreNamedBeforeTheFirstVideo(options: String, warning: String?) throws {
-        let result = try Project().run(words("run demo --limit 1 --metrics flicker --dry-run \(options)"))
+        let result = try Project().run(words("sweep demo --limit 1 --metrics flicker --dry-run \(options)"))
         #expect((result.output + result.errors).contains(warning ?? "identical videos") == (warning != nil))
     }
 }

@@ -61,7 +61,7 @@ struct FirewallTests {
     /// The download is refused, so the warning can only have come before it.
     @Test func tooLittleMemoryIsNamedBeforeTheDownload() throws {
         let command = [
-            "run", "demo", "--limit", "1", "--weights", "official", "--metrics", "temporal_flickering",
+            "sweep", "demo", "--limit", "1", "--weights", "official", "--metrics", "temporal_flickering",
             "--threads", "1",
             "--out", workspace.path("out"),
         ]
@@ -78,7 +78,7 @@ struct FirewallTests {
     @Test func aRunStopsAtItsGeneratorUnlessThatHasAnotherSource() throws {
         let proxy = try LoopbackServer { _ in .init(403) }
         let command = [
-            "run", "demo", "--limit", "1", "--steps", "1", "--frames", "4", "--out", workspace.path("out"),
+            "sweep", "demo", "--limit", "1", "--steps", "1", "--frames", "4", "--out", workspace.path("out"),
             "--weights", "official", "--metrics", "subject_consistency,temporal_flickering",
         ]
         let stopped = try run(command, proxy: proxy)

@@ -155,7 +155,7 @@ struct FrameValueTests {
         #expect(try frames("camera_motion", "displacements").isEmpty)
     }
 
-    @Test func aStoreWithoutDeclarationsGivesTheSameValuesAndGetsTheNewView() throws {
+    @Test func aStoreWithoutDeclarationsGivesTheSameValues() throws {
         let score = ["score", "set.csv"]
         try project.evaluate(score, "temporal_flickering@long,appearance_style@long-10s")
         let declared = try viewedRows()
@@ -164,8 +164,9 @@ struct FrameValueTests {
             try $0.execute(
                 sql: """
                     UPDATE run SET plan = json_remove(plan, '$.metrics[0].frameLayout', '$.metrics[1].frameLayout');
-                    DROP VIEW frame_values;
-                    CREATE VIEW frame_values AS SELECT 1 AS is_sampled
+                    UPDATE recorded_suite SET run_plan = (SELECT plan FROM run);
+                    UPDATE grdb_migrations SET identifier = '19-origins';
+                    PRAGMA user_version = 20
                     """)
         }
         #expect(try exportedRows() == declared)
@@ -176,11 +177,9 @@ struct FrameValueTests {
     @Test func whatIsAssumedForEarlierRunsIsWhatMetricsDeclare() {
         for descriptor in MetricRegistry.perVideo.map(\.descriptor) {
             let id = descriptor.info.id
-            let assumed = Store.undeclaredFrameParts.filter { fnmatch($0.pattern, id, 0) == 0 }
             // A metric that was added later is in no such run.
-            guard !assumed.isEmpty else { continue }
-            let axes = Dictionary(uniqueKeysWithValues: assumed.map { ($0.name, $0.axis) })
-            #expect(axes == descriptor.info.frameLayout?.axes, "\(id)")
+            guard let assumed = EarlierFrameLayouts.layout(of: id) else { continue }
+            #expect(assumed == descriptor.info.frameLayout, "\(id)")
         }
     }
 

@@ -7,7 +7,7 @@ import Testing
 @Suite("Prompts reach the generator", .slow)
 struct GeneratorPromptTests {
     private let project: Project
-    private let echo = "run --generator echo.py --weights demo --metrics flicker"
+    private let echo = "sweep --generator echo.py --weights demo --metrics flicker"
     private let lines = "a dark box slides\na grey box rises\na light box falls\n"
     private let prompts = [40: "a dark box slides", 120: "a grey box rises", 200: "a light box falls"]
 
@@ -30,7 +30,7 @@ struct GeneratorPromptTests {
     @Test(arguments: ["test_prompts.txt", "annotations.json", "list.csv"])
     func aFileThatWasNotUsedIsNamed(_ name: String) throws {
         try project.write(lines, to: "set/\(name)")
-        try expectWarning(echo + " set", "empty text; set/\(name) was not used")
+        try expectWarning(echo + " set", "set/\(name) was not used")
     }
 
     @Test func aSecondFileOfPromptsIsNamed() throws {
@@ -109,15 +109,15 @@ struct GeneratorPromptTests {
         let request = try #require(try project.takeRequests().first)
         #expect(
             shown.contains(
-                "image set/dark.png, prompt “\(request.prompt)”, negative prompt “blurry”, seed \(request.seed)"
+                "set/dark.png, prompt “\(request.prompt)”, negative prompt “blurry”, seed \(request.seed)"
             ))
-        #expect(try project.text("runs/folder/scores.csv").contains(",12000000000000000001,"))
+        #expect(try project.text("runs/set/set/scores.csv").contains(",12000000000000000001,"))
     }
 
     @Test(arguments: [75, 76])
     func aPromptThatWillBeCutIsNamed(tokens: Int) throws {
         try project.write(Array(repeating: "box", count: tokens).joined(separator: " "), to: "set/dark.txt")
-        let shown = try project.run(line: "run set --weights demo --metrics flicker --dry-run").output
+        let shown = try project.run(line: "sweep set --weights demo --metrics flicker --dry-run").output
         #expect(shown.contains("1 of 3 samples (dark) is too long") == (tokens > 75))
     }
 
@@ -140,7 +140,7 @@ struct GeneratorPromptTests {
         #expect(try Set(MediaDecoder().image(at: project.path("filled")).pixels) == [200])
         try project.putImage("tall/a.png", shade: 9, width: 80, height: 144)
         let plan =
-            "run tall --generator still --metrics flicker --width 40 --height 72 --image-fit short-side"
+            "sweep tall --generator still --metrics flicker --width 40 --height 72 --image-fit short-side"
         try expectWarning(plan, "only the middle 31 %")
     }
 
@@ -160,7 +160,7 @@ struct GeneratorPromptTests {
         try project.write(
             "from i2vbench_worker import serve\nserve(lambda request: 1 / 0, name='Broken')", to: "broken.py")
         let made = try project.run(
-            line: "run set --limit 1 --generator broken.py --metrics flicker", status: 2)
+            line: "sweep set --limit 1 --generator broken.py --metrics flicker", status: 2)
         #expect((made.errors + made.output).ranges(of: "division by zero").count == 1)
     }
 }

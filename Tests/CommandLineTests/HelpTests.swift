@@ -10,9 +10,8 @@ import Testing
 /// What a person sees who asks for help.
 @Suite(.slow) struct HelpTests {
     private static let commands: [[String]] = [
-        ["score"], ["compare"], ["stats"], ["stats", "build"], ["stats", "show"], ["generate"], ["run"],
-        ["ablate"],
-        ["grid"], ["import"], ["import-scores"], ["report"], ["explain"], ["reproduce"], ["runs"], ["show"],
+        ["score"], ["compare"], ["stats"], ["stats", "build"], ["stats", "show"], ["generate"], ["ablate"],
+        ["import"], ["import-scores"], ["report"], ["explain"], ["reproduce"], ["runs"], ["show"],
         ["demo"],
         ["demo", "render"], ["demo", "validate"], ["list"], ["sweep"], ["merge"], ["slurm"],
         ["slurm", "submit"],
@@ -190,6 +189,6 @@ import Testing
         let help = try Tool.run(["--help"]).output
         let commands = help.matches(of: #/\n  ([a-z][a-z-]+)  /#).map { String($0.1) }
         #expect(commands.prefix(5) == ["sweep", "ablate", "score", "report", "compare"])
-        #expect(Set(commands).isDisjoint(with: ["run", "grid", "demo", "inspect", "convert", "extract"]))
+        #expect(Set(commands).isDisjoint(with: ["demo", "inspect", "convert", "extract"]))
     }
 }

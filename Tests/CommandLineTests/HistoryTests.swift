@@ -11,7 +11,7 @@ struct HistoryTests {
     private static let judge = "judge@external"
     private let project: Project
     private let generate = [
-        "run", "folder", "samples.csv", "--generator", "model.py", "--generator-option", "ckpt=last.ckpt",
+        "sweep", "samples.csv", "--generator", "model.py", "--generator-option", "ckpt=last.ckpt",
     ]
 
     init() throws {
@@ -134,7 +134,7 @@ struct HistoryTests {
         try project.relocate()
         try project.run(["explain", "out:1:summary:videos/\(Self.flicker)", "--check"])
         try project.evaluate(
-            ["run", "folder", "samples.csv", "--generator", "none", "--systems", "X"], Self.flicker, out: nil)
+            ["sweep", "samples.csv", "--model", "runs/folder/systems/X.json"], Self.flicker, out: nil)
         try project.move("A", to: "renamed")
         try project.evaluate(["score", "renamed"], Self.flicker)
         let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
@@ -145,7 +145,7 @@ struct HistoryTests {
 
     @Test func aBundleHasRealFilesAndNamesMissingOnes() throws {
         try project.run([
-            "run", TinyInputs.samples, "--limit", "2", "--generator", TinyInputs.model, "--metrics",
+            "sweep", TinyInputs.samples, "--limit", "2", "--generator", TinyInputs.model, "--metrics",
             Self.flicker, "--out", "made",
         ])
         let made = try FileManager.default.subpathsOfDirectory(atPath: project.path("made/videos")).filter {

@@ -12,11 +12,11 @@ struct JudgingTests {
     init() throws { lab = try Lab() }
 
     @Test func otherSettingsStartAnExperimentOnTheSameRun() throws {
-        try script.run("run A \(Lab.models) --baseline level=x --margin 50% --out out")
+        try script.run("sweep A \(Lab.models) --baseline level=x --margin 50% --out out")
         let first = try lab.judgement(of: "out")
         let plans: [String] = try script.column("SELECT plan FROM run")
 
-        let second = try script.run("run A \(Lab.models) --baseline level=z --margin 0.001% --out out")
+        let second = try script.run("sweep A \(Lab.models) --baseline level=z --margin 0.001% --out out")
         #expect(second.calls == 0)
         #expect(try script.column("SELECT plan FROM run") == plans)
         #expect(try script.column("SELECT run FROM experiment_suites ORDER BY experiment") == [1, 1])
@@ -27,7 +27,7 @@ struct JudgingTests {
         #expect(try script.column("SELECT variant FROM variants WHERE is_baseline") == ["Model (level z)"])
         #expect(try lab.judgement(of: "out@1") == first)
         #expect(try lab.judgement(of: "out") != first)
-        #expect(try lab.written(in: "out") == lab.judgement(of: "out"))
+        #expect(try lab.written(in: "out/A") == lab.judgement(of: "out"))
         #expect(try script.project.run(["reproduce", "out@1"]).output.contains("50%"))
         try script.run("reproduce out@1 --execute")
     }
@@ -35,7 +35,7 @@ struct JudgingTests {
     /// Groups say how scores are judged, so they are no input of the run.
     @Test func aRunCanBeReproducedAfterGroupsWereAdded() throws {
         let rows = (0..<Lab.samples).map { "\($0),A/\($0).png,scene \($0)" }
-        let command = "run samples.csv --generator model.py --metrics flicker --out out"
+        let command = "sweep samples.csv --generator model.py --metrics flicker --out out"
         try script.project.write((["id,image,prompt"] + rows).joined(separator: "\n"), to: "samples.csv")
         try script.run(command)
 
@@ -49,7 +49,7 @@ struct JudgingTests {
     }
 
     @Test func repeatingACommandWritesNothing() throws {
-        try script.run("run A \(Lab.models) --out out")
+        try script.run("sweep A \(Lab.models) --out out")
         func date() throws -> Date? {
             try FileManager.default.attributesOfItem(atPath: script.project.path("out/report.md"))[
                 .modificationDate] as? Date
@@ -58,68 +58,63 @@ struct JudgingTests {
         try FileManager.default.setAttributes(
             [.modificationDate: Date(timeIntervalSince1970: 1000)],
             ofItemAtPath: script.project.path("out/report.md"))
-        try script.run("run A \(Lab.models) --out out")
+        try script.run("sweep A \(Lab.models) --out out")
         #expect(try date() == Date(timeIntervalSince1970: 1000))
 
         try script.run("report out --formats markdown --bold ties")
         let rewritten = try date()
-        try script.run("run A \(Lab.models) --out out")
+        try script.run("sweep A \(Lab.models) --out out")
         #expect(try date() != rewritten)
         #expect(try script.column("SELECT count(*) FROM experiments") == [1])
     }
 
     @Test(arguments: [true, false])
     func aPrunedVideoWithOtherBytesStartsARun(isExact: Bool) throws {
-        try script.run("run A \(Lab.models) --out out")
+        try script.run("sweep A \(Lab.models) --out out")
         let first = try lab.judgement(of: "out")
-        try script.run("run A --generator model.py --vary level=u,v --metrics flicker --out out")
+        try script.run("sweep A --generator model.py --vary level=u,v --metrics flicker --out out")
         try script.run("prune out --delete")
 
         if !isExact { try lab.changeGPU() }
-        #expect(try script.run("run A \(Lab.models) --out out").calls == 3 * Lab.samples)
+        #expect(try script.run("sweep A \(Lab.models) --out out").calls == 3 * Lab.samples)
         #expect(
             try script.column("SELECT run FROM experiment_suites ORDER BY experiment") == [
                 1, 2, isExact ? 1 : 3,
             ])
         #expect(try lab.judgement(of: "out@1") == first)
         #expect(try (lab.judgement(of: "out") == first) == isExact)
-        #expect(try script.run("run A \(Lab.models) --out out").calls == 0)
+        #expect(try script.run("sweep A \(Lab.models) --out out").calls == 0)
         #expect(try script.column("SELECT count(*) FROM experiments") == [3])
     }
 
     @Test func aDeletedVideoOfTheLastExperimentStartsAnother() throws {
-        try script.run("run A \(Lab.models) --out out")
+        try script.run("sweep A \(Lab.models) --out out")
         let first = try lab.judgement(of: "out")
         let paths: [String] = try script.column("SELECT path FROM current_scores")
         try FileManager.default.removeItem(atPath: script.project.path("out/\(paths[0])"))
         try lab.changeGPU()
 
-        #expect(try script.run("run A \(Lab.models) --out out").calls == 1)
+        #expect(try script.run("sweep A \(Lab.models) --out out").calls == 1)
         #expect(try script.column("SELECT run FROM experiment_suites ORDER BY experiment") == [1, 2])
         #expect(try lab.judgement(of: "out@1") == first)
     }
 
     @Test func foldersThatShareADatabaseKeepTheirExperiments() throws {
-        try script.run("run A \(Lab.models) --out a")
+        try script.run("sweep A \(Lab.models) --out a")
         let first = try lab.judgement(of: "a")
-        try script.run(
-            "run A --generator model.py --vary level=u,v --metrics flicker --out b --store a/store.sqlite")
+        try script.run("score a/videos/* --metrics flicker --out b --store a/store.sqlite")
 
         #expect(try lab.judgement(of: "a") == first)
         #expect(try lab.judgement(of: "b") == lab.written(in: "b"))
         #expect(try lab.judgement(of: "a/store.sqlite") == lab.written(in: "b"))
         #expect(try script.column("SELECT folder FROM experiments", in: "a") == [".", "../b"])
-        try script.run(
-            "run A --generator model.py --vary level=v,w --metrics flicker --out b --store a/store.sqlite")
         for folder in ["a", "b"] { try script.run("prune \(folder) --delete") }
-        let kept = try FileManager.default.contentsOfDirectory(atPath: script.project.path("b/videos"))
-        #expect(kept.map { $0.prefix("Model-level-v".count) }.sorted() == ["Model-level-v", "Model-level-w"])
-        #expect(try script.run("run A \(Lab.models) --out a").calls == 0)
+        #expect(try script.run("sweep A \(Lab.models) --out a").calls == 0)
     }
 
     @Test func lookingBackShowsBothTablesAndTheChangedVerdicts() throws {
-        try script.run("run A \(Lab.models) --baseline level=x --margin 50% --out out")
-        try script.run("run A \(Lab.models) --baseline level=x --margin 0.001% --out out")
+        try script.run("sweep A \(Lab.models) --baseline level=x --margin 50% --out out")
+        try script.run("sweep A \(Lab.models) --baseline level=x --margin 0.001% --out out")
         let text = try script.project.run(["compare", "out", "out@1"]).output
         #expect(text.contains("\(3 * Lab.samples) shared videos"))
         #expect(text.components(separatedBy: "| Temporal flickering").count == 3)
@@ -127,12 +122,12 @@ struct JudgingTests {
 
         try lab.changeGPU()
         try script.append("# other videos", to: "model.py")
-        try script.run("run A \(Lab.models) --out out")
+        try script.run("sweep A \(Lab.models) --out out")
         #expect(try !script.project.run(["compare", "out", "out@1"]).output.contains("shared videos"))
     }
 
     @Test func aFolderWhoseNameEndsInANumberOpens() throws {
-        try script.run("run A --generator model.py --metrics flicker --out 12:30:05")
+        try script.run("sweep A --generator model.py --metrics flicker --out 12:30:05")
         #expect(try lab.judgement(of: "12:30:05") == lab.judgement(of: "12:30:05:1"))
     }
 
@@ -179,14 +174,13 @@ private struct Lab {
 /// Makes every kind of change once, in an order that its seed decides, and then goes back to the first command.
 private final class JudgingHistory {
     enum Change: CaseIterable {
-        case baseline, margin, groups, levels, metric, otherFolder, prune, otherGPU, deleteVideo, goBack
+        case baseline, margin, groups, levels, metric, prune, otherGPU, deleteVideo, goBack
     }
 
     private struct Command {
         var levels = "x,y"
         var metrics = "flicker"
         var options: [String] = []
-        var folder = "out"
     }
 
     private let lab: Lab
@@ -212,7 +206,7 @@ private final class JudgingHistory {
         for (number, report) in original {
             #expect(try lab.judgement(of: "out@\(number)") == report, "@\(number) after \(history)")
         }
-        #expect(original.count >= 8)
+        #expect(original.count >= 7)
     }
 
     private func writeManifest(groups: Int) throws {
@@ -227,7 +221,6 @@ private final class JudgingHistory {
         case .groups: try writeManifest(groups: Lab.samples - 1)
         case .levels: command.levels = "y,z"
         case .metric: command.metrics = "judge.py"
-        case .otherFolder: command.folder = "other"
         case .prune: try lab.script.run("prune out --delete")
         case .otherGPU: try lab.changeGPU()
         case .deleteVideo:
@@ -241,14 +234,14 @@ private final class JudgingHistory {
     private func run(after history: [Change]) throws {
         let words =
             [
-                "run samples.csv --generator model.py --vary level=\(command.levels) --metrics \(command.metrics)"
+                "sweep samples.csv --generator model.py --vary level=\(command.levels) --metrics \(command.metrics)"
             ]
-            + command.options + ["--out \(command.folder) --store out/store.sqlite"]
+            + command.options + ["--out out"]
         try lab.script.run(words.joined(separator: " "))
 
         let numbers: [Int] = try lab.script.column("SELECT experiment FROM experiments WHERE is_current")
-        let report = try lab.written(in: command.folder)
-        #expect(try lab.judgement(of: command.folder) == report, "\(history)")
+        let report = try lab.written(in: "out/samples")
+        #expect(try lab.judgement(of: "out") == report, "\(history)")
         #expect(original[numbers[0]] ?? report == report, "\(history)")
         original[numbers[0]] = report
     }

@@ -38,21 +38,10 @@ struct KeepingTests {
         #expect(try report(["two/demo/"]) == "report: runs/demo-2/report.md")
         #expect(try report([workspace.path("two/../one/demo")]) == "report: runs/demo/report.md")
         #expect(try report(["one/demo/a.mp4"]) == "report: runs/a/report.md")
-        let suite = try tool(["run", "demo", "--dry-run"])
+        let suite = try tool(["sweep", "demo", "--dry-run"])
         #expect(suite.status == 0)
         let store = try Store(path: workspace.path("runs/demo/store.sqlite"), access: .readOnly)
         #expect(try store.runs().count == 1)
-    }
-
-    @Test("Means over the frames of one sample keep the name of their file")
-    func meansWithoutIntervals() throws {
-        let videos = try [6, 9].map { try workspace.clip("lake_seed\($0).mp4", frames: $0) }
-        _ = try Tool.run(
-            ["score"] + videos + [
-                "--metrics", "subject_consistency", "--weights", "demo", "--out", workspace.path("out"),
-            ])
-        let table = try String(contentsOfFile: workspace.path("out/tables/samples.tex"), encoding: .utf8)
-        #expect(table.contains("Means over frames"))
     }
 
     @Test("Rows stay when videos are left out, renamed or added, and when a project is moved")
@@ -296,7 +285,7 @@ struct KeepingTests {
         func run(_ options: [String] = []) throws -> ChildProcess {
             try Tool.run(
                 [
-                    "run", "folder", workspace.path("clips"), "--generator", TinyInputs.model,
+                    "sweep", workspace.path("clips"), "--generator", TinyInputs.model,
                     "--metrics",
                     "temporal_flickering", "--out", workspace.path("out"),
                 ] + options)

@@ -9,21 +9,26 @@ struct LimitTests {
     init() throws { project = try Project() }
 
     @Test(arguments: [
-        (["run", "demo", "--seeds", "0..99999999"], "at most 100000 seeds"),
-        (["run", "demo", "--seeds", "0..60000,70000..130000"], "at most 100000 seeds"),
+        (["sweep", "demo", "--seeds", "0..99999999"], "at most 100000 seeds"),
+        (["sweep", "demo", "--seeds", "0..60000,70000..130000"], "at most 100000 seeds"),
         (["ablate", "demo", "--seeds", "0..99999"], "at most 5000000 videos"),
-        (["run", "demo", "--workers", "100000000"], "at most 256"),
-        (["run", "demo", "--negative-prompt", String(repeating: "a", count: 50_001)], "at most 50000 bytes"),
+        (["sweep", "demo", "--workers", "100000000"], "at most 256"),
+        (
+            ["sweep", "demo", "--negative-prompt", String(repeating: "a", count: 50_001)],
+            "at most 50000 bytes"
+        ),
         (
             [
-                "grid", "demo", "--tau", (1...1000).map(String.init).joined(separator: ","), "--d0",
-                "0.1,0.2,0.3",
+                "sweep", "demo", "--vary", "tau=" + (1...1000).map(String.init).joined(separator: ","),
+                "--vary", "d0=0.1,0.2,0.3",
             ],
-            "at most 2500 grid points"
+            "at most 2500 variants"
         ),
     ])
     func commandsBeyondALimitAreRejected(words: [String], limit: String) throws {
-        #expect(try project.run(words + ["--dry-run"], status: 64).errors.contains(limit))
+        let result = try Tool.run(words + ["--dry-run"], in: project.path(""))
+        #expect([64, 65].contains(result.status))
+        #expect(result.errors.contains(limit))
     }
 
     @Test func aPlanHasOneLimitForAllItsSeeds() throws {

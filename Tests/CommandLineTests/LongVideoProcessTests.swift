@@ -59,7 +59,7 @@ import Testing
     @Test(.withReports) func aRunGoesOnAtTheFinishedChunk() throws {
         func arguments(_ out: String) -> [String] {
             [
-                "run", "demo", "--limit", "1", "--steps", "4", "--chunks", "4", "--metrics",
+                "sweep", "demo", "--limit", "1", "--steps", "4", "--chunks", "4", "--metrics",
                 "temporal_flickering",
                 "--out", folder.path(out),
             ]

@@ -8,7 +8,7 @@ import Testing
 /// the message, so it has to exist on every command that can reach the file.
 @Suite("Options that messages name", .slow)
 struct MessageOptionTests {
-    private static let generating = ["run", "ablate", "grid", "sweep"]
+    private static let generating = ["ablate", "sweep"]
     private static let evaluating = generating + ["score"]
 
     /// The commands whose messages a file holds, by the start of its path; the first entry that fits counts. An empty list stands
@@ -27,8 +27,7 @@ struct MessageOptionTests {
         "Sources/Evaluation/Experiments": [],
         "Sources/Evaluation/Server": [],
         "Sources/Models/Generators/External": evaluating,
-        // `grid` sets FrameInit itself and lacks these options.
-        "Sources/Models/Generators": ["run", "ablate", "sweep"],
+        "Sources/Models/Generators": generating,
         "Sources/Evaluation/Planning/RunConfiguration": [],
         "Sources/Evaluation/Planning/Variants/AblationRows": [],
         "Sources/Evaluation/Planning/NumericOption": [],
@@ -59,7 +58,6 @@ struct MessageOptionTests {
         "To try the built-in model": generating,
         "note: for photographs": generating,
         "--shard: expected": ["sweep"],
-        "--tau and --d0": ["grid"],
         "; skip such files with": ["score"],
         // Other commands print these without the option.
         "add prompts with": ["score"],
@@ -67,11 +65,11 @@ struct MessageOptionTests {
         "no input images; add": ["score"],
         "the test set “…” needs its dataset": generating,
         "generated frames are compressed": generating,
-        "--generator-option …=": ["run", "ablate", "grid"],
+        "--generator-option …=": generating,
         // These name the key of plans as well.
-        "the result of … is not finite": ["run", "ablate", "grid"],
-        "Generate with --lossless": ["run", "ablate", "grid", "generate"],
-        "a program under --model": ["run", "ablate", "grid"],
+        "the result of … is not finite": generating,
+        "Generate with --lossless": generating + ["generate"],
+        "a program under --model": generating,
         "Options of bundled models": generating,
     ]
 
@@ -164,7 +162,7 @@ struct MessageOptionTests {
         let source = #"fail("add it with " + "--store FILE, or run `i2vbench report \(run) --shard 1/2`")"#
         let message = try #require(Self.messages(in: source).first)
         #expect(
-            try Self.problems(message, readers: ["run", "sweep"], options()) == [
+            try Self.problems(message, readers: ["score", "sweep"], options()) == [
                 "sweep has no --store", "report has no --shard",
             ])
     }

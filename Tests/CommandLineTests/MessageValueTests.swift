@@ -17,7 +17,7 @@ struct MessageValueTests {
 
         let result = try project.run(
             [
-                "run", "set.csv", "--generator", "model.py", "--generator-option", "ckpt=set.csv",
+                "sweep", "set.csv", "--generator", "model.py", "--generator-option", "ckpt=set.csv",
                 "--metrics", "flicker",
             ],
             status: 2)

@@ -62,7 +62,8 @@ struct MockGPUTests {
 
     @Test(.withReports) func nonsenseStopsTheCommandUnlessChecksAreSkipped() throws {
         let command = [
-            "run", "demo", "--limit", "1", "--generator", "still", "--metrics", "dynamic_degree", "--device",
+            "sweep", "demo", "--limit", "1", "--generator", "still", "--metrics", "dynamic_degree",
+            "--device",
             "cuda",
         ]
         let stopped = try run(command, ["I2VBENCH_CHECKS": ""])
@@ -133,7 +134,8 @@ struct MockGPUTests {
     func eachWorkerOccupiesOneGPUAndTheCoordinatorNone(visible: String) throws {
         let result = try run(
             [
-                "run", "demo", "--limit", "2", "--steps", "1", "--metrics", "subject_consistency", "--device",
+                "sweep", "demo", "--limit", "2", "--steps", "1", "--metrics", "subject_consistency",
+                "--device",
                 "cuda:all",
             ],
             ["CUDA_VISIBLE_DEVICES": visible])
@@ -144,7 +146,7 @@ struct MockGPUTests {
     }
 
     @Test func aV100IsToldWhatToInstall() throws {
-        let result = try run(["run", "demo", "--device", "cuda"], ["STAND_IN_CAPABILITY": "70"])
+        let result = try run(["sweep", "demo", "--device", "cuda"], ["STAND_IN_CAPABILITY": "70"])
         #expect(result.status == 69)
         #expect(result.errors.contains("==1.26.0' 'nvidia-cudnn-cu12<9.11'"), "\(result.errors)")
     }

@@ -10,7 +10,7 @@ import Testing
 struct NamedCheckpointTests {
     private let project: Project
     private static let file = "diffusion_pytorch_model.safetensors"
-    private let dryRun = "run set --weights demo --metrics flicker --dry-run --generator-weights "
+    private let dryRun = "sweep set --weights demo --metrics flicker --dry-run --generator-weights "
 
     init() throws {
         project = try Project()
@@ -64,7 +64,7 @@ struct NamedCheckpointTests {
         try tune("conv_in.weight") { $0 * 3e38 }
         let result = try project.run(
             [
-                "run", TinyInputs.samples, "--limit", "12", "--steps", "1", "--frames", "4", "--metrics",
+                "sweep", TinyInputs.samples, "--limit", "12", "--steps", "1", "--frames", "4", "--metrics",
                 "flicker", "--generator-weights", "tuned",
             ],
             status: 2)
@@ -143,7 +143,7 @@ struct NamedCheckpointTests {
 
     @Test func aRowThatRemovesWhatIsNotThereIsLeftOut() throws {
         try change("base/unet/config.json", ["augment_temporal_attention": false])
-        let plan = try project.run(line: dryRun + "base --ablate").output
+        let plan = try project.run(line: dryRun + "base --rows paper").output
         #expect(plan.contains("the row “w/o FrameInit & T.Cond.” of “ConsistI2V w/o T.Cond.” is left out"))
     }
 
@@ -159,6 +159,8 @@ struct NamedCheckpointTests {
             "base/\(file)",
             [key: JSONSerialization.jsonObject(with: Data(value.utf8), options: .fragmentsAllowed)])
         let found = try project.run(line: dryRun + "base", status: 65).errors
-        #expect(try generate("base", status: 65).errors.hasSuffix(found))
+        // A sweep names the full path, and the model that it belongs to.
+        let cause = try #require(generate("base", status: 65).errors.components(separatedBy: ": ").last)
+        #expect(found.hasSuffix(cause))
     }
 }

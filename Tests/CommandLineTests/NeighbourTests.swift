@@ -61,8 +61,7 @@ struct NeighbourTests {
     }
 
     @Test func plansAndRenamedDataGenerateNothingAgain() throws {
-        #expect(try calls("run A") == 2)
-        #expect(try calls("sweep A") == 0)
+        #expect(try calls("sweep A") == 2)
         #expect(try calls("sweep plan.yaml --seeds 0,1") == 2)
 
         try project.move("A", to: "B")
@@ -102,7 +101,7 @@ struct NeighbourTests {
     @Test func scoresOfAnEditedJudgeAreNotTaken() throws {
         try script.writeJudge()
         #expect(try script.run("sweep A --model model.py --metrics judge.py").calls == 4)
-        #expect(try script.run("run A --model model.py --metrics judge.py").calls == 0)
+        #expect(try script.run("sweep A --model model.py --metrics judge.py").calls == 0)
 
         try project.write("VALUE = 2\n", to: "scale.py")
         #expect(try script.run("sweep plan.yaml --metrics judge.py").calls == 2)

@@ -40,7 +40,7 @@ import Testing
     /// Both reports are of one database, so even their times are equal. The input images of `demo` are not files.
     @Test(arguments: [
         score + " --images A", score + " --store kept.sqlite", sweepLine,
-        "grid demo --limit 1 --steps 1 --frames 2 --tau 999,850 --d0 0.25 --metrics flicker --out out",
+        "sweep demo --limit 1 --steps 1 --frames 2 --vary tau=999,850 --vary d0=0.25,0.5 --metrics flicker --out out",
     ])
     func reportWritesTheSameFilesLater(command: String) throws {
         try sweep.run(command + " --no-report")

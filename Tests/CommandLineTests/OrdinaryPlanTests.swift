@@ -73,7 +73,7 @@ struct OrdinaryPlanTests {
             try dryRun("systems: [consisti2v]\noptions: {\(theirs): 5}", status: 65).contains(
                 "did you mean “\(ours)”?"))
         #expect(
-            try project.run(line: "run set --\(theirs) 5", status: 64).errors.contains(
+            try project.run(line: "sweep set --\(theirs) 5", status: 64).errors.contains(
                 "did you mean --\(ours)?"))
     }
 }

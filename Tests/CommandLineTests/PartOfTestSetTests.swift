@@ -16,7 +16,7 @@ struct PartOfTestSetTests {
     }
 
     private func samples(_ options: String) throws -> Set<String> {
-        let sweep = "run folder set --model still --frames 2 --width 16 --height 16 \(options)"
+        let sweep = "sweep set --model still --frames 2 --width 16 --height 16 \(options)"
         let printed = try project.evaluate(sweep.split(separator: " ").map(String.init), "flicker")
         return Set((printed.content.scores ?? []).map(\.video.sample))
     }

@@ -7,7 +7,7 @@ import Testing
 @Suite("Every route gives a perfect model perfect scores", .slow)
 struct PerfectModelTests {
     private let options = PerfectModel.options
-    private let run = "run real --generator model.py --lossless \(PerfectModel.options)"
+    private let run = "sweep real --generator model.py --lossless \(PerfectModel.options)"
 
     private func writePlan(_ model: PerfectModel, systems: String, more: String = "") throws {
         try model.project.write(
@@ -18,7 +18,7 @@ struct PerfectModelTests {
         let model = try PerfectModel(stride: 2)
         try model.writeScript(declaring: "frame_stride=3")
         let results = try model.results(
-            "run real --generator model.py --lossless --metrics psnr --reference-stride 2")
+            "sweep real --generator model.py --lossless --metrics psnr --reference-stride 2")
         #expect(try results.summary("psnr", of: "perfect").mean == 100)
         #expect(results.hasNote("stride 3"))
     }
@@ -28,7 +28,7 @@ struct PerfectModelTests {
         for scene in PerfectModel.scenes {
             try model.write((0..<16).map { scene.frame(3 * $0) }, to: "real/\(scene.id).mkv")
         }
-        let command = "run real --generator model.py --lossless --metrics psnr"
+        let command = "sweep real --generator model.py --lossless --metrics psnr"
         #expect(try model.results("\(command) --match-length").hasNote("--reference-stride 1"))
 
         try model.writeScript(declaring: "frame_stride=3, frames=16")
@@ -68,7 +68,7 @@ struct PerfectModelTests {
             try model.project.run(["import", name, name, "--suite", "real", "--out", "out"])
         }
         try model.results(
-            "run real --generator none --systems perfect,frozen --reference-stride 3 --out out \(options)"
+            "sweep real --model out/systems/perfect.json,out/systems/frozen.json --reference-stride 3 --out out \(options)"
         )
         .expectPerfect()
     }
@@ -149,7 +149,7 @@ struct PerfectModelTests {
             folder: "str(request['options']['frame_stride'])")
 
         let results = try model.results(
-            "run real --generator model.py --lossless --vary frame_stride=2,3 --metrics fid,psnr,flicker --weights demo"
+            "sweep real --generator model.py --lossless --vary frame_stride=2,3 --metrics fid,psnr,flicker --weights demo"
         )
         let means = results.aggregates.filter { $0.metric == "psnr" && $0.category == nil }
         #expect(means.map(\.summary.mean) == [100, 100])
@@ -210,7 +210,7 @@ struct PerfectModelTests {
             try model.write((0..<20).map(scene.frame), to: "others/\(index).mkv")
         }
         let results = try model.results(
-            "run real --generator model.py --lossless --reference others --metrics fid --weights demo")
+            "sweep real --generator model.py --lossless --reference others --metrics fid --weights demo")
         #expect(results.hasNote("shape"))
         #expect(results.hasNote("20 frames"))
     }

@@ -9,7 +9,8 @@ struct PlanProcessTests {
         let workspace = try Workspace()
         let result = try Tool.run(
             [
-                "run", "demo", "--ablate", "--seeds", "0..2", "--metrics", "temporal_flickering", "--dry-run",
+                "sweep", "demo", "--rows", "paper", "--seeds", "0..2", "--metrics", "temporal_flickering",
+                "--dry-run",
                 "--out", workspace.path("out"),
             ])
         #expect(result.status == 0)
@@ -48,7 +49,8 @@ struct PlanProcessTests {
         let workspace = try Workspace()
         func plan(_ arguments: [String]) throws -> ChildProcess {
             try Tool.run(
-                ["run", "demo", "--metrics", "isim", "--dry-run", "--out", workspace.path("out")] + arguments)
+                ["sweep", "demo", "--metrics", "isim", "--dry-run", "--out", workspace.path("out")]
+                    + arguments)
         }
         let both = try plan(["--generator", "consisti2v,lookback", "--tau", "700", "--steps", "2"])
         #expect(both.status == 0, "\(both.errors)")
@@ -56,9 +58,9 @@ struct PlanProcessTests {
         let stranger = try plan(["--generator", "lookback", "--tau", "700"])
         #expect(stranger.status == 64 && stranger.errors.contains("is not an option of the model"))
         let unknown = try plan(["--generator", "consisti2v,lookbak"])
-        #expect(unknown.status == 64 && unknown.errors.contains("Did you mean lookback"))
-        let ablation = try plan(["--generator", "lookback", "--ablate"])
-        #expect(ablation.status == 64)
+        #expect(unknown.status == 65 && unknown.errors.contains("did you mean “lookback”"))
+        let ablation = try plan(["--generator", "lookback", "--rows", "paper"])
+        #expect(ablation.status == 65)
     }
 
     @Test("The doctor reports a store whose video is gone")

@@ -63,14 +63,18 @@ extension Project {
         }
     }
 
-    func printed(_ words: [String]) throws -> Printed {
+    /// What a command prints for its only test set.
+    func json<Value: Decodable>(_ words: [String], status: Int32 = 0) throws -> Value {
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
-        return try decoder.decode(
-            Printed.self, from: Data(try run(words + ["--json", "--per-video"]).output.utf8))
+        let output = Data(try run(words + ["--json"], status: status).output.utf8)
+        return try words[0] == "sweep"
+            ? decoder.decode([Value].self, from: output)[0] : decoder.decode(Value.self, from: output)
     }
 
-    /// Runs `score` or `run` with demo weights.
+    func printed(_ words: [String]) throws -> Printed { try json(words + ["--per-video"]) }
+
+    /// Runs `score` or `sweep` with demo weights.
     @discardableResult
     func evaluate(_ words: [String], _ metrics: String, out: String? = "out") throws -> Printed {
         try printed(

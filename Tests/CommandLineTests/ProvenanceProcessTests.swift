@@ -14,11 +14,11 @@ struct ProvenanceProcessTests {
         try workspace.write("video,metric,value\nM/a.mp4,Looks,4\n", to: "scores.csv")
         let suite = ["--suite", "folder", "--data", path("list.csv")]
         try #require(try Tool.run(["import", "M", path("M"), "--out", path("named")] + suite).status == 0)
-        let run = ["run", "folder", path("list.csv"), "--generator", "none"] + metrics
+        let run = ["sweep", path("list.csv"), "--model", path("named/systems/M.json")] + metrics
         for (target, command) in [
             ("plain", ["score", "--out", path("plain")] + metrics + ["--", clip]),
-            ("named", run + ["--systems", "all", "--out", path("named")]),
-            ("file", run + ["--systems", path("named/systems/M.json"), "--out", path("file")]),
+            ("named", run + ["--out", path("named")]),
+            ("file", run + ["--out", path("file")]),
             (
                 "table:1:summary:M/looks@external",
                 ["import-scores", path("scores.csv"), "--out", path("table")] + suite

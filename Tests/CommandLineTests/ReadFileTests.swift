@@ -91,7 +91,7 @@ import Testing
             while read -r _; do echo video >>calls.txt; echo '{"video": "video.npy"}'; done
             """, to: "model.sh")
         chmod(project.path("model.sh"), 0o755)
-        let command = "run A --limit 1 --generator model.sh --metrics flicker"
+        let command = "sweep A --limit 1 --generator model.sh --metrics flicker"
         try script.run(command)
         #expect(try script.run(command).messages.contains("cannot see what else it reads"))
         try project.write("2", to: "weights/config.json")

@@ -172,16 +172,12 @@ struct ScoreProcessTests {
                     + "or temporal_flickering@static? `i2vbench list metrics` shows all names."))
         let folder = try Tool.run(["score", clip, "--out", "/proc/nowhere"])
         #expect(folder.status == 1 && folder.errors.contains("/proc/nowhere"))
-        let suite = try Tool.run(["run", "demoo", "--out", workspace.path("out")])
-        #expect(
-            suite.status == 64
-                && suite.errors.hasPrefix(
-                    "error: unknown test set “demoo”. Did you mean demo? Known: demo, demo-56, folder, ")
-        )
+        let suite = try Tool.run(["sweep", "demoo", "--out", workspace.path("out")])
+        #expect(suite.status == 65 && suite.errors.contains("did you mean “demo”"))
         let generator = try Tool.run(
-            ["run", "demo", "--generator", "consistv", "--out", workspace.path("out")])
-        #expect(generator.status == 64 && generator.errors.contains("Did you mean consisti2v?"))
-        let seeds = try Tool.run(["run", "demo", "--seeds", "2..1", "--out", workspace.path("out")])
+            ["sweep", "demo", "--generator", "consistv", "--out", workspace.path("out")])
+        #expect(generator.status == 65 && generator.errors.contains("did you mean “consisti2v”"))
+        let seeds = try Tool.run(["sweep", "demo", "--seeds", "2..1", "--out", workspace.path("out")])
         #expect(seeds.status == 64 && seeds.errors.contains("--seeds: expected numbers"))
     }
 

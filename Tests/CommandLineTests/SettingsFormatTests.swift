@@ -58,7 +58,7 @@ struct SettingsFormatTests {
 
     @Test(arguments: ["edited/B", "rows/A", "stopped", "scored"])
     func reportsKeepTheirScores(folder: String) throws {
-        let before = try project.text("\(folder)/scores.csv")
+        let before = try project.scoresWithoutTestSet(in: folder)
         #expect(try run("report \(folder)").errors.isEmpty)
         #expect(try project.scoresWithoutTestSet(in: folder) == before)
     }
@@ -78,7 +78,8 @@ struct SettingsFormatTests {
     @Test func shardsAreShownAndMerged() throws {
         #expect(try run("show shards").errors.contains("2 shards before the merge"))
         try run("merge plan.yaml --out shards")
-        #expect(try project.scoresWithoutTestSet(in: "shards/B") == project.text("edited/B/scores.csv"))
+        #expect(
+            try project.scoresWithoutTestSet(in: "shards/B") == project.scoresWithoutTestSet(in: "edited/B"))
         #expect(try experiments(in: "shards") == "A1 current, B2 current")
     }
 

@@ -13,7 +13,7 @@ struct SharedOptionTests {
         let options =
             "--lossless --workers 2 --free-gpu --precision fp32 --seeds 3 --limit 2 --generator-option level=y"
         let sweep = try script.sweep(options)
-        try script.run("run A --generator model.py --metrics flicker --out single \(options)")
+        try script.run("sweep A --generator model.py --metrics flicker --out single \(options)")
         #expect(sweep.calls == 2)
         #expect(try script.videos() == script.videos(in: "single"))
         #expect(try script.column("SELECT DISTINCT encoding FROM video") == ["ffv1"])
@@ -22,7 +22,7 @@ struct SharedOptionTests {
         try script.run("reproduce out --execute")
     }
 
-    @Test(arguments: ["sweep plan.yaml", "run A --generator model.py"])
+    @Test(arguments: ["sweep plan.yaml", "sweep A --generator model.py"])
     func rangesAreTheSame(command: String) throws {
         try script.run("\(command) --workers 0", status: 64)
     }

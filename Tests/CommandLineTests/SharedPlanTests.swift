@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// `PlanOptionTests` has the table of options. This adds the parser, and the settings of generators.
-@Suite("Every option that run and sweep share gives them the same plan", .slow) struct SharedPlanTests {
+@Suite("An option gives a plan file and a test set the same plan", .slow) struct SharedPlanTests {
     private static let small =
         "--limit 1 --metrics flicker --weights demo --steps 1 --frames 2 --width 32 --height 32"
 
@@ -28,14 +28,6 @@ import Testing
         "still --metrics flicker --frames 2 --width 16 --height 16 --real-clips",
     ]
 
-    /// These say how or where the work is done, or what is printed.
-    private static let outsideThePlan = """
-        batch dry-run free-gpu help jobs json keep-videos no-report offline out per-video quiet recompute \
-        retry-crashed threads time-limit verbose version workers
-        """
-    /// These find a test set by its id, and do not apply to a folder.
-    private static let ofNamedTestSets = "annotations data suite-version suites"
-
     @Test(arguments: lines) func theStoredPlansAreEqual(line: String) throws {
         let script = try ScriptProject()
         let project = script.project
@@ -50,7 +42,7 @@ import Testing
         let suite = words.contains("--real-clips") ? "real" : "A"
         try project.write("{suites: [\(suite)], systems: [still]}", to: "plan.yaml")
         try project.run(["sweep", "plan.yaml", "--out", "swept", "--model"] + words)
-        try project.run(["run", suite, "--out", "single", "--model"] + words)
+        try project.run(["sweep", suite, "--out", "single", "--model"] + words)
 
         // A sweep makes the paths of its options absolute.
         let plan = """
@@ -63,17 +55,5 @@ import Testing
         #expect(swept.symmetricDifference(single).sorted() == [])
         #expect(try !script.videos(in: "swept").isEmpty)
         #expect(try script.videos(in: "swept") == script.videos(in: "single"))
-    }
-
-    @Test func noSharedOptionIsForgotten() throws {
-        func options(of command: String) throws -> Set<Substring> {
-            let help = try Tool.run([command, "--help-hidden"]).output
-            return Set(help.matches(of: #/\n  (?:-., )?--([a-z0-9-]+)/#).map(\.1))
-        }
-        let shared = try options(of: "run").intersection(options(of: "sweep"))
-        let tried = ("--model " + Self.lines.joined(separator: " ")).matches(of: #/--([a-z0-9-]+)/#).map(
-            \.1)
-        let exempt = "\(Self.outsideThePlan) \(Self.ofNamedTestSets)".split(separator: " ")
-        #expect(shared.symmetricDifference(tried + exempt).sorted() == [])
     }
 }

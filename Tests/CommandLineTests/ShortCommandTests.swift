@@ -43,10 +43,23 @@ struct ClipsProject {
 struct ShortCommandTests {
     private let options = ClipsProject.quick + " --metrics flicker"
 
-    @Test func aFolderATableAndAPlanGiveTheScoresOfRun() throws {
+    @Test func scoringATestSetLeavesItsSweepAlone() throws {
+        let clips = try ClipsProject()
+        try clips.run("sweep clips \(options)")
+        let swept = try clips.scores(in: "runs/clips")
+        for _ in 0..<2 { try clips.run("score clips --metrics flicker") }
+        try clips.run("prune runs/clips --delete")
+
+        #expect(try clips.scores(in: "runs/clips") == swept)
+        #expect(try clips.scores(in: "runs/clips-2").count == 2)
+        #expect(try clips.run("sweep clips \(options)").errors.contains("Generated 0 videos"))
+        #expect(try FileManager.default.contentsOfDirectory(atPath: clips.project.path("runs")).count == 2)
+    }
+
+    @Test func aFolderATableAndAPlanGiveTheSameScores() throws {
         let clips = try ClipsProject()
         try clips.project.write("{test_sets: [clips], models: [{model: consisti2v}]}", to: "plan.yaml")
-        try clips.run("run clips \(options) --out old")
+        try clips.run("sweep clips \(options) --out old")
         let expected = try clips.scores(in: "old")
         #expect(expected.count == 2)
 

@@ -5,7 +5,7 @@ import Testing
 @Suite("The short and the full help", .slow)
 struct ShortHelpTests {
     private static let commands = [
-        "sweep", "run", "ablate", "grid", "score", "merge", "slurm submit", "slurm status",
+        "sweep", "ablate", "score", "merge", "slurm submit", "slurm status",
     ]
 
     private func help(_ command: String, _ flag: String) throws -> String {
@@ -36,7 +36,7 @@ struct ShortHelpTests {
         #expect(try options(in: help(command, "--help-hidden")).contains("--steps"))
     }
 
-    @Test(arguments: ["score", "run", "sweep"]) func frameOptionsAreUnderFrames(command: String) throws {
+    @Test(arguments: ["score", "sweep"]) func frameOptionsAreUnderFrames(command: String) throws {
         let sections = try help(command, "--help-hidden").components(separatedBy: "\n\n")
         let frames = try options(in: #require(sections.first { $0.hasPrefix("FRAMES:") }))
         #expect(frames.contains("--crop"))

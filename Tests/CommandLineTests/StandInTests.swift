@@ -43,7 +43,7 @@ struct StandInTests {
         let table = try project.text("paper/tables/paper-table-2.md")
         #expect(table.contains("\n| small model "))
         let csv = try project.run(["report", "model", "--table", "main", "--formats", "csv"]).output
-        #expect(csv.hasPrefix("Metric,ConsistI2V"))
+        #expect(csv.hasPrefix("Metric,small model"))
     }
 
     @Test(.slow) func aToyValueFillsNoGap() throws {

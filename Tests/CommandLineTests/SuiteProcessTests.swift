@@ -89,8 +89,8 @@ struct SuiteProcessTests {
         #expect(demo.status == 64 && demo.errors.contains("no public dataset"))
         let empty = try Tool.run(["suite", "check", "ucf-101", "--data", workspace.path("videos")])
         #expect(empty.status == 65 && empty.errors.contains("https://www.crcv.ucf.edu"))
-        let none = try Tool.run(["run", "ucf-101"])
-        #expect(none.status == 64 && none.errors.contains("--data"))
+        let none = try Tool.run(["sweep", "ucf-101"])
+        #expect(none.status == 65 && none.errors.contains("--data"))
     }
 
     @Test("Imported systems are rows of one table, with the videos they lack as failures", .withReports)
@@ -109,25 +109,22 @@ struct SuiteProcessTests {
         #expect(seine.status == 0, "\(seine.errors)")
         try FileManager.default.removeItem(atPath: workspace.path("videos/\(ids[3]).mp4"))
         _ = try workspace.clip("videos/stranger.mp4")
-        let half = try Tool.run(["import", "I2VGen-XL", workspace.path("videos")] + shared)
+        let half = try Tool.run(
+            ["import", "I2VGen-XL", workspace.path("videos"), "--protocol", "consisti2v-256"] + shared)
         #expect(half.status == 2)
         #expect(half.output.contains("samples without a video: 1\n  \(ids[3])"), "\(half.output)")
         #expect(half.output.contains("videos without a sample: 1\n  stranger.mp4"))
+        let models = ["SEINE", "I2VGen-XL"].map { workspace.path("out/systems/\($0).json") }
         let run = try Tool.run(
             [
-                "run", "ucf-101", list, "--generator", "none", "--systems", "SEINE,I2VGen-XL", "--metrics",
+                "sweep", "ucf-101", "--data", list, "--model", models.joined(separator: ","),
+                "--metrics",
                 "temporal_flickering", "--out", workspace.path("out"), "--json", "--weights", "synthetic",
             ])
         #expect(run.status == 2, "\(run.errors)")
-        let report = try String(contentsOfFile: workspace.path("out/details.md"), encoding: .utf8)
+        let report = try String(contentsOfFile: workspace.path("out/ucf-101/details.md"), encoding: .utf8)
         #expect(report.contains("SEINE") && report.contains("I2VGen-XL"))
         #expect(report.contains("I2VGen-XL has no video for this sample"), "\(report)")
-        let wrong = try Tool.run(
-            [
-                "run", "ucf-101", list, "--generator", "none", "--systems", "SENE", "--out",
-                workspace.path("out"),
-            ])
-        #expect(wrong.status == 64 && wrong.errors.contains("Did you mean SEINE?"))
     }
 
     @Test("A system imported for different samples, or changed since, is refused before any work")
@@ -137,8 +134,8 @@ struct SuiteProcessTests {
         let out = ["--out", workspace.path("out")]
         _ = try Tool.run(
             ["import", "S", workspace.path("videos"), "--suite", "ucf-101", "--data", list] + out)
-        let run = ["run", "ucf-101", list, "--generator", "none", "--systems", "all"] + out
         let system = workspace.path("out/systems/S.json")
+        let run = ["sweep", "ucf-101", "--data", list, "--model", system] + out
         let text = try String(contentsOfFile: system, encoding: .utf8)
         let file = try #require(text.split(separator: "\"").first { $0.hasSuffix(".mp4") })
         try "other".write(toFile: String(file), atomically: true, encoding: .utf8)
@@ -149,7 +146,5 @@ struct SuiteProcessTests {
         #expect(
             other.status == 65 && other.errors.contains("was imported for different samples"),
             "\(other.errors)")
-        let nothing = try Tool.run(["run", "ucf-101", list, "--generator", "none"] + out)
-        #expect(nothing.status == 64 && nothing.errors.contains("--systems"))
     }
 }

@@ -94,7 +94,7 @@ struct TerminalTableTests {
     @Test func tau1000IsTheLastTimestep() throws {
         let words =
             try [
-                "run", TinyInputs.samples, "--weights", "demo", "--limit", "1", "--steps", "1", "--frames",
+                "sweep", TinyInputs.samples, "--weights", "demo", "--limit", "1", "--steps", "1", "--frames",
                 "4", "--out", "out",
             ] + flicker
         _ = try run(words + ["--tau", "1000"])

@@ -19,7 +19,7 @@ struct TestSetSampleTests {
     }
 
     private func samples(of testSet: String, in folder: String = "runs/out") throws -> [SampleRecord] {
-        try run("run \(testSet) \(options) --out \(folder)")
+        try run("sweep \(testSet) \(options) --out \(folder)")
         let store = try Store(path: model.project.path("\(folder)/store.sqlite"), access: .readOnly)
         return try store.samples(run: #require(store.runsByRequest().first))
     }
@@ -94,7 +94,7 @@ struct TestSetSampleTests {
 
     @Test func theAdvisedTableMakesOneSampleOfAClip() throws {
         func advisedTable(for testSet: String) throws -> String {
-            let warning = try run("run \(testSet) \(options) --dry-run --json").output
+            let warning = try run("sweep \(testSet) \(options) --dry-run --json").output
             let advice = try #require(warning.firstMatch(of: #/header “(.*?)” and rows such as “(.*?)”/#))
             return "\(advice.1)\n\(advice.2)".replacing("\\/", with: "/")
         }

@@ -20,7 +20,8 @@ import Testing
 
     @Test func runGeneratesTheFirstFrameAndLabelsTheUntrainedImageModel() throws {
         let run = try Tool.run([
-            "run", "demo", "--limit", "1", "--steps", "1", "--first-frame", "generate", "--first-frame-steps",
+            "sweep", "demo", "--limit", "1", "--steps", "1", "--first-frame", "generate",
+            "--first-frame-steps",
             "1",
             "--metrics", "temporal_flickering", "--out", workspace.path("out"),
         ])

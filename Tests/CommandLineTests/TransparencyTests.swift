@@ -41,7 +41,7 @@ import Testing
     @Test("Videos that are generated from such an image come with the note", .withReports)
     func run() throws {
         let result = try Tool.run([
-            "run", "folder", workspace.path("images"), "--weights", "demo", "--steps", "1", "--frames", "2",
+            "sweep", workspace.path("images"), "--weights", "demo", "--steps", "1", "--frames", "2",
             "--metrics", "temporal_flickering", "--out", workspace.path("out"),
         ])
         #expect(result.status == 0, "\(result.errors)")

@@ -46,10 +46,7 @@ struct UntilDecidedTests {
     }
 
     private func stopping(_ words: [String], status: Int32 = 0) throws -> Printed.Stopping? {
-        let decoder = JSONDecoder()
-        decoder.keyDecodingStrategy = .convertFromSnakeCase
-        let output = try project.run(words + ["--json"], status: status).output
-        return try decoder.decode(Printed.self, from: Data(output.utf8)).earlyStopping
+        (try project.json(words, status: status) as Printed).earlyStopping
     }
 
     @Test(.withReports) func eachModelStopsWhenItsComparisonsAreDecided() throws {
@@ -109,7 +106,7 @@ struct UntilDecidedTests {
         try project.write(failing, to: "model.py")
         for name in ["a", "b"] { try project.write(name, to: name) }
         let words = [
-            "run", try TinyInputs.samples, "--generator", "model.py", "--vary", "ckpt=a,b", "--metrics",
+            "sweep", try TinyInputs.samples, "--generator", "model.py", "--vary", "ckpt=a,b", "--metrics",
             "flicker",
         ]
         let found = try #require(

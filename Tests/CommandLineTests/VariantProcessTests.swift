@@ -43,21 +43,21 @@ struct VariantProcessTests {
             ])
     }
 
-    @Test("A grid ends with a contact sheet, a table and charts", .withReports)
+    @Test("A sweep of τ and D₀ ends with a contact sheet, a table and charts", .withReports)
     func grid() throws {
         let workspace = try Workspace()
         let out = workspace.path("out")
         let result = try Tool.run(
             [
-                "grid", "demo", "--tau", "1000,700", "--d0", "0.25,0.5", "--baseline", "--metrics",
+                "sweep", "demo", "--vary", "tau=1000,700", "--vary", "d0=0.25,0.5", "--vary",
+                "no-frameinit=false,true", "--metrics",
                 "dynamic_degree,subject_consistency", "--out", out,
             ] + Self.common)
         #expect(result.status == 0, "\(result.errors)")
-        let report = try String(contentsOfFile: out + "/details.md", encoding: .utf8).withoutPadding
-        #expect(report.contains("| tau 700, D0 0.5 | 700 | 0.5 |"))
-        #expect(report.contains("| without FrameInit | – | – |"))
+        let report = try String(contentsOfFile: out + "/demo/details.md", encoding: .utf8).withoutPadding
+        #expect(report.contains("| tau | 700 | 700 | 1000 | 1000 | – |"))
         #expect(report.contains("✓ |"))
-        let assets = try FileManager.default.contentsOfDirectory(atPath: out + "/assets").sorted()
+        let assets = try FileManager.default.contentsOfDirectory(atPath: out + "/demo/assets").sorted()
         #expect(assets.contains("grid-subject_consistency.svg"))
         #expect(assets.count { $0.hasPrefix("grid1-") && $0.hasSuffix(".png") } == 1)
         for asset in assets where asset.hasPrefix("grid") { #expect(report.contains("assets/" + asset)) }
@@ -68,16 +68,15 @@ struct VariantProcessTests {
         arguments: [
             (["ablate", "demo", "--rows", "full,motion"], "ablations: expected full, paper"),
             (["ablate", "demo", "--rows", "full,full"], "ablations: expected each variant once"),
-            (["grid", "demo", "--tau", "1200"], "--tau: expected whole numbers from 0 to 1000"),
-            (["grid", "demo", "--tau", "850,x"], "--tau: expected numbers separated by commas"),
-            (["grid", "demo", "--d0", "2"], "--d0: expected numbers from 0 to 1"),
-            (["grid", "demo", "--no-frameinit"], "--no-frameinit"),
+            (["sweep", "demo", "--vary", "tau=850,1200"], "tau"),
+            (["sweep", "demo", "--vary", "tau=850,x"], "tau"),
+            (["sweep", "demo", "--vary", "d0=0.5,2"], "expected 0 to 1"),
         ])
     func badValues(arguments: [String], message: String) throws {
         let workspace = try Workspace()
         let out = workspace.path("out")
         let result = try Tool.run(arguments + ["--out", out])
-        #expect(result.status == 64 && result.errors.contains(message), "\(result.errors)")
+        #expect(result.status == 65 && result.errors.contains(message), "\(result.errors)")
         #expect(!FileManager.default.fileExists(atPath: out))
     }
 }

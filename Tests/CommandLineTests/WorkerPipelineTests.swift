@@ -134,7 +134,7 @@ import Testing
 
     @Test func anUnknownOptionInRestartIsRejected() throws {
         try writeModel(fields: "restart=['checkpoint']")
-        let result = try project.run(line: "run A --generator model.py --dry-run", status: 64)
+        let result = try project.run(line: "sweep A --generator model.py --dry-run", status: 64)
         #expect(result.errors.contains("in “restart”, found “checkpoint”"))
     }
 
@@ -169,7 +169,7 @@ import Testing
         with signal: Int32, once hasCome: () throws -> Bool, between: () throws -> Void = {}
     ) throws {
         let words = [
-            "run", project.path("A"), "--generator", project.path("model.py"), "--metrics", "flicker",
+            "sweep", project.path("A"), "--generator", project.path("model.py"), "--metrics", "flicker",
             "--out",
             project.path("out"),
         ]
@@ -284,8 +284,8 @@ import Testing
 
     @Test(.withReports) func aVideoThatCannotBeToldFromLoadingHasNoCost() throws {
         try writeModel()
-        try project.run(line: "run A --limit 1 --generator model.py --metrics flicker --out out")
+        try project.run(line: "sweep A --limit 1 --generator model.py --metrics flicker --out out")
         #expect(try seconds(of: "generate").isEmpty)
-        #expect(try project.text("out/details.md").contains("Load, s"))
+        #expect(try project.text("out/A/details.md").contains("Load, s"))
     }
 }

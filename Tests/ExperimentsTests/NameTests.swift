@@ -1,4 +1,5 @@
 import Foundation
+import HarnessTestSupport
 import I2VBenchKit
 import Metrics
 import Testing
@@ -24,11 +25,11 @@ struct NameTests {
 
     @Test func ablationsAreFoundByTheirLabels() throws {
         let labels = Ablation.paperRows.map { $0.label ?? "Full" }
-        #expect(try Study.ablation(labels.joined(separator: ",")) == .ablation(Ablation.paperRows))
+        #expect(try AblationRows(labels.joined(separator: ",")).ofConsistI2V == Ablation.paperRows)
         #expect(
-            try Study.ablation("full,FRAMEINIT,F.I.+t.cond,FrameInit+T.Cond+S.Cond.")
-                == .ablation(Ablation.paperRows))
-        #expect(throws: RunnerError.self) { try Study.ablation("U.Cond") }
+            try AblationRows("full,FRAMEINIT,F.I.+t.cond,FrameInit+T.Cond+S.Cond.").ofConsistI2V
+                == Ablation.paperRows)
+        #expect(throws: RunnerError.self) { try AblationRows("U.Cond").ofConsistI2V }
     }
 
     @Test func aPlanTakesThemAndAFolderAsASuite() throws {
@@ -46,8 +47,8 @@ struct NameTests {
         #expect(plan.suites.map(\.name) == ["mine", "demo", "few"])
         #expect(plan.suites[0].data?.hasSuffix("/sets/mine") == true)
         let runs = plan.configurations()
-        #expect(runs[0].study == .ablation([Ablation(), Ablation.paperRows[3]]))
-        #expect(runs[2].study == .ablation([Ablation(spatialConditioning: false)]))
+        #expect(try runs[0].ablations?.ofConsistI2V == [Ablation(), Ablation.paperRows[3]])
+        #expect(try runs[2].ablations?.ofConsistI2V == [Ablation(spatialConditioning: false)])
         #expect(runs.map(\.metrics) == [["FVD", "flicker"], ["FVD", "flicker"], ["IS"]])
     }
 }

@@ -129,7 +129,7 @@ package final class Bench {
             suite: try RunPlan.SuiteReference(suite), selection: samples.map(\.id), systems: systems,
             seeds: imports ? [0] : seeds, metrics: columns + setColumns, weights: "synthetic",
             encoding: "ffv1",
-            arithmetic: "fp32", command: "i2vbench run pattern", reference: plannedReference)
+            arithmetic: "fp32", command: "i2vbench sweep pattern", reference: plannedReference)
         return ResolvedPlan(
             plan: plan, suite: suite,
             members: try samples.enumerated().map {
@@ -158,5 +158,11 @@ package final class Bench {
     /// Everything in the store that another way to the same results has to leave, too.
     package func contents(timings: Bool = true) throws -> [String] {
         try open().contents(timings: timings)
+    }
+}
+
+extension AblationRows {
+    package var ofConsistI2V: [Ablation] {
+        get throws { try variants(of: ConsistI2VGenerator.descriptor.components) }
     }
 }

@@ -12,46 +12,21 @@ import TestSupport
 struct VariantTests {
     @Test("Rows are read as what they switch off")
     func rows() throws {
-        #expect(try Study.ablation("paper") == .ablation(Ablation.paperRows))
+        #expect(try AblationRows("paper").ofConsistI2V == Ablation.paperRows)
         #expect(
-            try Study.ablation("full,frameinit,frameinit+tcond,frameinit+tcond+scond")
-                == .ablation(Ablation.paperRows))
+            try AblationRows("full,frameinit,frameinit+tcond,frameinit+tcond+scond").ofConsistI2V
+                == Ablation.paperRows)
         #expect(
-            try Study.ablation(" scond + frameinit , full")
-                == .ablation([Ablation(frameInit: false, spatialConditioning: false), Ablation()]))
+            try AblationRows(" scond + frameinit , full").ofConsistI2V
+                == [Ablation(frameInit: false, spatialConditioning: false), Ablation()])
     }
 
     @Test(
         "Other rows are refused with an example",
         arguments: ["", "full,", "frame", "full+tcond", "full,full"])
     func badRows(text: String) {
-        let error = #expect(throws: RunnerError.self) { try Study.ablation(text) }
+        let error = #expect(throws: RunnerError.self) { try AblationRows(text).ofConsistI2V }
         #expect(error?.exitCode == 64 && error?.description.hasPrefix("--rows: expected ") == true)
-    }
-
-    @Test("A grid tries every number of steps with every stop frequency")
-    func grid() throws {
-        let grid = try FrameInitGrid(
-            steps: [1000, 850], stopFrequencies: [0.25, 1], includesBaseline: true)
-        #expect(
-            grid.points.map(\.label) == [
-                "tau 1000, D0 0.25", "tau 1000, D0 1", "tau 850, D0 0.25", "tau 850, D0 1",
-                "without FrameInit",
-            ])
-    }
-
-    @Test(
-        "Values out of range are refused before any work",
-        arguments: [
-            ([1001], [0.25], "--tau"), ([-1], [0.25], "--tau"), ([], [0.25], "--tau"),
-            ([850], [1.5], "--d0"), ([850], [.nan], "--d0"), ([850, 850], [0.25], "--tau"),
-            ([850], [0.5, 0.5], "--d0"),
-        ] as [([Int], [Double], String)])
-    func badGrid(steps: [Int], stops: [Double], option: String) {
-        let error = #expect(throws: RunnerError.self) {
-            try FrameInitGrid(steps: steps, stopFrequencies: stops)
-        }
-        #expect(error?.exitCode == 64 && error?.description.hasPrefix(option + ": expected ") == true)
     }
 
     @Test("Every row is made from the same prompts, first frames and noise seeds")

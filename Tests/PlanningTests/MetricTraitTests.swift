@@ -3,20 +3,17 @@ import Metrics
 import Testing
 
 @Suite struct MetricTraitTests {
-    /// Otherwise a report that is decoded from JSON would be judged unlike the one that was written.
-    @Test func theMetricsOfTheFrozenTableDeclareWhatItSays() {
-        let all = MetricRegistry.all + MetricRegistry.standIns
-        let released = all.map(\.descriptor.info).filter { metric in
-            var undeclared = metric
-            undeclared.declaredTraits = nil
-            return undeclared.traits.margin != .percent(1)
-        }
-        #expect(released.count > 50)
-        for metric in released {
-            var undeclared = metric
-            undeclared.declaredTraits = nil
-            #expect(metric.traits == undeclared.traits, "\(metric.id)")
-        }
+    @Test(arguments: [
+        ("subject_consistency", "subject_consistency"), ("fvd", "fvd@i3d-tats"), ("psnr", "psnr"),
+    ])
+    func anImportedMetricIsJudgedLikeItsNamesake(name: String, builtIn: String) throws {
+        let imported = MetricInfo(
+            id: "\(name)@external", version: 1, title: name, direction: .higher, source: "a table")
+        let traits = imported.withRegisteredTraits.traits
+        let expected = try MetricRegistry.metric(builtIn).descriptor.traits
+        #expect(traits.margin == expected.margin)
+        #expect(traits.margin != imported.traits.margin)
+        #expect(traits.rewards == expected.rewards)
     }
 
     @Test(arguments: [MetricFamily.inputImage, .realism])

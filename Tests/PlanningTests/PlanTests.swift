@@ -1,8 +1,10 @@
 import Benchmarks
 import Foundation
+import GRDB
 import Generators
 import HarnessTestSupport
 import I2VBenchKit
+import Store
 import Testing
 
 @Testing.Suite("Plans")
@@ -80,6 +82,31 @@ struct PlanTests {
         #expect(try CanonicalJSON.text(RunPlan(stored: text)) == text)
     }
 
+    /// The plan after a store of the format `19-origins` that holds it was opened.
+    private func migrated(plan text: String) throws -> RunPlan {
+        let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
+        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let path = folder.appendingPathComponent("store.sqlite").path
+        try Store(path: path).close()
+        try DatabaseQueue(path: path).write { database in
+            try database.execute(
+                sql: """
+                    INSERT INTO suite (id, name, version, hash, title, frames, width, height, frames_per_second)
+                    VALUES (1, 'demo', '1', '', 'Demo', 16, 64, 64, 8);
+                    INSERT INTO run (plan_hash, plan, suite, code_version, machine, state, started)
+                    VALUES ('', ?, 1, '0.2.0', '{}', 'interrupted', '2026-01-01');
+                    UPDATE grdb_migrations SET identifier = '19-origins';
+                    PRAGMA user_version = 20
+                    """, arguments: [text])
+        }
+        try Store(path: path).close()
+        let stored = try DatabaseQueue(path: path).read {
+            try String.fetchOne($0, sql: "SELECT plan FROM run")
+        }
+        return try RunPlan(stored: try #require(stored))
+    }
+
     /// The files are what `ablate` and `score` of version 0.2.0 stored.
     @Test(
         "Plans of earlier versions are read as those of today",
@@ -90,7 +117,7 @@ struct PlanTests {
     func earlierPlans(name: String, hash: String) throws {
         let file = try #require(
             Bundle.module.url(forResource: "Fixtures/plan-0.2.0-\(name)", withExtension: "json"))
-        let plan = try RunPlan(stored: String(contentsOf: file, encoding: .utf8))
+        let plan = try migrated(plan: String(contentsOf: file, encoding: .utf8))
         #expect(try plan.hash == hash)
         #expect(try RunPlan(stored: CanonicalJSON.text(plan)) == plan)
         let (systems, metric) = (plan.systems, plan.metrics[1])

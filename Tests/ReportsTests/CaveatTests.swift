@@ -1,5 +1,6 @@
 import AnalysisTestSupport
 import Foundation
+import Metrics
 import Reports
 import Statistics
 import Testing
@@ -166,6 +167,7 @@ struct CaveatTests {
                 metrics: [flicker], systems: systems, seed: 0, order: (0..<samples).map { "s\($0)" })
         case .ceiling:
             content.metrics[metrics.count].id = "inception_score"
+            content.metrics[metrics.count] = content.metrics[metrics.count].withRegisteredTraits
             content.setValues = systems.map {
                 .init(system: $0.id, metric: "inception_score", .init(value: 1.5, videos: 12, vectors: 12))
             }
@@ -313,7 +315,7 @@ struct CaveatTests {
         let details = try PlantedScores.report(Self.content(with: .cropped)).document
         #expect(MarkdownRenderer().render(details).ranges(of: Fault.cropped.rawValue).count == 1)
         let files = LaTeXRenderer().tableFiles(details) + MarkdownRenderer().tableFiles(details)
-        for name in ["summary.tex", "summary.md", "categories-2.tex", "categories.md"] {
+        for name in ["summary.tex", "summary.md", "categories.md"] {
             let file = try #require(files.first { $0.path == "tables/\(name)" })
             #expect(file.text.ranges(of: Fault.cropped.rawValue).count == 1, "\(name)")
         }

@@ -1,4 +1,5 @@
 import AnalysisTestSupport
+import Metrics
 import Reports
 import Statistics
 import Testing
@@ -50,7 +51,8 @@ import Testing
         VerdictContent.addDistance(to: &content) { $0.id == "new" ? 1 : 1.02 }
         let id = "inception_score@c3d-ucf101"
         content.metrics.append(
-            MetricInfo(id: id, version: 1, title: "IS", direction: .higher, source: "here"))
+            MetricInfo(id: id, version: 1, title: "IS", direction: .higher, source: "here")
+                .withRegisteredTraits)
         content.setValues += content.systems.map {
             ReportContent.SetValue(
                 system: $0.id, metric: id, .init(value: 3, videos: samples, vectors: samples))

@@ -1,5 +1,6 @@
 import AnalysisTestSupport
 import Foundation
+import Metrics
 import Records
 import Reports
 import Statistics
@@ -13,6 +14,7 @@ import Testing
             categories: ["Pet": differences.count], metrics: [SampleContent.metrics[0]])
         // A metric that neither blur nor stillness improves.
         content.metrics[0].id = "clipsim"
+        content.metrics[0] = content.metrics[0].withRegisteredTraits
         let seeds = (0..<(differences.first?.count ?? 0)).map { UInt64($0) }
         content.systems = Array(content.systems.prefix(2))
         content.systems.indices.forEach { content.systems[$0].seeds = seeds }

@@ -120,10 +120,6 @@ import Testing
         #expect(table.columns.count == 5)
         #expect(table.cellTexts.map { $0[1...3].joined() } == ["✓✓✓", "✗✓✓", "✗✗✓", "✗✗✗", "✓✓✗"])
         #expect(report.table(titled: "Cost")?.columns.contains { $0.title.contains("memory") } == false)
-        let files = try WrittenPage(report, formats: [.tables]).files
-        #expect(
-            files.first { $0.key.hasSuffix("costs.csv") }?.value
-                .contains(",1.50,") == true)
         let text = MarkdownRenderer().render(report.document)
         #expect(text.ranges(of: "switched off at inference").count == 1)
     }

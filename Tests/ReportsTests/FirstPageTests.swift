@@ -206,25 +206,27 @@ import Testing
         let details = try #require(page.files["tables/ablation.md"])
         #expect(WrittenPage.tables(in: details)[0].joined().count { $0.contains("°") } == 1)
         #expect(details.contains("Not tested: 4 samples"))
-        #expect(!page.files.contains { $0.key.hasSuffix(".csv") && $0.value.contains("°") })
     }
 
-    @Test func csvTablesKeepTheirEarlierColumnsAndRows() throws {
+    @Test func aTableHasOneNameAndOneContentInAllFormats() throws {
         var content = ablation { _, _ in 0 }
         content.published = .bundled
-        let files = try WrittenPage(Report(content), formats: [.tables]).files
-        func lines(_ ending: String) throws -> [String] {
-            try #require(files.first { $0.key.hasSuffix(ending) }).value.components(separatedBy: "\r\n")
+        let files = try WrittenPage(Report(content), formats: [.markdown, .latex, .tables]).files
+        func names(_ ending: String) -> Set<String> {
+            Set(
+                files.keys.filter { $0.hasPrefix("tables/") && $0.hasSuffix(ending) }.map {
+                    String($0.dropLast(ending.count))
+                })
         }
-        let ablation = try lines("disabled-one-by-one.csv")
-        #expect(
-            ablation[0]
-                == "Variant,FrameInit,T.Cond,S.Cond,QUALITY ↑ (×100),System,F.I.,T.Cond.,S.Cond.,Seconds per video ↓,"
-                + "\"Peak memory, GiB ↓\",U-Net TFLOP ↓,\"U-Net TFLOP, paper's count ↓\"")
-        #expect(ablation.count { $0.contains("(published)") } == 4)
-        let pairs = ["B − A", "C − B", "D − C", "C − A", "D − A", "D − B"]
-        let titles = ["Metric"] + pairs
-        #expect(try lines("paired-differences.csv")[0] == titles.joined(separator: ","))
+        #expect(names(".csv") == names(".md"))
+        #expect(names(".tex") == names(".md"))
+
+        for name in ["ablation", "differences"] {
+            let printed = WrittenPage.tables(in: try #require(files["tables/\(name).md"]))[0]
+            let lines = try #require(files["tables/\(name).csv"]).split(whereSeparator: \.isNewline)
+            #expect(lines[0].components(separatedBy: ",").count == printed[0].count, "\(name)")
+            #expect(lines.count == printed.count, "\(name)")
+        }
     }
 
     @Test func aSweepOfManySuitesIsOnePage() throws {

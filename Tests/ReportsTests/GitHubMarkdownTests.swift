@@ -35,7 +35,7 @@ struct GitHubMarkdownTests {
 
     @Test func cellsStayText() throws {
         let rows = Self.texts.map { [Table.Cell($0), Table.Cell([.strong($0)])] }
-        let table = Table(Table.Names("t"), title: ["c"], columns: [.init("a"), .init("b")], rows: rows)
+        let table = Table("t", title: ["c"], columns: [.init("a"), .init("b")], rows: rows)
         let found = try html([.table(table)]).split(separator: "\n").filter { $0.hasPrefix("<td") }
         let expected = Self.texts.flatMap { [inHTML($0), "<strong>\(inHTML($0))</strong>"] }
         #expect(found.count == expected.count)

@@ -99,7 +99,7 @@ import Testing
 
     @Test func tablesKeepEmphasisLinksAndGroups() throws {
         let table = Table(
-            .init(latex: "t", csv: "t"), title: ["c"],
+            "t", title: ["c"],
             columns: [.init("A", link: "#a"), .init("B", .trailing)],
             rows: [
                 ["x", Table.Cell("1", emphasis: .best, suffix: "†")],

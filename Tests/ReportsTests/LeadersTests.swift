@@ -1,5 +1,6 @@
 import AnalysisTestSupport
 import Foundation
+import Metrics
 import Reports
 import Statistics
 import Testing
@@ -235,6 +236,7 @@ import Testing
         #expect(try !Report(failed).findingsText.contains("--metrics"))
         // A metric that lack of motion does not improve needs no others.
         ablation.metrics[0].id = "clipsim"
+        ablation.metrics[0] = ablation.metrics[0].withRegisteredTraits
         ablation.metrics[0].family = .text
         for place in ablation.scores.indices { ablation.scores[place].metric = "clipsim" }
         #expect(try Report(ablation).allFindings.count == 1)
@@ -261,6 +263,7 @@ import Testing
         #expect(try add(motion: (0.5, 0.5)).hasPrefix("B is significantly better than A in CLIPSIM ("))
         #expect(try add(motion: (0.9, 0.1)).contains("“B” moves less than “A” (motion 10"))
         still.metrics[0].id = "clipsim"
+        still.metrics[0] = still.metrics[0].withRegisteredTraits
         for place in still.scores.indices { still.scores[place].metric = "clipsim" }
         #expect(try Report(still).findingsText.hasPrefix("B is significantly better than A in CLIPSIM ("))
     }

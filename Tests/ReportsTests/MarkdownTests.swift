@@ -11,7 +11,7 @@ import Testing
 
     private func cell(_ spans: [Span]) -> String {
         let table = Table(
-            .init(latex: "t", csv: "t"), title: ["c"], columns: [.init("h")], rows: [[.init(spans)]])
+            "t", title: ["c"], columns: [.init("h")], rows: [[.init(spans)]])
         return render(.table(table)).withoutPadding.components(separatedBy: "\n")[4]
     }
 
@@ -30,7 +30,7 @@ import Testing
 
     @Test func columnsAreAligned() {
         let table = Table(
-            Table.Names("t"), title: [],
+            "t", title: [],
             columns: [.init("Model"), .init("On", .centre), .init("FVD", .trailing)],
             rows: [
                 ["雪", "✓", Table.Cell("1", emphasis: .best)], ["a", "", Table.Cell("2", emphasis: .second)],

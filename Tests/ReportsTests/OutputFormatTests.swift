@@ -69,14 +69,14 @@ import Testing
         #expect(scores.hasPrefix("suite,suite_version,"))
         #expect(scores.contains(",'\(formula),") && !scores.contains(",\(formula),"))
         let table = Table(
-            .init(latex: "t", csv: "t"), title: ["T"], columns: [.init("A")],
+            "t", title: ["T"], columns: [.init("A")],
             rows: [["-0.5"], ["+0.5 n.s."], ["-cat"], ["@x"], ["+(1)"]])
         #expect(TablesCSV().render(table) == "A\r\n-0.5\r\n+0.5 n.s.\r\n'-cat\r\n'@x\r\n'+(1)\r\n")
     }
 
     @Test func aTitleIsNotCutAtAnAbbreviation() {
         let table = Table(
-            .init(latex: "t", csv: "t"), title: ["Without T.Cond. by category."], explanation: [" Means."],
+            "t", title: ["Without T.Cond. by category."], explanation: [" Means."],
             columns: [.init("A")],
             rows: [["a"]])
         let text = LaTeXRenderer().tableFiles(Document([.heading(2, "T"), .table(table)]))[0].text
@@ -85,7 +85,7 @@ import Testing
 
     @Test func aRuleSeparatesGroups() {
         let table = Table(
-            .init(latex: "t", csv: "t"), title: [.strong("T.")], explanation: ["x"],
+            "t", title: [.strong("T.")], explanation: ["x"],
             columns: [.init("A"), .init("B", .trailing)],
             rows: [["a", Table.Cell("1.0", emphasis: .best, suffix: " [0, 2]")], ["b", "–"]], groupStarts: [1]
         )
@@ -106,32 +106,18 @@ import Testing
 
     @Test func headingsAndCaptionsNameNoFile() {
         let table = Table(
-            .init(latex: "../My model", csv: "雪"), title: ["Caption."], columns: [.init("A")], rows: [["a"]])
+            "../My model", title: ["Caption."], columns: [.init("A")], rows: [["a"]])
         let document = Document([.heading(2, "One"), .table(table), .details("Two", [.table(table)])])
         let files = LaTeXRenderer().tableFiles(document) + TablesCSV().files(document)
-        let names = ["my-model.tex", "my-model-2.tex", "01-table.csv", "02-table.csv"]
+        let names = ["my-model.tex", "my-model.csv"]
         #expect(files.map(\.path) == names.map { "tables/\($0)" })
     }
 
-    /// Papers `\input` these files, so a reworded heading or caption must not rename them.
-    @Test func tablesKeepTheNamesOfTheirFiles() throws {
-        let document = try Report(SampleContent.demo).document
-        let files = LaTeXRenderer().tableFiles(document) + TablesCSV().files(document)
-        let names = """
-            summary.tex ablation.tex comparison-with-published-results.tex not-computed.tex
-            differences-between-systems.tex confidence-intervals.tex subject-consistency.tex
-            temporal-flickering.tex clipsim.tex isim-first.tex isim-decay.tex correlation-of-metrics.tex
-            runtime.tex runtime-2.tex provenance.tex provenance-2.tex 01-means-over-videos.csv
-            02-parts-of-the-generator-disabled-one-by-one.csv 03-similarity-to-the-input-image-isim.csv
-            04-missing-values-and-how-to-get-them.csv 05-paired-differences.csv
-            06-means-with-95-confidence-intervals.csv 07-subject-consistency-100.csv
-            08-temporal-flickering-100.csv 09-clipsim-100.csv 10-isim-first-100.csv 11-isim-decay-100.csv
-            12-correlations-over-videos.csv 13-generation-time.csv 14-scoring-time.csv 15-weights.csv
-            16-metrics.csv
-            """
-        let released = names.split(whereSeparator: \.isWhitespace).map { "tables/\($0)" }
-        #expect(Set(released).subtracting(files.map(\.path)) == [])
-        #expect(Set(files.map(\.path)).count == files.count)
+    @Test func tablesOfOneNameShareAHeader() {
+        let first = Table("t", title: ["One"], columns: [.init("A"), .init("B")], rows: [["1", "2"]])
+        let second = Table("t", title: ["Two"], columns: [.init("C"), .init("A")], rows: [["3", "4"]])
+        let files = TablesCSV().files(Document([.table(first), .table(second)]))
+        #expect(files.map(\.text) == ["Table,A,B,C\r\nOne,1,2,\r\nTwo,4,,3\r\n"])
     }
 
     @Test func chosenFormatsAreWrittenAndOldTablesGo() throws {
@@ -143,7 +129,7 @@ import Testing
         let report = try Report(SampleContent.small)
         try Report.write("mine", to: folder.appendingPathComponent("tables/01-mine.csv"))
         try report.write(to: folder, formats: [.tables])
-        #expect(exists("tables/01-means-over-videos.csv") && exists("tables/01-mine.csv"))
+        #expect(exists("tables/summary.csv") && exists("tables/01-mine.csv"))
         #expect(!exists("report.md") && !exists("report.tex") && !exists("scores.csv"))
         let earlier = TablesCSV().files(report.document).map(\.path)
         let shorter = Document(
@@ -153,7 +139,7 @@ import Testing
                 }.prefix(1)))
         try Report.write(shorter, to: folder, formats: [.tables])
         #expect(earlier.count > 1)
-        #expect(earlier.filter(exists) == ["tables/01-means-over-videos.csv"])
+        #expect(earlier.filter(exists) == ["tables/summary.csv"])
         try report.write(to: folder, formats: Set(ReportFormat.allCases))
         #expect(earlier.allSatisfy(exists) && exists("tables/01-mine.csv"))
         for name in ["report.md", "report.tex", "report.json", "scores.csv", "aggregates.csv"] {

@@ -1,5 +1,6 @@
 import AnalysisTestSupport
 import Foundation
+import Metrics
 import Reports
 import Testing
 
@@ -180,6 +181,7 @@ import Testing
         content.suite.id = "ucf-101"
         VerdictContent.addDistance(to: &content) { $0.id == "new" ? 1 : 1.02 }
         content.metrics[1].id = "fid@inception-2015"
+        content.metrics[1] = content.metrics[1].withRegisteredTraits
         for index in content.setValues.indices { content.setValues[index].metric = content.metrics[1].id }
         let cells = PaperDocument([try PlantedScores.report(content)]).tables.flatMap { $0.rows.joined() }
         let best = try #require(cells.first { text($0).hasPrefix("1.00") })

@@ -73,7 +73,7 @@ import Testing
     @Test func addressesKeepTheirScheme() {
         func header(_ link: String) -> String {
             let table = Table(
-                .init(latex: "t", csv: "t"), title: ["c"], columns: [.init("h", link: link)], rows: [])
+                "t", title: ["c"], columns: [.init("h", link: link)], rows: [])
             return MarkdownRenderer().render(Document([.table(table)])).components(separatedBy: "\n")[2]
         }
         #expect(

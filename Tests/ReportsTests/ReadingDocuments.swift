@@ -1,4 +1,5 @@
 import Foundation
+import Metrics
 import Reports
 
 extension Report {
@@ -33,6 +34,9 @@ extension JSONRenderer {
     func read(_ text: String) throws -> Record {
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
-        return try decoder.decode(Record.self, from: Data(text.utf8))
+        var record = try decoder.decode(Record.self, from: Data(text.utf8))
+        // Files do not have the metrics' traits.
+        record.content.metrics = record.content.metrics.map(\.withRegisteredTraits)
+        return record
     }
 }

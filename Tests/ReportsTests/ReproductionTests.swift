@@ -1,4 +1,5 @@
 import AnalysisTestSupport
+import Metrics
 import Reports
 import Statistics
 import Testing
@@ -17,6 +18,7 @@ import Testing
         content.provenance.weights = []
         content.metrics = [
             MetricInfo(id: Self.fvd, version: 1, title: "FVD", direction: .lower, scale: 1, source: "here")
+                .withRegisteredTraits
         ]
         content.metrics[0].weights = .official
         for (index, value) in [180, 245.79, 224.16, 604.48].enumerated() {

@@ -123,14 +123,14 @@ import Testing
         let names = try FileManager.default.contentsOfDirectory(atPath: folder.path + "/tables")
         #expect(names.contains("summary.md"))
         #expect(names.contains("notes.md"))
-        #expect(names.contains("01-means-over-videos.csv"))
+        #expect(names.contains("summary.csv"))
         #expect(!names.contains("ablation.md"))
     }
 
     @Test func aWideTableIsOneTable() {
         let titles = (1...9).map { "Background consistency \($0)" }
         let table = Table(
-            Table.Names("t"), title: ["Caption."],
+            "t", title: ["Caption."],
             columns: [.init("Model")] + titles.map { .init($0, .trailing) },
             rows: [["ours"] + (1...9).map { Table.Cell("\($0)") }], note: ["Note."])
         let tables = WrittenPage.tables(in: MarkdownRenderer().render(Document([.table(table)])))

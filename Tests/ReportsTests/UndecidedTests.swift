@@ -1,4 +1,5 @@
 import AnalysisTestSupport
+import Metrics
 import Reports
 import Statistics
 import TestSupport
@@ -44,7 +45,7 @@ import Testing
     /// The last column of the table's CSV file. Pages do not show it.
     private func samplesNeeded(in report: Report) throws -> [Int?] {
         let files = try WrittenPage(report, formats: [.tables]).files
-        let table = files.values.first { $0.contains("Samples needed") } ?? ""
+        let table = files["tables/undecided.csv"] ?? ""
         return table.split(whereSeparator: \.isNewline).dropFirst().map { Int($0.split(separator: ",")[4]) }
     }
 
@@ -55,6 +56,7 @@ import Testing
         content.scores = []
         content.metrics = [
             MetricInfo(id: "fvd", version: 1, title: "FVD", direction: .lower, scale: 1, source: "planted")
+                .withRegisteredTraits
         ]
         content.setValues = PlantedScores.pair.map { system in
             let shift = system.id == "new" ? difference : 0
@@ -102,7 +104,7 @@ import Testing
         #expect(bound >= abs(interval.lower))
     }
 
-    @Test func theDetailsGiveTheLimitsAndOnlyFilesTheEstimate() throws {
+    @Test func theDetailsGiveTheLimitsAndTheEstimate() throws {
         let report = try PlantedScores.report(content(samples: 16, difference: 0, seed: 1))
         let finding = try #require(FirstPage(report).findings.first { $0.kind == .undecided })
         let rows = try #require(report.table(titled: "What is ruled out")).cellTexts
@@ -110,7 +112,7 @@ import Testing
         for (row, claim) in zip(rows, finding.claims) {
             let printed = try #require(Double(row[2]))
             #expect((0..<0.1).contains(try printed - 100 * #require(claim.bound)))
-            #expect(row.count == 4)
+            #expect(row.count == 5)
         }
         #expect(try samplesNeeded(in: report) == finding.claims.map(\.samplesNeeded))
         #expect(!finding.plain.contains("would"))

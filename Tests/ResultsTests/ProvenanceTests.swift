@@ -142,12 +142,12 @@ struct ProvenanceTests {
         #expect(reproduction.notices.isEmpty)
         #expect(
             try reproduction.arguments(out: "new place", home: "old") == [
-                "run", "pattern", "--out", "new place",
+                "sweep", "pattern", "--out", "new place",
             ])
         reproduction.metrics = ["a", "b"]
         #expect(
             try reproduction.arguments(out: "x", home: "old") == [
-                "run", "pattern", "--out", "x", "--metrics", "a,b",
+                "sweep", "pattern", "--out", "x", "--metrics", "a,b",
             ])
         let other = try Reproduction(store: try bench.open(), run: 1, codeVersion: "9.9")
         #expect(other.notices.count == 1)

@@ -36,7 +36,7 @@ final class DeviceCheckerTests {
         configuration.metrics = metrics
         configuration.generatorOptions = ["frames": .integer(3)]
         if let rows {
-            configuration.study = try .ablation(rows)
+            configuration.ablations = AblationRows(rows)
             configuration.generatorOptions["steps"] = .integer(1)
         } else {
             configuration.generators = [ChosenGenerator("still")]

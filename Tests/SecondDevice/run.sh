@@ -40,7 +40,7 @@ export I2VBENCH_ONNXRUNTIME="$work/lib/shim.so" SHIM_RUNTIME="$runtime" SHIM_PLU
 export VK_ICD_FILENAMES="$driver" MESA_SHADER_CACHE_DIR="$kept/shaders"
 export ORT_WEBGPU_EP_ALLOW_SOFTWARE_ADAPTER=1 ORT_DISABLE_TELEMETRY=1
 
-readonly one_video=(run demo --limit 1 --steps 1 --frames 4 --no-report)
+readonly one_video=(sweep demo --limit 1 --steps 1 --frames 4 --no-report)
 
 printf "With the plugin's own attention:\n"
 status=0

@@ -102,7 +102,7 @@ struct DistributionPageSimulation {
         let setMetrics = all.map(\.metric.descriptor).map {
             MetricInfo(
                 id: $0.id, version: 1, title: $0.title, direction: $0.direction, scale: 1, source: "simulated"
-            )
+            ).withRegisteredTraits
         }
 
         var content = ReportContent(

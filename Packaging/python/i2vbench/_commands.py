@@ -108,23 +108,33 @@ def run(
     progress: bool = True,
     **more: Option,
 ) -> Result:
-    """Generates and scores the videos of a test set.
+    """Generates and scores the videos of one test set: :func:`sweep` for a test set instead of a plan.
 
     Args:
-        suite: an id of ``i2vbench list suites``, such as ``"i2v-bench"`` or ``"demo"``.
-        data: the data set's folder, or your manifest for ``"folder"``.
+        suite: a folder, a table, or an id of ``i2vbench list suites``, such as ``"i2v-bench"`` or ``"demo"``.
+        data: the folder with the files of a dataset or a table.
         generator: an id of ``i2vbench list generators``.
         limit: most samples; a random choice in which the categories keep their proportions.
         skip: leaves out the samples that a ``limit`` of this number selects.
-        options: other options of ``i2vbench run``, such as ``{"steps": 25, "ablate": True}``.
+        options: other options of ``i2vbench sweep``, such as ``{"steps": 25}``. ``{"ablate": True}`` adds the paper's ablation.
 
     The other arguments are those of :func:`score`.
     """
-    words = ["run", suite, *([os.fspath(data)] if data is not None else [])]
-    words += command_options(
-        options, generator=generator, metrics=metrics, weights=weights, seeds=seeds, limit=limit, out=out, device=device
+    given = {**(options or {}), **more}
+    if given.pop("ablate", False):
+        given["rows"] = "paper"
+    words = command_options(
+        given, model=generator, metrics=metrics, weights=weights, seeds=seeds, limit=limit, skip=skip, out=out, device=device
     )
-    return _result(words + command_options(None, skip=skip, **more), progress)
+    output, is_complete = execute(["sweep", *_test_set(suite, data), *words, "--json"], progress=progress)
+    return Result(json.loads(output)[0], is_complete)
+
+
+def _test_set(suite: str, data: Optional[PathLike]) -> Sequence[str]:
+    if data is None:
+        return [suite]
+    # ``"folder"`` is the id of every test set that consists of the user's own files.
+    return [os.fspath(data)] if suite == "folder" else [suite, "--data", os.fspath(data)]
 
 
 def ablate(
@@ -145,7 +155,7 @@ def ablate(
 
     The other arguments are those of :func:`run`.
     """
-    words = ["ablate", suite, *([os.fspath(data)] if data is not None else [])]
+    words = ["ablate", *_test_set(suite, data)]
     return _result(words + command_options(options, rows=variants, **more), progress)
 
 

@@ -207,7 +207,7 @@ package struct SweepDocument {
                     .list(entries + missing.map { [.strong($0), ": not run yet."] }),
                 ])
         document.removeWeightsNotes()
-        return document.keepingStoredNames(of: parts.map(\.pages.report))
+        return document
     }
 
     /// The first problem, or else the largest effect.
@@ -227,7 +227,7 @@ package struct SweepDocument {
             [Table.Cell(titles[system.id] ?? system.title)] + levels.map { $0.cell(system) }
         }
         var table = Table(
-            Table.Names("suites"), "Means by test set and \(noun).",
+            "suites", "Means by test set and \(noun).",
             "\(noun.withCapital)s are ranked within each test set.",
             Table.texts(noun.withCapital) + levels.map(\.column), [])
         if columns.count <= Self.mostColumns {

@@ -36,7 +36,8 @@ package struct CSVRenderer: Sendable {
             let system = content.systems[systems[score.video.system] ?? 0]
             let metric = content.metrics[metrics[score.metric] ?? 0]
             return [
-                content.suite.id, content.suite.version, system.id, score.video.sample, score.video.category,
+                content.suite.exportedName, content.suite.version, system.id, score.video.sample,
+                score.video.category,
                 score.video.seed.map(String.init) ?? "", metric.id, "\(metric.version)",
                 score.status.rawValue,
                 score.value.map(NumberFormat.exact) ?? "", metric.unit, system.weights?.rawValue ?? "",
@@ -49,23 +50,15 @@ package struct CSVRenderer: Sendable {
 package struct TablesCSV: Sendable {
     package init() {}
 
-    /// A file of a table: `tables/02-paired-differences.csv`.
+    /// A file of a table: `tables/differences.csv`.
     package struct File: Sendable, Equatable {
         package var path: String
         package var text: String
     }
 
     package func files(_ document: Document) -> [File] {
-        let tables = document.tables
-        var slots: [String?] = document.csvOrder ?? []
-        return zip(tables, LaTeXRenderer.fileNames(of: tables)).map { table, plainName in
-            guard let name = table.names.csv else {
-                return File(path: "tables/\(plainName).csv", text: render(table))
-            }
-            if !slots.contains(name) { slots.append(name) }
-            let place = slots.firstIndex(of: name) ?? 0
-            slots[place] = nil
-            return File(path: "tables/\(place < 9 ? "0" : "")\(place + 1)-\(name).csv", text: render(table))
+        document.tablesByName.map {
+            File(path: "tables/\($0.name).csv", text: render(all: $0.document.tables))
         }
     }
 
@@ -73,18 +66,8 @@ package struct TablesCSV: Sendable {
 
     /// The header, then the rows.
     func lines(_ table: Table) -> [[String]] {
-        var header = (table.csvColumns ?? table.columns).map { $0.csvTitle ?? $0.titleWithGroup }
-        var rows = (table.csvRows ?? table.rows).map { $0.map(\.csvText) }
-        if let additions = table.csvAdditions {
-            header += additions.titles
-            rows = zip(rows, additions.cells).map(+) + additions.rows
-        }
-        // A title may have more than the name, such as an arrow. A cell may be a user's text, so only whole cells count.
-        for (shown, stored) in table.storedNames.sorted(by: { $0.key > $1.key }) {
-            header = header.map { $0.replacing(shown, with: stored) }
-        }
-        rows = rows.map { cells in cells.map { table.storedNames[$0] ?? $0 } }
-
+        let header = table.columns.map(\.titleWithGroup)
+        let rows = table.rows.map { $0.map(\.csvText) }
         guard let sources = table.rowSources else { return [header] + rows }
         return [header + ["Source"]] + zip(rows, sources).map { $0 + [$1] }
     }
@@ -113,40 +96,34 @@ package struct TablesCSV: Sendable {
     }
 }
 
-extension Document {
-    /// The same, but its CSV files call the built-in models of these reports by their stored names.
-    func keepingStoredNames(of reports: [Report]) -> Document {
-        var document = self
-        document.changeTables { $0.storedNames = reports.storedNames }
-        return document
-    }
-}
-
-extension [Report] {
-    var storedNames: [String: String] {
-        reduce(into: [:]) { names, report in names.merge(report.storedNames) { first, _ in first } }
-    }
-}
-
-extension MetricInfo {
-    /// Name, unit and scale, as the names of CSV tables have them.
-    var fileName: String {
-        "\(title)-\(unit == "1" ? "" : unit)-\(scale == 1 ? "" : NumberFormat.short(scale))"
-    }
-}
-
 extension TablesCSV {
-    /// Several tables are told apart by a first column with their titles.
+    /// A column of several tables. One table may have a title more than once.
+    private struct SharedColumn: Hashable {
+        var title: String
+        var occurrence: Int
+    }
+
+    /// Several tables share one header, and are told apart by a first column with their titles.
     func render(all tables: [Table]) -> String {
         guard tables.count > 1 else { return tables.map(render).joined() }
-        var lines: [[String]] = []
-        var header: [String] = []
-        for table in tables {
-            let own = self.lines(table)
-            if own[0] != header { lines.append(["Table"] + own[0]) }
-            header = own[0]
-            lines += own.dropFirst().map { [table.title.map(\.plain).joined()] + $0 }
+        let parts = tables.map(lines)
+        let headers = parts.map { Self.columns(titled: $0[0]) }
+        let columns = headers.joined().uniqued()
+
+        var lines = [["Table"] + columns.map(\.title)]
+        for (index, table) in tables.enumerated() {
+            let title = table.title.map(\.plain).joined()
+            let places = columns.map(headers[index].firstIndex)
+            for cells in parts[index].dropFirst() {
+                lines.append([title] + places.map { place in place.map { cells[$0] } ?? "" })
+            }
         }
         return CSVText.lines(lines)
+    }
+
+    private static func columns(titled titles: [String]) -> [SharedColumn] {
+        titles.enumerated().map { index, title in
+            SharedColumn(title: title, occurrence: titles[..<index].count { $0 == title })
+        }
     }
 }

@@ -24,14 +24,15 @@ package struct LaTeXRenderer: DocumentRenderer {
             .joined(separator: "\n\n") + "\n"
     }
 
-    /// One file per table, such as `tables/summary.tex`. They need only `booktabs`.
+    /// One file for each name, such as `tables/summary.tex`. They need only `booktabs`.
     package func tableFiles(_ document: Document) -> [TablesCSV.File] {
-        zip(document.tables, Self.fileNames(of: document.tables)).map { table, name in
-            var table = table.standalone
-            if !document.source.isEmpty { table.note += [" "] + document.source }
-            return .init(
-                path: "tables/\(name).tex",
-                text: Self.file([Self.float(table, label: name).text], needs: "booktabs"))
+        document.tables.grouped(by: \.name).map { tables in
+            let floats = tables.enumerated().map { index, original in
+                var table = original.standalone
+                if !document.source.isEmpty { table.note += [" "] + document.source }
+                return Self.float(table, label: table.name + (index == 0 ? "" : "-\(index + 1)")).text
+            }
+            return .init(path: "tables/\(tables[0].name).tex", text: Self.file(floats, needs: "booktabs"))
         }
     }
 
@@ -68,16 +69,6 @@ package struct LaTeXRenderer: DocumentRenderer {
         let text = LaTeXText.withoutPackages(floats.joined(separator: "\n"))
         let head = "\(LaTeXTable.mark) needs \\usepackage{\(package)}."
         return "\(LaTeXText.withFallbacks(for: text, head))\n\(text)\n"
-    }
-
-    /// A name for each table, without ending; the second table of a name gets `-2`.
-    static func fileNames(of tables: [Table]) -> [String] {
-        var counts: [String: Int] = [:]
-        return tables.map { table in
-            let number = (counts[table.names.latex] ?? 0) + 1
-            counts[table.names.latex] = number
-            return table.names.latex + (number == 1 ? "" : "-\(number)")
-        }
     }
 
     private func block(_ block: Block) -> String {

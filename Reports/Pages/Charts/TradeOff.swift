@@ -22,10 +22,15 @@ struct TradeOff {
         return motion.filter { $0.direction == .neither } + motion.filter { $0.direction != .neither }
     }
 
+    private static let preferredConsistency = [
+        "subject_consistency", "background_consistency", "i2v_subject", "isim_average", "motion_smoothness",
+        "temporal_flickering",
+    ]
+
     /// The metrics that say how well the picture keeps together.
     static func consistencyMetrics(among metrics: [MetricInfo]) -> [MetricInfo] {
         func rank(_ metric: MetricInfo) -> Int {
-            ReleasedTraits.consistencyMetrics.firstIndex(of: metric.id) ?? .max
+            preferredConsistency.firstIndex(of: metric.id) ?? .max
         }
         return metrics.filter(\.favoursStaticVideos).sorted { (rank($0), $0.id) < (rank($1), $1.id) }
     }

@@ -35,7 +35,7 @@ extension RegressionGate {
             ? [comparison.run.name, comparison.baselineRun.name].map { "\(pair.system) of \($0)" }
             : [pair.system, pair.baseline]
         let table = Table(
-            Table.Names("gate"), "\(names[0]) against \(names[1]).",
+            "gate", "\(names[0]) against \(names[1]).",
             "Difference: new minus baseline, with its \(comparison.run.confidence) confidence interval. N: samples.",
             Table.texts("Metric") + Table.numbers("New", "Baseline", "Difference", "Interval", "N")
                 + Table.texts("Verdict", "Gate"),

@@ -21,7 +21,7 @@ extension RunComparison {
             blocks += pairs.flatMap(section)
         }
         blocks += unpaired + provenance
-        return Document(blocks).keepingStoredNames(of: [run, baselineRun])
+        return Document(blocks)
     }
 
     private var explanation: Span {
@@ -55,14 +55,12 @@ extension RunComparison {
         let metrics = run.content.metrics.filter { metric in own.contains { $0.metric == metric.id } }
         let names = shown(pair)
         let titles = names.system == names.baseline ? ["First", "Second"] : [names.system, names.baseline]
-        let inCSV =
-            pair.system == pair.baseline ? ["First run", "Second run"] : [pair.system, pair.baseline]
-        let means = zip(Table.numbers(titles), inCSV).map { $0.inCSV($1) }
+        let means = Table.numbers(titles)
         func table(
-            csv: String, _ title: String, _ first: String, _ rows: [(String, PairedFinding, MetricInfo)]
+            _ title: String, _ first: String, _ rows: [(String, PairedFinding, MetricInfo)]
         ) -> Block {
             let table = Table(
-                pair.names(csv: csv), title, "",
+                pair.tableName, title, "",
                 Table.texts(first) + means
                     + Table.numbers("Difference", "Interval", "d", "Higher in, %", "p", "Pairs")
                     + Table.texts("Verdict"),
@@ -74,7 +72,6 @@ extension RunComparison {
             return found.isEmpty
                 ? nil
                 : table(
-                    csv: metric.fileName + "-by-category",
                     metric.titleWithUnit + " by category.", "Category",
                     found.map { ($0.category ?? "", $0, metric) })
         }
@@ -85,7 +82,7 @@ extension RunComparison {
         return [
             .heading(
                 2, [names.system, names.baseline].uniqued().joined(separator: " and ")),
-            table(csv: "all-videos", "All videos.", "Metric", all),
+            table("All videos.", "Metric", all),
         ] + totals(pair, means) + byCategory
     }
 
@@ -96,7 +93,7 @@ extension RunComparison {
         return [
             .table(
                 Table(
-                    pair.names(csv: "vbench-i2v-totals-100"), "VBench-I2V totals (×100).",
+                    pair.tableName, "VBench-I2V totals (×100).",
                     "Intervals: 95 %, from the spread between samples, which are paired.",
                     Table.texts("Total") + means + Table.numbers("Difference", "Interval"),
                     own.map { total in
@@ -161,7 +158,5 @@ extension RunComparison {
 }
 
 extension RunComparison.Pair {
-    fileprivate func names(csv: String) -> Table.Names {
-        Table.Names(latex: system == baseline ? system : "\(system)-and-\(baseline)", csv: csv)
-    }
+    fileprivate var tableName: String { system == baseline ? system : "\(system)-and-\(baseline)" }
 }

@@ -39,7 +39,7 @@ package struct ResultOutline {
     /// The name of its table of variants and their levels; nil if they have no levels.
     fileprivate var factorTable: String? {
         guard !systems.variedComponents.isEmpty || !design.variedSettings.isEmpty else { return nil }
-        return FactorNames(systems, design).table.name
+        return FactorNames(systems, design).table
     }
 
     /// Whether heat maps take the place of the curves over a setting.
@@ -176,7 +176,7 @@ package struct ExcerptRegistry {
             entry(StoppingSection.self, ["stopping"], .stoppingRule),
             entry(IntervalSection.self, ["intervals"]),
             Entry(names: ["means-over-frames"], need: .videoMetric) {
-                IntervalSection(context: $0).termWeightedMeans(continuing: [])
+                IntervalSection(context: $0).termWeightedMeans
             },
             entry(DistributionSection.self, ["distribution-metrics"], .distributionMetric),
             entry(WorstCaseSection.self, ["worst-cases"]),

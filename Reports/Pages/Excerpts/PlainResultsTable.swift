@@ -79,7 +79,7 @@ struct PlainResultsTable {
             name == "ablation" || systems.isAblation && systems.count > 1 && quotedNames.isEmpty
             ? "Ablation" : "Results"
         let title = "\(subject) on \(Phrase.list(results.parts.map(\.name)))."
-        var table = Table(Table.Names(name), title, "", columns, rows)
+        var table = Table(name, title, "", columns, rows)
         table.groupStarts = ([0] + systems.groupStarts).map { $0 + quotedNames.count }.filter { $0 > 0 }
         table.keyColumns = columns.count
         return table

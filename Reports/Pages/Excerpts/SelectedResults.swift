@@ -73,12 +73,6 @@ extension SelectedResults {
 
     /// A table by its name in `tableNames`; nil if no test set has it.
     package func table(named name: String) -> TableExcerpt? {
-        var excerpt = tables(named: name)
-        excerpt?.storedNames = parts.map(\.context.report).storedNames
-        return excerpt
-    }
-
-    private func tables(named name: String) -> TableExcerpt? {
         // Scripts have no components, so their ablations are variants with other names or flags.
         let isAlwaysThere =
             ["main", "summary"].contains(name)

@@ -17,8 +17,6 @@ package struct TableExcerpt: Excerpt {
 
     private let parts: [Part]
     var warnings: [String] = []
-    /// For the CSV format; see `Table.storedNames`.
-    var storedNames: [String: String] = [:]
 
     init(_ parts: [Part]) { self.parts = parts }
 
@@ -28,7 +26,7 @@ package struct TableExcerpt: Excerpt {
     package static func empty(named name: String) -> TableExcerpt {
         let title = name.replacing("-", with: " ").withCapital
         let table = Table(
-            Table.Names(name), title + ".", "These results have no entries.", Table.texts(title), [])
+            name, title + ".", "These results have no entries.", Table.texts(title), [])
         var excerpt = TableExcerpt([Part(Document([.table(table)]))])
         excerpt.warnings = ["it is empty, because these results have no entries for it"]
         return excerpt
@@ -101,7 +99,6 @@ package struct TableExcerpt: Excerpt {
         return parts.flatMap { part in
             part.document.tables.map { original in
                 var table = original.standalone
-                table.storedNames.merge(storedNames) { own, _ in own }
                 if table.title.isEmpty { table.title = [.strong("Results.")] }
                 if let suite = part.suite, !table.isPlain { table.title.insert(.strong("\(suite): "), at: 0) }
                 if !part.document.source.isEmpty { table.note += [" "] + part.document.source }

@@ -340,7 +340,7 @@ extension CategoryResults {
         let further = showsEverything ? "a chart for each metric" : "every metric by category"
         if let details { note += ["The ", .reference("details", to: details), .text(" have \(further).")] }
         let table = Table(
-            Table.Names("main-categories"), title: [.text(subject(leading, base: base))],
+            "main-categories", title: [.text(subject(leading, base: base))],
             columns: Table.texts("Category")
                 + Table.numbers(["Samples"] + all.map { title(of: $0, beside: changes) }),
             rows: rows + [row(nil)], groupStarts: [rows.count], note: note)
@@ -374,7 +374,7 @@ extension CategoryResults {
             [Table.Cell(table.columns[column].title)] + table.rows.map { $0[column] }
         }
         return Table(
-            table.names, title: table.title, columns: Table.texts("Metric") + Table.numbers(categories),
+            table.name, title: table.title, columns: Table.texts("Metric") + Table.numbers(categories),
             rows: rows,
             groupStarts: [1], note: table.note)
     }

@@ -68,7 +68,7 @@ package struct MainEffects {
 
     var blocks: [Block] {
         let table = Table(
-            Table.Names("main-effects"), title: [.text("A main effect is \(Self.definition).")],
+            "main-effects", title: [.text("A main effect is \(Self.definition).")],
             columns: Table.texts("Metric") + Table.numbers(components),
             rows: rows.map { row in ([row.metric.titleWithArrow] + row.cells).map { Table.Cell($0) } },
             note: [.text(legend)])

@@ -313,7 +313,7 @@ extension MainTable {
 
     /// The table without its legend.
     private var grid: Table {
-        var table = Table(Table.Names("main"), title: [], columns: [], rows: [])
+        var table = Table("main", title: [], columns: [], rows: [])
         let keys = labels.keys
         guard layout != .variantRows else {
             let needsNames = suites[0].context.report.selection.needsNames

@@ -235,7 +235,7 @@ extension ReproducedTable {
             if comparability.isComparable { texts.append(row.text(row.ours?.margin)) }
             return texts.map { Table.Cell($0) }
         }
-        var result = Table(Table.Names(table.fileName), title: [], columns: columns, rows: cells)
+        var result = Table(table.fileName, title: [], columns: columns, rows: cells)
         result.add(notes: notes)
         return [
             heading, .paragraph(comparability.line(against: "the paper", after: previous)), .table(result),

@@ -135,7 +135,7 @@ package struct HTMLRenderer: DocumentRenderer {
         guard var end = blocks[start...].firstIndex(where: { if case .table = $0 { true } else { false } })
         else { return blocks.count }
         end += 1
-        if end < blocks.count, case .table(let table) = blocks[end], table.names == EventSection.tableNames {
+        if end < blocks.count, case .table(let table) = blocks[end], table.name == EventSection.tableName {
             end += 1
         }
         if end < blocks.count, case .figure = blocks[end] { end += 1 }

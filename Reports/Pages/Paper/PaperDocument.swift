@@ -24,14 +24,13 @@ package struct PaperDocument: Sendable {
             [.heading(1, "Tables in the layout of published papers"), .list(descriptions)]
             + (tables.isEmpty ? [.paragraph(["None of the tables has a metric of these experiments."])] : [])
         return Document(blocks + tables.map(Block.table) + notes.map { .paragraph([.text($0)]) })
-            .keepingStoredNames(of: runs)
     }
 
     /// One table of the ConsistI2V paper, by its number there, with the notes of the runs' suites.
     package func document(ofTable number: Int) -> Document {
         let published = results.tables.filter { $0.source == "consisti2v" && $0.number == "\(number)" }
         let tables = published.map {
-            PaperTable($0, of: results, runs: runs, naming: .section("table-\(number)"))
+            PaperTable($0, of: results, runs: runs)
         }
         let isAblation = published.contains(where: \.isAblation)
         let notes =
@@ -40,7 +39,7 @@ package struct PaperDocument: Sendable {
         return Document(
             [.heading(1, "Table \(number)")] + tables.map { .table($0.block) }
                 + [.list(descriptions + notes.uniqued().map { [.text($0)] })]
-        ).keepingStoredNames(of: runs)
+        )
     }
 
     /// In the order of the papers.
@@ -54,7 +53,7 @@ package struct PaperDocument: Sendable {
         return results.tables.filter { relevant.contains($0.id) }.sorted { place($0) < place($1) }
             .map {
                 PaperTable(
-                    $0, of: results, runs: runs, naming: .section("tables-of-papers"),
+                    $0, of: results, runs: runs,
                     withPublished: withPublished)
             }
             .filter { !$0.rows.isEmpty }.map(\.block)

@@ -15,25 +15,15 @@ struct PaperTable {
     private let rule: Report.EmphasisRule
     private let style: TableStyle
     private let selection: Selection
-    private let naming: Naming
     private let showsPublished: Bool
     /// Ids of those that it shows.
     private let metrics: [String]
 
-    /// What the table's files are called.
-    enum Naming {
-        /// The LaTeX files of a section share a name, and the CSV files are numbered.
-        case section(String)
-        /// All files are called after the table's number in its paper.
-        case plain
-    }
-
     /// - Parameter withPublished: whether the paper's rows are printed even if no run is on the paper's suite.
     init(
-        _ table: PublishedTable, of results: PublishedResults, runs: [Report], naming: Naming,
+        _ table: PublishedTable, of results: PublishedResults, runs: [Report],
         withPublished: Bool = true
     ) {
-        self.naming = naming
         self.table = table
         self.results = results
         rule = runs.first?.emphasisRule ?? .best
@@ -95,12 +85,6 @@ struct PaperTable {
 
     private var subject: String { table.isAblation ? "Ablation" : "Video quality and consistency" }
 
-    private var fileNames: Table.Names {
-        let name = table.fileName
-        guard case .section(let section) = naming else { return Table.Names(name) }
-        return Table.Names(name, latex: section, csv: isGuest ? subject : table.title)
-    }
-
     struct Measured {
         var result: ResultCell
         var metric: MetricInfo
@@ -129,7 +113,9 @@ extension PaperTable {
         }
         let shown = table.columns.indices.filter { column in
             let isSelected = selection.metrics?.contains { $0 == table.columns[column].metric } ?? true
-            return isSelected
+            // Ours is the peak of the whole process, which says nothing about a variant.
+            let isOurMemory = table.columns[column].cost == .memory && !rows.isEmpty
+            return isSelected && !isOurMemory
                 && (showsPublished || cells[column].contains { $0.plain != NumberFormat.missing })
         }
         let ours = rows.indices.map { place in
@@ -140,16 +126,12 @@ extension PaperTable {
         let isPart = table.suites.isEmpty && !shown.isEmpty && shown.count < table.columns.count
         let caption = isPart ? Phrase.list(shown.map { table.columns[$0].title }) : title
         var result = Table(
-            fileNames, title: [.strong(caption + ".")],
+            table.fileName, title: [.strong(caption + ".")],
             explanation: explanation(found, subject: "Rows", by: "column"),
             columns: Table.texts("Model") + shown.map { heading(table.columns[$0]) }, rows: ours + theirs,
             groupStarts: ours.isEmpty || theirs.isEmpty ? [] : [ours.count], note: rankingNote(found))
         result.keyColumns = 1
         result.rowSources = rows.map(\.source) + theirs.map { _ in results.citation(of: table) }
-        // Ours is the peak of the whole process, which says nothing about a variant.
-        if !ours.isEmpty, let place = shown.firstIndex(where: { table.columns[$0].cost == .memory }) {
-            result.showOnlyInCSV(1 + place)
-        }
         return result
     }
 
@@ -243,13 +225,12 @@ extension PaperTable {
         let value: Double? =
             switch column.cost {
             case .seconds: member.cost?.secondsPerVideo
-            case .memory: member.cost?.peakMemory.map { Double($0) / 1_048_576 }
+            case .memory: nil
             case .tflop: member.cost?.profiledFlopsPerForward.map { $0 / 1e12 }
             case nil: column.total.flatMap(VBenchTotals.Part.init(rawValue:)).flatMap { totals?[$0]?.value }
             }
         return Table.Cell(
-            NumberFormat.fixed(value, decimals: column.decimals ?? 2, scale: column.scale ?? 1),
-            suffix: column.cost == .memory && value != nil ? " (host memory)" : "")
+            NumberFormat.fixed(value, decimals: column.decimals ?? 2, scale: column.scale ?? 1))
     }
 
     private func published(_ row: PublishedTable.Row, columns: [Int]) -> [Table.Cell] {
@@ -288,7 +269,7 @@ extension PaperTable {
         }
         let direction = table.columns.first?.direction
         return Table(
-            fileNames, title: [.strong(title + ".")],
+            table.fileName, title: [.strong(title + ".")],
             explanation: explanation(found, subject: "Columns", by: "row"),
             columns: Table.texts("Category") + Table.numbers(rows.map { $0.title + (direction?.arrow ?? "") })
                 + Table.numbers(table.columns.map { PublishedSection.published($0.title) }),

@@ -34,15 +34,14 @@ struct CategorySection: ReportSection {
 
     private func categoryTable(of system: System) -> Table {
         let series = videoMetrics.map { Series(column: $0.tableColumn, system: system, metric: $0) }
-        var table = table(Table.Names("categories"), series, countTitle: "N", isRanked: false)
+        var table = table("categories", series, countTitle: "N", isRanked: false)
         table.title = [.strong(system.title), " by category."]
         table.explanation = [" N: samples. “All” is the mean over all videos."]
         return table.explained(nil)
     }
 
     private func categoryTable(of metric: MetricInfo) -> Table {
-        let names = Table.Names("categories-\(metric.id)", latex: metric.title, csv: metric.fileName)
-        var table = table(names, series(of: metric))
+        var table = table("categories-\(metric.id)", series(of: metric))
         table.title = [
             metric.noteLink.map { .link(metric.titleWithUnit, to: $0) } ?? .strong(metric.titleWithUnit),
             " by category.",
@@ -66,7 +65,7 @@ struct CategorySection: ReportSection {
             if metrics.count > 1 { columns[index].column.group = series.metric.plainColumn.title }
             if systems.count == 1 { columns[index].column = series.metric.plainColumn }
         }
-        var table = table(Table.Names(name), columns)
+        var table = table(name, columns)
         table.groupStarts = [table.rows.count - 1]
 
         if name != "categories" {
@@ -95,7 +94,7 @@ struct CategorySection: ReportSection {
     ///
     /// - Parameter isRanked: false for the table of one model, because ranks compare models.
     private func table(
-        _ names: Table.Names, _ series: [Series], countTitle: String = "Samples", isRanked: Bool = true
+        _ name: String, _ series: [Series], countTitle: String = "Samples", isRanked: Bool = true
     ) -> Table {
         let counts = content.suite.categories.map(\.samples) + [content.suite.samples]
         let rows = zip(categories, counts).map { category, count -> [Table.Cell] in
@@ -105,7 +104,7 @@ struct CategorySection: ReportSection {
                 + series.map { cell($0, category, isRanked: isRanked) }
         }
         var table = Table(
-            names, title: [],
+            name, title: [],
             columns: Table.texts("Category") + Table.numbers(countTitle) + series.map(\.column), rows: rows)
         table.keyColumns = 2
         // The tables of single models are read side by side, so each has the caveats of all.

@@ -39,7 +39,7 @@ struct ComparisonSection: ReportSection {
             + (omitted > 0
                 ? [CountText.text(omitted, "more pair is", "more pairs are") + " in report.json."] : [])
         var table = Table(
-            Table.Names("differences", latex: "differences-between-systems", csv: "paired-differences"),
+            "differences",
             "Paired differences.", sentences.joined(separator: " "),
             Table.texts("Metric")
                 + Table.numbers(pairs.map { "\(letter($0.system)) − \(letter($0.baseline))" }),
@@ -51,19 +51,6 @@ struct ComparisonSection: ReportSection {
         if report.ranking?.systems.apart.contains(where: \.isShort) == true {
             table.add(notes: ["Differences are over the samples that both \(noun)s have."])
         }
-        // Earlier versions had every pair in the CSV file, or all against the first row if there were many.
-        let all = comparisons.pairs
-        let others = all.filter { pair in
-            !pairs.contains(pair) && (all.count <= Self.printedPairs || pair.baseline == all[0].baseline)
-        }
-        table.csvAdditions = Table.CSVAdditions(
-            titles: others.map { "\(letter($0.system)) − \(letter($0.baseline))" },
-            cells: metrics.map { metric in
-                others.map { pair in
-                    let test = comparisons.assessment(of: pair.system, against: pair.baseline, in: metric.id)
-                    return cell(test, of: metric, pair).csvText
-                }
-            })
         return table
     }
 

@@ -30,7 +30,7 @@ struct CorrelationSection: ReportSection {
             .heading(2, "Correlation of metrics"),
             .table(
                 Table(
-                    .init("correlations", latex: "correlation-of-metrics", csv: "correlations-over-videos"),
+                    "correlations",
                     "Correlations over videos.",
                     "Spearman's ρ above the diagonal, Pearson's r below, after subtracting each \(noun)'s mean; "
                         + "N = \(range) videos. Metrics with ρ near 1 measure nearly the same.",
@@ -79,8 +79,7 @@ struct VarianceSection: ReportSection {
             .heading(2, "Variance between samples and seeds"),
             .table(
                 Table(
-                    .init(
-                        "variance", latex: "variance-between-samples-and-seeds", csv: "sources-of-variance"),
+                    "variance",
                     "Sources of variance.",
                     "Standard deviations between samples and between seeds (one-way random-effects analysis of "
                         + "variance), the percentage of the variance between samples, and how much the mean would change "

@@ -66,7 +66,7 @@ struct DistributionSection: ReportSection {
         let reasons = found.flatMap { [$1.result.missingError, $1.result.missingCorrection] }
             .compactMap { $0?.explanation }.uniqued()
         var table = Table(
-            .init("distribution-metrics", latex: metric.title, csv: metric.fileName),
+            "distribution-metrics",
             title: [.strong(metric.titleWithUnit), .text(" per \(noun).")],
             explanation: [" N: videos, with feature vectors in brackets."],
             columns: [context.systemColumn]
@@ -144,7 +144,7 @@ struct VideoSection: ReportSection {
             Table.texts("Sample", "Category") + (systems.count > 1 ? [context.systemColumn] : [])
             + (hasSeeds ? Table.numbers("Seed") : [])
         var table = Table(
-            .init("videos", latex: "video-by-video", csv: "scores-of-single-videos"),
+            "videos",
             "Scores of single videos.",
             "", keyColumns + scoredMetrics.map(\.tableColumn), rows)
         table.keyColumns = keyColumns.count

@@ -36,7 +36,6 @@ struct DetailsPage {
         let people = content.people.map { PeopleSection($0, in: content).blocks } ?? []
         let drift = DriftSection(context: context)
         let isDriftMain = drift.hasLongVideos
-        let published = PublishedSection(context: context)
 
         let opening =
             [.heading(1, context.title)] + summary.weightsNotice + Self.folded(allFindings)
@@ -45,11 +44,11 @@ struct DetailsPage {
         let overview =
             blocks(SummarySection.self, TotalsSection.self, SubjectSection.self) + settings.paragraph
             + blocks(WorstCaseSection.self) + people + blocks(SampleSection.self)
-        let results = (isDriftMain ? drift.blocks : []) + published.blocks
+        let results = (isDriftMain ? drift.blocks : []) + blocks(PublishedSection.self)
         let problems =
             blocks(MissingSection.self, FailureSection.self)
             + folded(ComparisonSection.self, UndecidedSection.self)
-        var details = Self.folded(means(after: overview + factors + results + problems))
+        var details = Self.folded(means)
         details += folded(DistributionSection.self, CategorySection.self)
         if !isDriftMain { details += Self.folded(drift.blocks) }
         details += folded(
@@ -58,11 +57,7 @@ struct DetailsPage {
         details += Self.folded(settings.section) + folded(ProvenanceSection.self)
 
         let main = context.comparesVariants ? factors + overview : overview + factors
-        var document = Document(opening + main + results + problems + details)
-        document.csvOrder =
-            Self.csvNames(overview + factors + results) + published.withheldCSVNames
-            + Self.csvNames(problems + details)
-        return context.completed(document)
+        return context.completed(Document(opening + main + results + problems + details))
     }
 
     private func blocks(_ sections: any ReportSection.Type...) -> [Block] {
@@ -78,20 +73,14 @@ struct DetailsPage {
         return [.details(title, Array(blocks.dropFirst()))]
     }
 
-    /// Scripts refer to CSV files by their numbers, so these do not follow changes in the order of the sections.
-    private static func csvNames(_ blocks: [Block]) -> [String] {
-        Document(blocks).tables.compactMap(\.names.csv)
-    }
-
     /// In all metrics and variants.
     private var allFindings: [Block] {
         let findings = PageSuite(whole: context).outline.map(\.spans)
         return findings.isEmpty ? [] : [.heading(2, "All findings"), .list(findings)]
     }
 
-    private func means(after earlier: [Block]) -> [Block] {
+    private var means: [Block] {
         let section = IntervalSection(context: context)
-        let intervals = section.blocks
-        return intervals + section.termWeightedMeans(continuing: intervals.isEmpty ? earlier : [])
+        return section.blocks + section.termWeightedMeans
     }
 }

@@ -20,7 +20,7 @@ struct DriftSection: ReportSection {
         }
         guard !measures.isEmpty else { return [] }
         var table = Table(
-            Table.Names("drift"), "Drift from start to end.",
+            "drift", "Drift from start to end.",
             "Start and end are means over the first and the last 15 % of a video's frames. Change is end minus start, and "
                 + "contrast the mean of each video's absolute change (FramePack). A frozen video does not drift, so compare the "
                 + "motion, too: the mean change of 8-bit pixel values from frame to frame.",

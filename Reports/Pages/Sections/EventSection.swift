@@ -4,7 +4,7 @@ import Analysis
 struct EventSection: ReportSection {
     let context: ReportContext
 
-    static let tableNames = Table.Names("events")
+    static let tableName = "events"
 
     var blocks: [Block] {
         let items = report.eventNotices.map { [Span.strong($0.title + ":"), .text(" \($0.videos).")] }
@@ -28,11 +28,10 @@ struct EventSection: ReportSection {
         var countColumns = Table.numbers(kinds.map(\.title.withCapital))
         // Both are stored as a freeze.
         if let freeze = kinds.firstIndex(of: .freeze), events.found.contains(where: \.isZoom) {
-            countColumns[freeze].csvTitle = countColumns[freeze].title
             countColumns[freeze].title = "Freeze or steady zoom"
         }
         let table = Table(
-            Self.tableNames, title: [.strong("Events.")],
+            Self.tableName, title: [.strong("Events.")],
             explanation: [
                 " Found in the pixels; they change no score. ", .code(EventSummary.fileName),
                 " lists them, with frames counted from 0.",

@@ -5,7 +5,7 @@ import Statistics
 /// scripts know them by.
 struct FactorNames {
     var heading = "Variants"
-    var table = Table.Names("variants")
+    var table = "variants"
     var caption = "The variants and their settings."
     var explanation = ""
     /// One row of the table.
@@ -16,7 +16,7 @@ struct FactorNames {
     init(_ systems: [System], _ design: Design) {
         if systems.count(where: \.isGridPoint) > 1 {
             heading = "FrameInit grid"
-            table = Table.Names(latex: "frameinit-grid", csv: "motion-against-consistency")
+            table = "frameinit-grid"
             caption = "Motion against consistency."
             explanation =
                 "τ: noise step of the static first-frame video; D₀: stop frequency of the low-pass filter in space and time. "
@@ -24,17 +24,16 @@ struct FactorNames {
             symbols = [VariantSetting.noiseStep: "τ", VariantSetting.stopFrequency: "D₀"]
         } else if systems.variesPaperRows {
             heading = "Ablation"
-            table = Table.Names(
-                "ablation", latex: "ablation", csv: "parts-of-the-generator-disabled-one-by-one")
+            table = "ablation"
             caption = "Ablation of ConsistI2V's components."
             explanation = "T.Cond and S.Cond: first-frame conditioning in the temporal and spatial layers. "
         } else if !systems.variedComponents.isEmpty {
             heading = "Ablation"
-            table = Table.Names("ablation")
+            table = "ablation"
             caption = "Ablation of the model's components."
         } else if design.variedSettings.map(\.kind) == [.checkpoint] {
             heading = "Checkpoints"
-            table = Table.Names("checkpoints")
+            table = "checkpoints"
             caption = "Checkpoints in the order of training."
             noun = "checkpoint"
         }
@@ -128,7 +127,7 @@ struct FactorSection: ReportSection {
         }
         guard !rows.isEmpty else { return nil }
         return Table(
-            Table.Names("best-\(names.noun)s"), "The best \(names.noun) in each metric.",
+            "best-\(names.noun)s", "The best \(names.noun) in each metric.",
             "Tied: not significantly worse than it.", Table.texts("Metric", "Best value", "Tied"), rows)
     }
 
@@ -158,9 +157,6 @@ struct FactorSection: ReportSection {
         table.scope.variants = systems.map(\.id)
         table.keyColumns = 1 + levels.count
         table.turnsToFit = true
-        if names.table.name == "ablation", systems.variesPaperRows {
-            table.csvAdditions = earlierColumns(of: table, systems, metrics)
-        }
         return withMarks(table.explained(nil), systems, metrics)
     }
 
@@ -170,7 +166,6 @@ struct FactorSection: ReportSection {
         // The table's note names the others.
         let tested = main.measures.filter { !main.isUntested($0) }
         var table = plain
-        table.csvRows = plain.rows
         for (column, metric) in zip((plain.keyColumns ?? 1)..., metrics) {
             guard let measure = tested.first(where: { $0.metric.id == metric.id }) else { continue }
             for (row, system) in systems.enumerated() {
@@ -184,49 +179,6 @@ struct FactorSection: ReportSection {
             + main.boldLegend(of: table)
         table.explanation += legend.map { .text(" " + $0) }
         return table
-    }
-
-    /// What the ablation's CSV file had in earlier versions: other titles for its first columns, the costs, and the paper's rows.
-    private func earlierColumns(of table: Table, _ systems: [System], _ metrics: [MetricInfo])
-        -> Table.CSVAdditions
-    {
-        func names(_ title: String, _ row: Ablation?) -> [String] {
-            [title]
-                + Ablation.Component.allCases.map { component in
-                    row.map { $0[component] ? "✓" : "✗" } ?? NumberFormat.missing
-                }
-        }
-        let published = content.published?.table(PublishedResults.TableID.ablation)
-        let settings = LevelColumn.all(content.systems, design).count { !$0.isComponent }
-        let rows = (published?.rows ?? []).map { row -> [String] in
-            func text(unit: String = "", where isWanted: (PublishedTable.Column) -> Bool) -> String {
-                guard let column = published?.columns.first(where: isWanted),
-                    let value = row.values[column.id]
-                else {
-                    return NumberFormat.missing
-                }
-                return NumberFormat.fixed(value, decimals: column.decimals ?? 2) + unit
-            }
-            let keys = names(PublishedSection.published(row.name), row.toggles)
-            var cells =
-                [keys[0]] + [String](repeating: NumberFormat.missing, count: settings) + keys.dropFirst()
-            cells += metrics.map { metric in text { $0.metric == metric.id } }
-            cells += [String](repeating: "", count: max(0, table.columns.count - cells.count))
-            let costs = [
-                text { $0.cost == .seconds }, text(unit: " MB") { $0.cost == .memory }, NumberFormat.missing,
-                text { $0.cost == .tflop },
-            ]
-            return cells + keys + costs
-        }
-        return Table.CSVAdditions(
-            titles: [
-                "System", "F.I.", "T.Cond.", "S.Cond.", "Seconds per video ↓", "Peak memory, GiB ↓",
-                "U-Net TFLOP ↓",
-                "U-Net TFLOP, paper's count ↓",
-            ],
-            cells: systems.map {
-                names($0.title, $0.paperRow) + CostSection(context: context).cost(of: $0).map(\.plain)
-            }, rows: rows)
     }
 
     /// Why columns have no marks.
@@ -276,7 +228,7 @@ extension FactorSection {
         let gaps =
             isComplete ? [] : ["Not tested, without a number: the two variants do not have the same videos."]
         return Table(
-            Table.Names(removesComponents ? "contrasts" : "changes"),
+            removesComponents ? "contrasts" : "changes",
             removesComponents ? "Effect of removing one component." : "Effect of changing one factor.",
             "Each row compares two variants that differ in this \(removesComponents ? "component" : "factor") only, on "
                 + "the same samples and seeds: the value "
@@ -311,7 +263,7 @@ extension FactorSection {
         let sizes = designs.map { $0.components.map { _ in "2" }.joined(separator: "×") }.uniqued()
         let size = sizes.count == 1 ? sizes[0] : "factorial"
         return Table(
-            Table.Names("effects"), "Main effects and interactions of the \(size) design.",
+            "effects", "Main effects and interactions of the \(size) design.",
             "A main effect is the mean of the variants with the component, minus the mean of those without it. "
                 + "An interaction is half the change in one component's effect when the other is switched on.",
             Table.texts("Effect") + metrics.map(\.tableColumn), rows,
@@ -382,22 +334,19 @@ struct CostSection: ReportSection {
             return nil
         }
         let isAblation = systems.isAblation
-        var table = Table(
-            isAblation ? Table.Names("costs") : Table.Names("costs", latex: "cost", csv: "cost"),
+        return Table(
+            "costs",
             "Cost of generation.",
             "Time was measured in this experiment. TFLOP are counted for one forward pass of the U-Net: "
                 + "all matrix products, or like the paper's profiler, which skips fused attention.",
             Table.texts(isAblation ? "Variant" : "Model")
                 + Table.numbers(
-                    "Seconds per video ↓", "Peak memory (host), GiB ↓", "U-Net TFLOP ↓",
+                    "Seconds per video ↓", "U-Net TFLOP ↓",
                     "U-Net TFLOP, paper's count ↓"),
             systems.map { [Table.Cell($0.title)] + cost(of: $0) })
-        // The peak is that of the whole process, with all that ran before a variant.
-        table.showOnlyInCSV(2)
-        return table
     }
 
-    fileprivate func cost(of system: System) -> [Table.Cell] {
+    private func cost(of system: System) -> [Table.Cell] {
         /// Four digits, which tell the paper's variants apart.
         func teraflops(_ operations: Double?) -> String {
             guard let operations, operations >= 1e12 else {
@@ -407,7 +356,7 @@ struct CostSection: ReportSection {
         }
         let cost = content.costs.first { $0.system == system.id }
         return [
-            NumberFormat.significant(cost?.secondsPerVideo), NumberFormat.gibibytes(cost?.peakMemory),
+            NumberFormat.significant(cost?.secondsPerVideo),
             teraflops(cost?.flopsPerForward), teraflops(cost?.profiledFlopsPerForward),
         ].map { Table.Cell($0) }
     }

@@ -27,7 +27,7 @@ struct MissingSection: ReportSection {
         let gaps = unavailable + skipped + sets
         guard !gaps.isEmpty else { return [] }
         let table = Table(
-            .init(latex: "not-computed", csv: "missing-values-and-how-to-get-them"),
+            "not-computed",
             title: ["Missing values and how to get them."],
             columns: Table.texts("Metric") + Table.numbers("Videos")
                 + Table.texts("Status", "Why", "What to do"),
@@ -81,7 +81,7 @@ struct FailureSection: ReportSection {
         let shown = rows.prefix(Self.printedFailures)
         let more = shown.count < rows.count ? " The first \(shown.count) of \(rows.count)." : ""
         let table = Table(
-            .init(latex: "failures", csv: "failures-by-metric-and-reason"),
+            "failures",
             title: ["Failures by metric and reason."],
             explanation: [
                 .text(

@@ -31,22 +31,14 @@ package struct PeopleSection {
                 ? NumberFormat.fixed(value, decimals: 2) : NumberFormat.fixed(value, decimals: 1, scale: 100)
         }
         let equal = text(1 / Double(max(1, systems.count)))
-        let (name, measure) =
+        let measure =
             switch people.form {
-            case .best:
-                (
-                    "share-of-samples-where-a-system-was-among-the-best",
-                    "Share of samples where a model was among the best, %"
-                )
-            case .pairs:
-                (
-                    "bradley-terry-strength-equal-systems-\(equal)",
-                    "Bradley-Terry strength, % (equal models: \(equal))"
-                )
-            case .scale: ("mean-rating-1-to-5", "Mean rating, 1 to 5")
+            case .best: "Share of samples where a model was among the best, %"
+            case .pairs: "Bradley-Terry strength, % (equal models: \(equal))"
+            case .scale: "Mean rating, 1 to 5"
             }
         return Table(
-            .init("human-evaluation", latex: "people-s-judgement", csv: name), "\(measure).",
+            "human-evaluation", "\(measure).",
             "\(CountText.text(people.answers, "answer")) of \(CountText.text(people.raters, "person", "people")) about "
                 + "\(CountText.text(people.samples, "sample")); model names were hidden. Brackets: 95 % "
                 + "intervals (bootstrap over raters and samples). Bold: best, or not clearly "
@@ -123,12 +115,8 @@ package struct PeopleSection {
             let first: Double = one.1[0]?.value ?? belowAll
             return first > other.1[0]?.value ?? belowAll
         }
-        let names = Table.Names(
-            "human-agreement",
-            latex: category == nil ? "which-metrics-agree-with-people" : "agreement-with-people-by-category",
-            csv: category ?? "rank-correlation-of-each-metric-with-people")
         return Table(
-            names, category.map { "\($0)." } ?? "Rank correlation of each metric with people.",
+            "human-agreement", category.map { "\($0)." } ?? "Rank correlation of each metric with people.",
             category != nil
                 ? ""
                 : "Spearman’s ρ between videos of the same samples: 1, people prefer what the metric prefers; 0, the "
@@ -162,9 +150,7 @@ package struct PeopleSection {
                 [
                     .table(
                         Table(
-                            .init(
-                                latex: "published-study",
-                                csv: "published-share-of-samples-where-a-system-was-among-the-best"),
+                            "published-study",
                             "Published: share of samples where a model was among the best, %.",
                             "\(published.citation(of: table)); \(table.setting). Other samples and raters: compare "
                                 + "the order, not the numbers.",

@@ -33,7 +33,7 @@ struct ProvenanceSection: ReportSection {
 
     private var weights: Table {
         Table(
-            .init("weights", latex: "provenance", csv: "weights"), "Weights.", "",
+            "weights", "Weights.", "",
             Table.texts("Network", "Kind", "Name", "SHA-256"),
             content.provenance.weights.map {
                 [
@@ -55,14 +55,14 @@ struct ProvenanceSection: ReportSection {
             ]
         }
         return Table(
-            .init("weight-checks", latex: "provenance", csv: "weight-checks"),
+            "weight-checks",
             "Checks against known answers.", "",
             Table.texts("Check", "Result", "Found", "Device", "Source"), rows)
     }
 
     private var metricSources: Table {
         Table(
-            .init("metrics", latex: "provenance", csv: "metrics"), "Metrics.", "",
+            "metrics", "Metrics.", "",
             Table.texts("Metric", "Id") + Table.numbers("Version")
                 + Table.texts("Better", "Weights", "Source"),
             content.metrics.map {
@@ -130,16 +130,16 @@ struct RuntimeSection: ReportSection {
         let stages =
             Self.stageTitles.filter { found.contains($0.key) }
             + found.subtracting(Self.stageTitles.map(\.key)).sorted().map { (key: $0, value: $0) }
-        var table = Table(
-            .init(latex: "runtime", csv: "generation-time"), "Generation time.",
+        return Table(
+            "runtime", "Generation time.",
             "Wall-clock seconds per video and stage. Total is the model's median time after warm-up: it excludes the mean Load, Wait (idle between "
                 + "requests) and Save (while the model goes on). TFLOP: operations of all stages (two per multiply-add, without text "
                 + "encoding); GFLOP/s: operations divided by the measured time.",
-            [Table.Column("Model").inCSV("Generator")] + Table.numbers("Videos")
+            [Table.Column("Model")] + Table.numbers("Videos")
                 + Table.numbers(
                     stages.flatMap { ["\($0.value), s"] + ($0.key == "denoise" ? ["Step, s"] : []) })
                 + Table.numbers(
-                    "Total, s", "Peak memory, GiB", "TFLOP", "Denoiser GFLOP/s", "Decoder GFLOP/s"),
+                    "Total, s", "TFLOP", "Denoiser GFLOP/s", "Decoder GFLOP/s"),
             costs.map { cost in
                 func stage(_ name: String) -> Timing? { cost.stages.first { $0.stage == name } }
                 let times = stages.flatMap { name, _ -> [Double?] in
@@ -153,20 +153,15 @@ struct RuntimeSection: ReportSection {
                     cost.operationsPerVideo.map { $0 / 1e12 },
                     stage("denoise")?.rate.map { $0 / 1e9 }, stage("decode")?.rate.map { $0 / 1e9 },
                 ]
-                let texts =
-                    (times + [cost.secondsPerVideo]).map(NumberFormat.significant)
-                    + [NumberFormat.gibibytes(cost.peakMemory)] + rest.map(NumberFormat.significant)
+                let texts = (times + [cost.secondsPerVideo] + rest).map(NumberFormat.significant)
                 return [Table.Cell(content.title(of: cost.system)), "\(cost.videos)"]
                     + texts.map { Table.Cell($0) }
             })
-        // The peak memory is that of the whole process.
-        table.showOnlyInCSV(table.columns.count - 4)
-        return table
     }
 
     private var scoringTime: Table {
         Table(
-            .init(latex: "runtime", csv: "scoring-time"), "Scoring time.",
+            "runtime", "Scoring time.",
             "Mean wall-clock seconds per video: decoding, network features and metrics. Memory is host memory (RAM).",
             Table.texts("Stage") + Table.numbers("Videos", "Seconds per video", "Peak memory, GiB"),
             content.scoringStages.map { stage in

@@ -7,22 +7,8 @@ struct PublishedSection: ReportSection {
 
     var blocks: [Block] {
         guard let published = content.published, !published.tables.isEmpty else { return [] }
-        let tables = published.tables.map { table in
-            // Only on the paper's own suite is its ablation table among the numbered files.
-            let isExtra =
-                table.id == PublishedResults.TableID.ablation && !table.suites.contains(content.suite.id)
-            let naming: PaperTable.Naming = isExtra ? .plain : .section("comparison-with-published-results")
-            return PaperTable(table, of: published, runs: [report], naming: naming).layout
-        }
+        let tables = published.tables.map { PaperTable($0, of: published, runs: [report]).layout }
         return [.heading(2, "Comparison with published results")] + tables.map(Block.table)
-    }
-
-    /// The published ISIM table keeps its number among the CSV files when it was not asked for.
-    var withheldCSVNames: [String] {
-        let id = PublishedResults.TableID.inputSimilarity
-        let hasISIM = content.metrics.contains { $0.id.hasPrefix("isim_") && $0.unavailable == nil }
-        let isGenerated = content.systems.contains { $0.weights != nil } || !content.costs.isEmpty
-        return hasISIM && isGenerated && content.published?.table(id) == nil ? [id] : []
     }
 
     static func published(_ name: String) -> String { "\(name) (published)" }

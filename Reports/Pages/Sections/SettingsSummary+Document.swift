@@ -16,7 +16,7 @@ extension SettingsSummary {
     var section: [Block] {
         guard !rows.isEmpty else { return [] }
         let table = Table(
-            Table.Names("settings"), "Settings of the models.",
+            "settings", "Settings of the models.",
             "The SQL view variant_settings has them for each variant.",
             Table.texts("Setting", "Value", "From"),
             rows.map { row in

@@ -15,7 +15,7 @@ struct StoppingSection: ReportSection {
             shown.map(\.assessment), margins: content.margins,
             metrics: content.metrics.filter { rule.metrics.contains($0.id) })
         let table = Table(
-            Table.Names("stopping"), "Verdicts that the experiment waited for.",
+            "stopping", "Verdicts that the experiment waited for.",
             "Each comparison ends at the first test that decides it; N is the number of samples at that test.",
             Table.texts(noun.withCapital, "Baseline", "Metric") + Table.numbers("Difference")
                 + Table.texts("Verdict") + Table.numbers("N"),

@@ -34,9 +34,8 @@ struct SummarySection: ReportSection {
         guard !metrics.isEmpty else { return nil }
         let unranked = report.ranking?.unranked ?? [:]
         let isPartial = metrics.contains { report.aggregates.common[$0.id]?.isPartial == true }
-        let sets = content.setValues.isEmpty ? "" : "-set-metrics-have-one-value-per-system"
         var table = bySystem(
-            .init(latex: "summary", csv: "means-over-videos" + sets), metrics,
+            "summary", metrics,
             count: isPartial ? { self.comparedSamples($0) } : nil, unranked: unranked
         ) { metric, system in
             var cell = context.cellWithInterval(metric, system)
@@ -150,10 +149,7 @@ struct IntervalSection: ReportSection {
         }
         guard hasIntervals else { return [] }
         let (bootstrap, hasRates) = (report.bootstrap, metrics.contains { $0.isRate == true })
-        let level = NumberFormat.short(bootstrap.level * 100)
-        let names = Table.Names(
-            "intervals", latex: "confidence-intervals", csv: "means-with-\(level)-confidence-intervals")
-        var table = bySystem(names, metrics) { metric, system in
+        var table = bySystem("intervals", metrics) { metric, system in
             guard let result = context.grid[system.id, metric] else {
                 return Table.Cell(NumberFormat.missing)
             }
@@ -174,17 +170,12 @@ struct IntervalSection: ReportSection {
     }
 
     /// Means over frames where videos differ in length; VBench's own aggregate of some metrics.
-    ///
-    /// - Parameter before: what precedes it where there are no intervals. Papers know its file by the name of that last section.
-    func termWeightedMeans(continuing before: [Block]) -> [Block] {
+    var termWeightedMeans: [Block] {
         let metrics = videoMetrics.filter { metric in
             content.systems.contains { context.group($0, metric)?.termWeightedMean != nil }
         }
         guard !metrics.isEmpty else { return [] }
-        var section = "confidence-intervals"
-        for case .heading(_, let title) in Document(before).unfolded { section = title }
-        let names = Table.Names("means-over-frames", latex: section, csv: "means-over-frames")
-        var table = bySystem(names, metrics) { metric, system in
+        var table = bySystem("means-over-frames", metrics) { metric, system in
             let mean = context.group(system, metric)?.termWeightedMean
             return mean.map {
                 Table.Cell(NumberFormat.cell($0, of: metric), weights: [metric.weights])
@@ -209,7 +200,7 @@ extension ReportSection {
     ///   - count: N of a metric, where rows differ in it.
     ///   - unranked: metrics that stand last, with the reason.
     fileprivate func bySystem(
-        _ names: Table.Names, _ metrics: [MetricInfo], count: ((MetricInfo) -> Int)? = nil,
+        _ name: String, _ metrics: [MetricInfo], count: ((MetricInfo) -> Int)? = nil,
         unranked: [String: String] = [:], cell: (MetricInfo, System) -> Table.Cell
     ) -> Table {
         let ranked = Dictionary(grouping: metrics.filter { unranked[$0.id] == nil }, by: \.family)
@@ -218,7 +209,7 @@ extension ReportSection {
             (families.map { ($0?.title ?? "Others", ranked[$0] ?? []) }
             + [("Not ranked", metrics.filter { unranked[$0.id] != nil })]).filter { !$0.1.isEmpty }
         var table = Table(
-            names, title: [],
+            name, title: [],
             columns: Table.texts("Metric") + Table.numbers(content.systems.map(\.title))
                 + (count == nil ? [] : Table.numbers("N")), rows: [])
         for (title, members) in groups {

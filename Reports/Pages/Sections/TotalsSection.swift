@@ -22,7 +22,7 @@ struct TotalsSection: ReportSection {
         guard !found.isEmpty else { return [] }
         let name = mode.title
         let table = Table(
-            .init(latex: "\(name.lowercased())-scores", csv: "\(name.lowercased())-scores"),
+            "\(name.lowercased())-scores",
             "Quality, Semantic and Total scores of \(name) (×100).",
             (["With VBench's limits and weights; Total = 0.8 Quality + 0.2 Semantic."]
                 + ["Brackets: \(report.confidence) intervals."]
@@ -49,7 +49,7 @@ struct TotalsSection: ReportSection {
         guard let dimensions = found.first?.dimensions else { return [] }
         let name = "\(mode.title.lowercased())-videos"
         let table = Table(
-            .init(latex: name, csv: name), "Videos behind each dimension of \(mode.title).",
+            name, "Videos behind each dimension of \(mode.title).",
             "VBench expects five videos for each of its prompts.",
             [Table.Column("Dimension")]
                 + Table.numbers(["Expected"] + found.map { "Found: \(content.title(of: $0.system))" }),
@@ -69,7 +69,7 @@ struct TotalsSection: ReportSection {
         let weights = content.metrics.filter { dimensions.contains($0.id) }.map(\.weights)
         let isOwn = content.suite.id == PublishedResults.TableID.vbenchSuite
         let table = Table(
-            .init(latex: "vbench-i2v-totals", csv: "weighted-means-of-the-nine-dimensions-100"),
+            "vbench-i2v-totals",
             "Weighted means of the nine dimensions (×100).",
             "With VBench's limits and weights; the total is the mean of both scores. Brackets: 95 % intervals."
                 + (isOwn

@@ -7,13 +7,13 @@ struct UndecidedSection: ReportSection {
     var blocks: [Block] {
         let rows = PageSuite(whole: context).comparableParts.flatMap(rows(of:))
         guard !rows.isEmpty else { return [] }
-        var table = Table(
-            Table.Names("undecided"), "What is ruled out.",
+        let table = Table(
+            "undecided", "What is ruled out.",
             "The limits hold together, for all pairs that differ in the factor, or for its main effect in a factorial "
-                + "design.",
+                + "design. Samples needed: enough for any true difference, so a clear effect needs far fewer; for a distribution "
+                + "metric, enough to show the observed one.",
             Table.texts("Factor", "Metric") + Table.numbers("Ruled out above", "Samples", "Samples needed"),
             rows)
-        table.showOnlyInCSV(4)
         return [.heading(2, "Undecided comparisons"), .table(table)]
     }
 

@@ -98,7 +98,7 @@ struct WorstCaseSection: ReportSection {
         guard !rows.isEmpty else { return nil }
 
         var table = Table(
-            Table.Names("worst-cases"), "The videos with the worst scores.",
+            "worst-cases", "The videos with the worst scores.",
             "Each is listed with the metric in which it is furthest behind the mean, measured in standard deviations.",
             columns(Table.texts("Metric") + Table.numbers("Score", "Mean")), rows)
         let partial = content.systems.filter(\.competes).flatMap { model in
@@ -132,11 +132,11 @@ struct WorstCaseSection: ReportSection {
         }
         guard hasLosses else {
             return Table(
-                Table.Names("worst-cases"), "Videos with events.", "",
+                "worst-cases", "Videos with events.", "",
                 columns([], added: Table.texts("Metric") + Table.numbers("Score")), rows)
         }
         return Table(
-            Table.Names("worst-cases"),
+            "worst-cases",
             "The videos that lost most against the same sample of another \(noun).",
             "Each is listed with the metric in which it lost most, measured in that metric's standard deviations. "
                 + "Other videos with events follow.",

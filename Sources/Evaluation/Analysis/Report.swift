@@ -169,17 +169,6 @@ public struct Report: Sendable {
     /// The name under which the system with a title is shown.
     package func shownName(_ title: String) -> String { content.system(called: title)?.shown(title) ?? title }
 
-    /// The stored names of the built-in models, by the names under which they are shown.
-    package var storedNames: [String: String] {
-        var names: [String: String] = [:]
-        for system in wholeContent.systems {
-            for case let name? in [system.title, system.model] where system.shown(name) != name {
-                names[system.shown(name)] = name
-            }
-        }
-        return names
-    }
-
     /// Says which verdicts are withheld, why, and what would give them.
     package var doubts: [String] {
         Doubt.entries(of: grid.caveats(), in: shown).sentences(withAdvice: true)

@@ -95,11 +95,10 @@ package struct ScoreImport {
         }
         let scored = Set(table.entries.map(\.sample))
         let places = suite.samples.enumerated().filter { scored.contains($1.id) }
-        var plan = RunPlan(
+        let plan = RunPlan(
             suite: try RunPlan.SuiteReference(suite), selection: places.map(\.element.id), systems: systems,
             seeds: [0], metrics: columns, weights: "none", encoding: "as found", arithmetic: "none",
             command: ShellWords(command).text, directory: FileManager.default.currentDirectoryPath)
-        plan.invocation.words = command
         return ResolvedPlan(
             plan: plan, suite: suite,
             members: try places.map {

@@ -10,12 +10,6 @@ extension Limits {
             advice: "Start one for each GPU.")
         try checkNames(configuration.generators.compactMap(\.name), of: "a model")
         try checkNames([configuration.reportFolder].compactMap(\.self), of: "a test set")
-        if case .grid(let grid) = configuration.requestedStudy {
-            try require(
-                grid.steps.count * grid.stopFrequencies.count, atMost: variants, "grid points",
-                of: "--tau and --d0",
-                advice: "Search a coarse grid first, then a fine one around its best point.")
-        }
         let settings = configuration.generators.flatMap(SettingResolver(configuration).winners)
         for prompt in settings.filter({ $0.name == VariantSetting.negativePrompt }).flatMap(\.values).map(
             \.text)

@@ -73,7 +73,7 @@ extension RunPlan {
 
     /// The facts that the user can still avoid before days of generating.
     var avoidableFacts: [String] {
-        let ofClips = (findings.facts ?? []).filter { fact in
+        let ofClips = findings.facts.filter { fact in
             switch fact.kind {
             case .otherInputFrame, .otherStride: true
             default: false

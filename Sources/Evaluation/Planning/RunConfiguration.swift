@@ -22,9 +22,6 @@ public struct RunConfiguration: Sendable {
         public var suite: String { if case .generate(let suite, _) = self { suite } else { "folder" } }
     }
 
-    /// The command-line value for "no generator".
-    package static let noGenerator = "none"
-
     public var task: Task
     /// Ids of the generators. Empty for a plan that only scores imported systems.
     public var generators = [ChosenGenerator(ConsistI2VGenerator.id)]
@@ -34,12 +31,8 @@ public struct RunConfiguration: Sendable {
     package var folders: [String] = []
     /// The variant that the others are compared with, by any of its names; nil for the usual one.
     package var baseline: String?
-    /// What each generator is compared with, such as itself without some of its parts.
-    package var study: Study {
-        get { Study(requestedStudy) }
-        set { requestedStudy = RequestedStudy(newValue) }
-    }
-    package var requestedStudy = RequestedStudy.single
+    /// The variants of each model that lack some of its components; nil for the model as it is.
+    public var ablations: AblationRows?
     /// Names of the systems to run; empty for all. The suite's real clips are kept if set metrics need them.
     public var onlySystems: [String] = []
     /// Real videos (files, folders, patterns) or `.npz` statistics for set metrics; empty for the suite's own real
@@ -79,8 +72,8 @@ public struct RunConfiguration: Sendable {
     public var generatorOptions = GeneratorOptionValues()
     /// Further settings of all generators, over those above and the weakest first. Lists of values are factors.
     package var settings: [GivenSetting] = []
-    /// Who has chosen `study` and `weights`.
-    package var studyOrigin = VariantSetting.Origin.commandLine
+    /// Who has chosen `ablations` and `weights`.
+    package var ablationsOrigin = VariantSetting.Origin.commandLine
     package var weightsOrigin = VariantSetting.Origin.commandLine
     /// How many videos are generated at once. Results do not depend on it.
     public var batch = BatchSize.automatic
@@ -93,9 +86,7 @@ public struct RunConfiguration: Sendable {
     /// Seconds that such a program may take for one video.
     public var timeLimit = ExternalGenerator.defaultTimeLimit
     /// The command line that repeats the run.
-    public var command = "" { didSet { words = nil } }
-    /// The same as words; nil where a program gave only text.
-    package private(set) var words: [String]?
+    public var command = ""
     /// The working directory of the command, to which its paths are relative.
     public var directory: String?
     /// The folder of the report below that of the store, in a sweep.
@@ -110,9 +101,7 @@ public struct RunConfiguration: Sendable {
 
     /// Adds words to the command line.
     package mutating func record(_ more: [String]) {
-        let known = command.isEmpty ? [] : words
         command = [command, ShellWords(more).text].filter { !$0.isEmpty }.joined(separator: " ")
-        words = known.map { $0 + more }
     }
 
     /// The same run with other systems, also in its command line.
@@ -121,7 +110,7 @@ public struct RunConfiguration: Sendable {
     package func selecting(systems names: [String]) -> RunConfiguration {
         var other = self
         other.onlySystems = names
-        guard let words else { return other }
+        guard let words = ShellWords(parsing: command)?.words, !words.isEmpty else { return other }
         // What follows `--` is no option.
         var options = ShellWords(Array(words.prefix { $0 != "--" }))
         let operands = words.dropFirst(options.words.count)
@@ -204,98 +193,6 @@ extension ChosenGenerator {
                 file: place.file,
                 problems: [PlanProblem(line: place.line, "models: “\(name ?? id)”: \(error)")])
         }
-    }
-}
-
-/// Which systems one generator adds to the tables.
-package enum Study: Sendable, Hashable {
-    case single
-    /// The generator with parts switched off, one system per combination.
-    case ablation([Ablation])
-    /// The generator with different FrameInit settings.
-    case grid(FrameInitGrid)
-}
-
-extension Study {
-    /// Parses comma-separated rows. Each names what is switched off: `frameinit`, `tcond`, `scond`, joined by `+`. `full`
-    /// switches nothing off, `paper` stands for the four rows of the paper, and `factorial` for all eight combinations. The
-    /// names that tables print work too, in any letter case: `FrameInit`, `T.Cond`, `w/o FrameInit & T.Cond.`.
-    ///
-    /// - Throws: `RunnerError.option` for other words and for a row that is there twice.
-    package static func ablation(_ text: String) throws -> Study {
-        .ablation(try AblationRows(text).variants(of: ConsistI2VGenerator.descriptor.components))
-    }
-
-    /// An ablation as ConsistI2V runs it. One that names the components of another model has no such rows.
-    fileprivate init(_ requested: RequestedStudy) {
-        switch requested {
-        case .single: self = .single
-        case .ablation(let rows):
-            self = .ablation((try? rows.variants(of: ConsistI2VGenerator.descriptor.components)) ?? [])
-        case .grid(let grid): self = .grid(grid)
-        }
-    }
-}
-
-/// A ``Study`` before the components of its models are known.
-package enum RequestedStudy: Sendable, Hashable {
-    case single
-    case ablation(AblationRows)
-    case grid(FrameInitGrid)
-
-    fileprivate init(_ study: Study) {
-        switch study {
-        case .single: self = .single
-        case .ablation(let rows): self = .ablation(AblationRows(rows))
-        case .grid(let grid): self = .grid(grid)
-        }
-    }
-}
-
-/// A grid search over FrameInit settings: every number of noise steps with every stop frequency.
-///
-/// Source: arXiv 2402.04324, figure 7.
-package struct FrameInitGrid: Sendable, Hashable {
-    /// Numbers of noise steps τ, from 0 (no noise) to 1000 (noise only).
-    package var steps: [Int]
-    /// Stop frequencies D₀, from 0 (nothing passes) to 1.
-    package var stopFrequencies: [Double]
-    /// Whether to add a system without FrameInit.
-    package var includesBaseline: Bool
-
-    /// The last step of the training schedule, and the name that the paper gives it.
-    static let allSteps = 1000
-
-    /// - Throws: `RunnerError.option` for values out of range, twice given, or none.
-    package init(steps: [Int], stopFrequencies: [Double], includesBaseline: Bool = false) throws {
-        try Self.check(steps, "--tau", expected: "whole numbers from 0 to \(Self.allSteps)") {
-            (0...Self.allSteps).contains($0)
-        }
-        try Self.check(stopFrequencies, "--d0", expected: "numbers from 0 to 1") { (0...1).contains($0) }
-        (self.steps, self.stopFrequencies) = (steps, stopFrequencies)
-        self.includesBaseline = includesBaseline
-    }
-
-    private static func check<Value: Hashable>(
-        _ values: [Value], _ option: String, expected: String, _ isValid: (Value) -> Bool
-    ) throws {
-        let list = values.map { "\($0)" }.joined(separator: ",")
-        guard !values.isEmpty, values.allSatisfy(isValid) else {
-            throw RunnerError.option(
-                option, expected: expected + ", separated by commas", found: list,
-                advice: "The released model uses --tau 850 --d0 0.25.")
-        }
-        guard Set(values).count == values.count else {
-            throw RunnerError.option(
-                option, expected: "each value once", found: list, advice: "Remove the duplicates.")
-        }
-    }
-
-    /// All pairs of τ and D₀, row by row.
-    package var points: [GridPoint] {
-        steps.flatMap { steps in
-            stopFrequencies.map { GridPoint(steps: steps, stopFrequency: $0) }
-        } + (includesBaseline ? [GridPoint(steps: nil, stopFrequency: nil)] : [])
     }
 }
 

@@ -14,7 +14,7 @@ enum Migrations {
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
         ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
         ("16-factors", factors), ("17-sources", sources), ("18-analysis", analysis), ("19-origins", origins),
-        ("20-means", means),
+        ("20-plans", plans),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -41,6 +41,7 @@ enum Migrations {
                 ? [Schema.tables, Schema.programTables] : steps.dropFirst(version - firstVersion).map(\.1)
             for change in tables + [Schema.views] { try database.execute(sql: change) }
             if version < analysisVersion { try completeAnalysis(in: database) }
+            if version < plansVersion { try completePlans(in: database) }
             try database.execute(sql: "PRAGMA legacy_alter_table = OFF")
             try database.execute(sql: "PRAGMA application_id = \(applicationID)")
             try database.execute(sql: "PRAGMA user_version = \(currentVersion)")
@@ -56,8 +57,8 @@ extension Migrations {
     /// No table changes. The views that are made anew know the factors of finished videos, and the baseline.
     static let factors = ""
 
-    /// No table changes. The views that are made anew have the means of the reports.
-    static let means = ""
+    /// No table changes. `completePlans(in:)` rewrites the plans, and the views that are made anew have the means of the reports.
+    static let plans = ""
 
     /// What made a number, what files were like, and results of ended runs that stay as they are.
     static let history = """

@@ -1,5 +1,3 @@
-internal import GRDB
-
 // Per-frame values and events. The views, and the queries behind reports and exports, are all made from the same two tables below.
 extension Schema {
     static let frameViewNames = [
@@ -25,35 +23,6 @@ extension Schema {
         )
         """
 
-    /// The per-frame values of runs whose plans have no `FrameLayout`. New metrics declare theirs, so this list is complete.
-    static let undeclaredParts: [UndeclaredFramePart] = {
-        func parts(_ patterns: [String], _ names: [String], _ axis: FrameAxis) -> [UndeclaredFramePart] {
-            patterns.flatMap { pattern in
-                names.map { UndeclaredFramePart(pattern: pattern, name: $0, axis: axis) }
-            }
-        }
-        let consistencies = ["subject_consistency", "background_consistency"]
-        let groups: [[UndeclaredFramePart]] = [
-            parts(consistencies.map { $0 + "*" }, ["cos_first", "cos_previous"], .pairs),
-            parts(["i2v_*"], ["cos_image"], .frames),
-            parts(["i2v_*"], ["cos_previous"], .pairs),
-            parts(["clipsim", "isim_*", "appearance_style*"], ["similarity"], .frames),
-            parts(["aesthetic_quality*", "imaging_quality*"], ["per_frame"], .frames),
-            parts(["psnr*", "ssim*", "lpips@*"], ["per_frame"], .referencePairs),
-            parts(["temporal_flickering*"], ["pair_mae"], .pairs),
-            parts(["motion_smoothness*"], ["pair_mae"], .oddFrames),
-            parts(["dynamic_degree"], ["top5", "mean_magnitude"], .leadingFlowPairs),
-            parts(["dynamic_degree@flow"], ["top5", "mean_magnitude"], .flowPairs),
-            parts(["object_consistency*", "multiple_objects*", "color*"], ["success"], .sampled),
-            parts(["scene_consistency@corrected"], ["success"], .sampled),
-            parts(["scene_consistency@vbench", "scene_consistency@long"], ["success"], .sampledThrice),
-            parts(["spatial_relationship*"], ["per_frame"], .sampled),
-            parts(["*@long*"], ["clips"], .clips),
-            parts(consistencies.map { $0 + "@long" }, ["within"], .clips),
-        ]
-        return groups.flatMap(\.self)
-    }()
-
     /// `frame_part`: the `FrameLayout` of each metric of a run, with a row for each part.
     private static let frameParts = """
         planned_layout AS MATERIALIZED (
@@ -64,19 +33,10 @@ extension Schema {
             SELECT run, metric, 0 AS is_carried, layout FROM run_metric LEFT JOIN planned_layout USING (run, metric)
             UNION ALL
             SELECT run, metric, 1, json_extract(details, '$.metric.frameLayout') FROM carried_metric
-        ), undeclared_part (pattern, part, axis) AS (VALUES
-            \(undeclaredParts.map { "('\($0.pattern)', '\($0.name)', '\($0.axis.rawValue)')" }.joined(separator: ",\n    "))
         ), frame_part AS MATERIALIZED (
             SELECT run, metric, is_carried, entry.key AS part, entry.value AS axis,
                 json_extract(layout, '$.clipSeconds') AS clip_seconds
             FROM run_layout, json_each(layout, '$.axes') AS entry
-            UNION ALL
-            SELECT run, metric, is_carried, part, axis,
-                CASE WHEN metric IN ('aesthetic_quality@long', 'imaging_quality@long', 'human_action@long',
-                        'temporal_style@long', 'overall_consistency@long', 'appearance_style@long-10s') THEN 10
-                     WHEN metric GLOB '*@long*' THEN 2 END
-            FROM run_layout JOIN undeclared_part ON metric GLOB pattern
-            WHERE layout IS NULL AND metric NOT GLOB '*@external'
         )
         """
 
@@ -170,28 +130,4 @@ extension Schema {
         CREATE VIEW IF NOT EXISTS current_events AS
         SELECT * FROM video_events WHERE run IN (SELECT run FROM runs WHERE is_current);
         """
-
-    /// Replaces the view `frame_values` if it still tells per-frame values by the names of their parts. Its columns and all
-    /// tables stay, so this is no new format: earlier versions go on reading and writing the store.
-    static func renewFrameValues(in queue: DatabaseQueue) throws {
-        let isOutdated = try queue.read { database in
-            try Bool.fetchOne(
-                database,
-                sql: "SELECT instr(sql, 'AS is_sampled') > 0 FROM sqlite_schema WHERE name = 'frame_values'")
-        }
-        guard isOutdated == true else { return }
-        try queue.write { try $0.execute(sql: "DROP VIEW frame_values;\n" + frameViews) }
-    }
-}
-
-/// A part of the metrics whose ids match a pattern of SQL's `GLOB`.
-package struct UndeclaredFramePart: Sendable {
-    package var pattern: String
-    package var name: String
-    package var axis: FrameAxis
-}
-
-extension Store {
-    /// What the views assume for runs of earlier versions, so that a test can compare it with what metrics declare.
-    package static var undeclaredFrameParts: [UndeclaredFramePart] { Schema.undeclaredParts }
 }

@@ -1,4 +1,4 @@
-package import Foundation
+internal import Foundation
 internal import GRDB
 
 // Finding scores by their keys, and listing them in the runs that show them.
@@ -152,58 +152,6 @@ extension Store {
             parts: try CanonicalJSON.value([String: [Double]].self, row["parts"]), engine: engine(row))
         score.cause = try reason(row["reason"], parts: row["reason_parts"])
         score.key = row["score_key"]
-        return score
-    }
-}
-
-// Scores from the formats before `11-keys`.
-extension Store {
-    package func hasLegacyScores() throws -> Bool {
-        try read {
-            try $0.number("SELECT 1 FROM score WHERE score_key GLOB '\(Self.legacyPrefix)*' LIMIT 1", [])
-                != nil
-        }
-    }
-
-    /// A finished score of an earlier format that was computed from what a key says, as far as that format stored it: the video's
-    /// contents and the inputs of its sample. It stored no camera movements and no reference videos, so their scores are not found.
-    ///
-    /// - Parameters:
-    ///   - read: the inputs that the metric reads.
-    ///   - weights: what `MetricInfo.key` may have been for the same weights.
-    ///   - changed: when a file that the metric reads was last changed; only runs that began later count.
-    package func legacyScore(
-        for key: ScoreKey, read: [MetricInput], as metric: MetricInfo, weights: [String], after changed: Date?
-    ) throws -> ScoreRecord? {
-        guard !read.contains(.realClip), !read.contains(.cameraMovement) else { return nil }
-        let candidates = try fetch(
-            """
-            SELECT score.*, code, kernels, sample.prompt, image_sha256, objects, scene
-            FROM video JOIN sample ON sample.id = video.sample CROSS JOIN score ON score.video = video.id
-            LEFT JOIN engine ON engine.id = score.engine
-            WHERE sha256 = :video AND coalesce(frames_per_second = :rate, 1) AND score_key GLOB '\(Self.legacyPrefix)*'
-                AND (metric, version) = (:metric, :version) AND weights IN (SELECT value FROM json_each(:weights))
-                AND score.status = 'finished' AND (:changed IS NULL OR :changed <= (
-                    SELECT min(started) FROM run_score JOIN run ON run.id = run_score.run WHERE run_score.score = score.id))
-            ORDER BY score.id
-            """,
-            arguments: [
-                "video": key.video, "rate": key.assumedRate, "metric": key.metric, "version": key.version,
-                "weights": try CanonicalJSON.text(weights), "changed": changed?.formatted(.iso8601),
-            ]
-        ) { row -> ScoreRecord? in
-            var inputs = VideoInputs()
-            inputs.prompt = row["prompt"]
-            inputs.image = row["image_sha256"]
-            inputs.objects = try CanonicalJSON.value([String].self, row["objects"])
-            inputs.scene = row["scene"]
-            return inputs.restricted(to: read) == key.inputs ? try Self.score(row, as: metric) : nil
-        }.compactMap(\.self)
-        // Two values for one key show that something was not stored.
-        guard var score = candidates.first, candidates.allSatisfy({ $0.value == score.value }) else {
-            return nil
-        }
-        score.key = key.digest
         return score
     }
 }

@@ -334,7 +334,6 @@ struct StoreFile {
                         if version > 0, let copy { try keep(queue, at: copy) }
                         try Migrations.migrator.migrate(queue)
                     }
-                    try Schema.renewFrameValues(in: queue)
                     return queue
                 } catch is Migrations.AppliedMeanwhile {
                     continue

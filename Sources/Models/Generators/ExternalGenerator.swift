@@ -143,10 +143,6 @@ package final class ExternalGenerator: VideoGenerator {
         var settings = ProgramHistory.Settings(values)
         settings.floatRange = range
         settings.defaults = Set(defaults.keys).subtracting(GeneratorIdentity.internalCustomKeys)
-        // Keys of earlier versions have the negative prompt under this name, whether or not it was an option.
-        settings.former = [values, values.merging(files.paths) { $1 }].map {
-            $0.filter { $0.key != GeneratorIdentity.negativePromptKey }
-        }
         return settings
     }
 

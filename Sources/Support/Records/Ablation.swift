@@ -97,7 +97,7 @@ extension Ablation.Component {
     }
 }
 
-/// FrameInit settings in a grid search. Both are nil without FrameInit.
+/// FrameInit settings of a variant of a stored grid search. Both are nil without FrameInit.
 package struct GridPoint: Sendable, Codable, Hashable {
     /// Number of noise steps τ on the static video of the first frame.
     package var steps: Int?
@@ -108,12 +108,5 @@ package struct GridPoint: Sendable, Codable, Hashable {
 
     package init(steps: Int?, stopFrequency: Double?) {
         (self.steps, self.stopFrequency) = (steps, stopFrequency)
-    }
-
-    /// Its name in tables and picture files, in plain ASCII. It is the stored id of its system, so its words must stay.
-    package var label: String {
-        guard let steps, let stopFrequency else { return "without FrameInit" }
-        let number = stopFrequency.description
-        return "tau \(steps), D0 \(number.hasSuffix(".0") ? String(number.dropLast(2)) : number)"
     }
 }

@@ -6,6 +6,8 @@ package enum FileTrait: Sendable, Hashable {
     case whiteTransparency, droppedTransparency
     /// The floats of an array were taken for 0…1, or for −1…1.
     case unitRange, signedRange
+    /// The order in which the axes of an array were read, such as `T×H×W×C`.
+    case arrayLayout(String)
     case other(String)
 }
 
@@ -21,24 +23,20 @@ extension FileTrait: CustomStringConvertible {
             "transparency was ignored; transparent pixels have the colour that is stored for them, often black"
         case .unitRange: "values read as 0…1"
         case .signedRange: "values read as −1…1"
+        case .arrayLayout(let axes): Self.layoutPrefix + axes
         case .other(let text): text
         }
     }
 }
 
 extension FileTrait {
-    private static let layoutPrefix = "array read as "
-
-    /// Says in which order the axes of an array were read, such as `T×H×W×C`.
-    package static func arrayLayout(_ axes: String) -> FileTrait { .other(layoutPrefix + axes) }
+    fileprivate static let layoutPrefix = "array read as "
 
     /// Whether it only says how a file was read, and leaves the meaning of its scores as it is.
     package var isRoutine: Bool {
         switch self {
-        case .setOfImages, .unitRange, .signedRange: true
-        case .variableFrameRate, .whiteTransparency, .droppedTransparency: false
-        // The enum is released and can gain no case, so a layout is stored as its words.
-        case .other(let text): text.hasPrefix(Self.layoutPrefix)
+        case .setOfImages, .unitRange, .signedRange, .arrayLayout: true
+        case .variableFrameRate, .whiteTransparency, .droppedTransparency, .other: false
         }
     }
 }
@@ -55,12 +53,18 @@ extension FileTrait: Codable {
         .unitRange: "unit_range", .signedRange: "signed_range",
     ]
 
-    /// For programs that give traits as notes, such as `MediaProperties.setOfImages`.
-    package init(words: String) { self = Self.names.keys.first { $0.description == words } ?? .other(words) }
+    /// The inverse of `description`.
+    package init(words: String) {
+        if words.hasPrefix(Self.layoutPrefix) {
+            self = .arrayLayout(String(words.dropFirst(Self.layoutPrefix.count)))
+        } else {
+            self = Self.names.keys.first { $0.description == words } ?? .other(words)
+        }
+    }
 
     package init(from decoder: any Decoder) throws {
         let name = try String(from: decoder)
-        self = Self.names.first { $0.value == name }?.key ?? .other(name)
+        self = Self.names.first { $0.value == name }?.key ?? FileTrait(words: name)
     }
 
     package func encode(to encoder: any Encoder) throws {

@@ -51,6 +51,9 @@ package struct MetricTraits: Sendable, Hashable {
 }
 
 extension MetricInfo {
+    /// `fvd` of `fvd@i3d-tats`.
+    package var name: String { String(id.prefix { $0 != "@" }) }
+
     /// The nine main metrics, which come first if neither the user nor the test set has chosen some.
     package static let usualIDs = [
         "subject_consistency", "background_consistency", "temporal_flickering", "motion_smoothness",

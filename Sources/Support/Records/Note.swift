@@ -39,7 +39,7 @@ package enum Note: Sendable, Hashable {
 }
 
 extension [Note] {
-    /// Joins notes that were stored as a list of texts and a list of facts. Earlier versions stored no facts for most of them.
+    /// Joins notes that were stored as a list of texts and a list of facts.
     package init(texts: [String], facts: [ScoreFact]) {
         self = texts.map { text in
             facts.first { $0.note == text }.map(Note.fact) ?? .routine(text)

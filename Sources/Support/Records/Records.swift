@@ -151,7 +151,7 @@ public struct System: Sendable, Codable, Hashable {
     public var seeds: [UInt64]
     /// The origin of the generator's weights; nil for imported videos.
     public var weights: Provenance?
-    /// FrameInit settings in a grid search; nil outside of one.
+    /// Its FrameInit settings, in a stored experiment of a grid search; nil otherwise.
     package var gridPoint: GridPoint?
     /// Comparison protocols that the videos fit: `native` for their original format, and ids of others. nil
     /// for the original format only.
@@ -280,7 +280,7 @@ package struct GeneratorIdentity: Sendable, Codable, Hashable {
 
     /// The id of all custom generators; their settings tell them apart.
     package static let customID = "worker"
-    fileprivate static let externalID = "external"
+    package static let externalID = "external"
 
     /// Of videos that were made elsewhere.
     static func external(_ settings: [String: String]) -> GeneratorIdentity {
@@ -337,28 +337,14 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     public var program: String?
     /// For a custom metric: its program, settings and modules, which tell whether an earlier row is still its answer.
     package var files: [WatchedFile]?
-    /// For a custom metric: what `identity` was made of when its options counted by their text alone.
-    package var formerComponent: FormerComponent?
     /// In reports: the run that computed the metric, if the report's own command did not ask for it.
     public var carriedFrom: String?
-    /// In plans: where its per-frame values lie. nil for a metric without any, for a custom one, and in plans of earlier versions.
+    /// In plans: where its per-frame values lie. nil for a metric without any, and for a custom one.
     package var frameLayout: FrameLayout?
     /// In reports: how its curve is read. It is not stored, so that earlier runs are drawn like new ones.
     package var frameCurve: FrameCurve?
     /// Not stored either. nil for a metric that this program has no descriptor of.
     package var declaredTraits: MetricTraits?
-
-    /// How a custom metric was identified up to the store format `10-faults`.
-    package struct FormerComponent: Sendable, Hashable {
-        package var component: NetworkWeights
-        /// When a file that its options name was last changed, in seconds since 1970; nil if they name none.
-        package var filesChanged: Double?
-
-        package init(_ component: NetworkWeights, filesChanged: Double?) {
-            self.component = component
-            self.filesChanged = filesChanged
-        }
-    }
 
     private enum CodingKeys: String, CodingKey {
         case id, version, title, unit, direction, scale, decimals, source, family, range, card, isRate,

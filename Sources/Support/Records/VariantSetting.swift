@@ -28,7 +28,7 @@ package struct VariantSetting: Sendable, Hashable, Codable {
     /// As on the command line, without dashes: `text-guidance`.
     package var name: String
     package var value: String
-    /// nil in runs of earlier versions, which did not record it.
+    /// nil if it is unknown.
     package var origin: Origin?
     /// What names and tables call the value, if the setting is a factor: `checkpoint-500` for a long path.
     package var level: String?
@@ -89,7 +89,7 @@ package struct CheckpointName {
 
 extension GeneratorIdentity {
     /// The names of options whose keys in `settings` are not just spelt with underscores. The keys are hashed, so they stay.
-    package static let optionNames = [
+    private static let optionNames = [
         "frames_per_second": "fps", "noise_alpha": "alpha", "frameinit_tau": VariantSetting.noiseStep,
         "frameinit_d_s": "ds", "frameinit_d_t": "dt", "frameinit_n": "filter-order",
         "camera_points": "points",
@@ -98,7 +98,7 @@ extension GeneratorIdentity {
         "spatial_conditioning": Ablation.Component.spatialConditioning.rawValue,
     ]
     /// Keys of `settings` that describe a bundled generator, not a choice of the user.
-    package static let internalKeys = [
+    private static let internalKeys = [
         "model", "random", "first_frame_model", "first_frame_random", "first_frame_version",
     ]
     /// The same for a custom generator.

@@ -25,7 +25,7 @@ extension DemoCommand {
             abstract: "Render demo clips with captions, labels and exact optical flow.",
             discussion: """
                 The clips are the same on every machine. Use the folder with `i2vbench score` or `i2vbench \
-                run folder`.
+                sweep`.
                 """)
 
         static let examples = """

@@ -10,8 +10,7 @@ struct ImportCommand: ExampleCommand {
         discussion: """
             Videos are matched to samples by a manifest (columns sample, video and optionally seed), by \
             the sample's id (ID.mp4, ID-0.mp4, ID-seed0.mp4), or by VBench's names (PROMPT-0.mp4). Then \
-            `i2vbench run TESTSET --systems NAME` scores them. Add --model none there to score only \
-            imported models.
+            `i2vbench sweep TESTSET --model FILE` scores them, where FILE is the path that this command prints.
 
             `i2vbench suite export` writes the input images and prompts that the model needs. A warning names \
             videos that start from another sample's image or from another frame. If that contradicts a \
@@ -28,9 +27,9 @@ struct ImportCommand: ExampleCommand {
     static let examples = """
         i2vbench demo render --count 1 --out my-videos
         cp -R my-videos seine-videos
-        i2vbench import SEINE seine-videos --suite my-videos
+        i2vbench import SEINE seine-videos --suite my-videos --out imports
         i2vbench import SEINE-small seine-videos --suite my-videos --protocol consisti2v-256
-        i2vbench run my-videos --systems SEINE --model none --weights demo --metrics clipsim
+        i2vbench sweep my-videos --model imports/systems/SEINE.json --weights demo --metrics clipsim
         """
 
     @Argument(help: "Display name of the model, e.g. SEINE.")
@@ -71,7 +70,7 @@ struct ImportCommand: ExampleCommand {
         let progress = messages.progress("videos")
         let outcome = try system.run(
             name: name, videos: videos, rule: match, input: input,
-            folder: SystemFolder(out: out, suite: choice).make()
+            folder: resultsFolder(of: choice) + "/systems"
         ) { progress.update(done: $0, of: $1) }
         progress.finish("\(outcome.system.videos.count) imported")
         try messages.show(outcome.json, outcome.text(testSet: suite, all: messages.verbose))
@@ -79,6 +78,12 @@ struct ImportCommand: ExampleCommand {
             printToStandardError("warning: \(warning)")
         }
         if !outcome.isComplete { throw ExitStatus.partial.exit }
+    }
+
+    /// A default folder is reserved for a test set of the user's own.
+    private func resultsFolder(of testSet: SuiteOptions.Choice) throws -> String {
+        guard out == nil, testSet.id == "folder" else { return out ?? "runs/\(testSet.id)" }
+        return try ResultFolder(name: testSet.id, for: testSet.table ?? testSet.files).make()
     }
 }
 
@@ -185,52 +190,5 @@ extension SystemImport.Outcome {
             ] + match.files.notes
         for (title, names) in lists where !names.isEmpty { lines += titled(title, names, all: all) }
         return lines.joined(separator: "\n")
-    }
-}
-
-/// Where the imported models of a suite are: `systems` in its results folder.
-struct SystemFolder {
-    private let results: ResultFolder
-    /// Where earlier versions put them: all of the user's own test sets shared one folder.
-    private let formerPath: String
-
-    /// - Parameter out: the results folder; nil for the suite's usual one.
-    init(out: String?, suite: SuiteOptions.Choice) {
-        let usual = out ?? "runs/\(suite.id)"
-        let isOwnTestSet = out == nil && suite.id == "folder"
-        results =
-            isOwnTestSet ? ResultFolder(name: suite.id, for: suite.table ?? suite.files) : ResultFolder(usual)
-        formerPath = usual + "/systems"
-    }
-
-    /// The path to import to. A default results folder is reserved for this test set.
-    func make() throws -> String { try (results.isNamed ? results.path : results.make()) + "/systems" }
-
-    /// The files that a list of names stands for. Throws: `RunnerError.unknown` with the nearest names.
-    func files(_ list: String?) throws -> [String] {
-        guard let list else { return [] }
-        let path = results.path + "/systems"
-        let own = Self.imports(in: path)
-        let known = Self.imports(in: formerPath).merging(own) { _, own in own }
-        let all = (own.isEmpty ? known : own).sorted { $0.key < $1.key }.map(\.value)
-        return try HarnessOptions.list(list).flatMap { name -> [String] in
-            if name == "all", !all.isEmpty { return all }
-            if name.contains("/") || name.hasSuffix(Self.ending) { return [name] }
-            guard let file = known[name] else {
-                throw RunnerError.unknownName(kind: "imported model in \(path)", name, known.keys.sorted())
-            }
-            return [file]
-        }
-    }
-
-    private static let ending = ".json"
-
-    /// The files in a folder, by the names of their models.
-    private static func imports(in folder: String) -> [String: String] {
-        let names = ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [])
-            .filter { $0.hasSuffix(ending) && !$0.hasPrefix(".") }
-        return Dictionary(names.map { (String($0.dropLast(ending.count)), "\(folder)/\($0)") }) { first, _ in
-            first
-        }
     }
 }

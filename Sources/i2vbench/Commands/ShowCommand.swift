@@ -25,7 +25,7 @@ struct ShowCommand: ExampleCommand {
     @Flag(help: "Print the result as JSON, in the format of report.json.")
     var json = false
 
-    @Flag(help: "Print JSON in the format of `score --json` and `run --json`, with the run's name and state.")
+    @Flag(help: "Print JSON in the format of `score --json`, with the run's name and state.")
     var summary = false
 
     @Flag(help: "Also print the scores of every video.")

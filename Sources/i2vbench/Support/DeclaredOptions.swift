@@ -113,12 +113,6 @@ enum EveryOption: OptionSelection {
     }
 }
 
-enum OptionsBesideGrid: OptionSelection {
-    static var options: [OptionDeclaration] {
-        EveryOption.options.filter { !["no-frameinit", "tau", "ds", "dt", "d0"].contains($0.option.name) }
-    }
-}
-
 /// In a plan, `--fps` is a `PlanOption`, because it also holds for folders.
 enum OptionsBesideRate: OptionSelection {
     static var options: [OptionDeclaration] { EveryOption.options.filter { $0.option.name != "fps" } }

@@ -100,7 +100,7 @@ enum JobCount: ExpressibleByArgument {
     var number: Int? { if case .fixed(let number) = self { number } else { nil } }
 }
 
-/// How the work is done; the same for `score`, `run`, `ablate`, `grid` and `sweep`.
+/// How the work is done; the same for `score`, `ablate` and `sweep`.
 struct WorkOptions: ParsableArguments {
     @Flag(help: "Print the planned work, downloads, estimated cost and warnings, then exit.")
     var dryRun = false
@@ -218,7 +218,7 @@ struct CommonOptions: ParsableArguments {
     }
 }
 
-/// What `run` and `score` have in common.
+/// The options of `score` that say what is computed, and where the results go.
 struct HarnessOptions: ParsableArguments {
     @Option(
         help: .value(
@@ -237,7 +237,7 @@ struct HarnessOptions: ParsableArguments {
     @Option(
         help: .value(
             "folder",
-            "Results folder (default: runs/NAME, named after the videos or the test set; NAME is “folder” for a test set given as a path; `grid` adds -grid)."
+            "Results folder (default: runs/NAME, named after the videos)."
         )
     )
     var out: String?

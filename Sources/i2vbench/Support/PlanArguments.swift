@@ -45,12 +45,12 @@ extension DeclaredOptions<Groups.Margin> {
     var settings: ReportSettings { given.configuration.reportSettings }
 }
 
-/// The options of `run` that decide the samples of the user's own test set, for commands that need the same samples.
+/// The options of `sweep` that decide the samples of the user's own test set, for commands that need the same samples.
 struct TestSetArguments: ParsableArguments {
     @OptionGroup var prompts: PlanArguments<Groups.Prompts>
     @OptionGroup var files: PlanArguments<Groups.Files>
 
-    static let title = "Your own test set, as in `run`"
+    static let title = "Your own test set, as in `sweep`"
 
     var options: InputOptions { files.given.replaced(by: prompts.given).configuration.input }
 }

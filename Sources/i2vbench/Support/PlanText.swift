@@ -338,7 +338,7 @@ struct PlanText {
 extension RunPlan {
     /// `4 of 15 samples` for a trial with `--limit` or `--skip`.
     fileprivate var trialPhrase: String? {
-        for fact in findings.facts ?? [] {
+        for fact in findings.facts {
             if case .subset(let samples, let total) = fact.kind { return "\(samples) of \(total) samples" }
         }
         return nil

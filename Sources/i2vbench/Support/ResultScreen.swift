@@ -104,8 +104,7 @@ extension OutputOptions {
     ///
     /// - Parameters:
     ///   - asList: false to print the JSON record of the only test set alone.
-    ///   - store: nil for the database in its folder.
-    func show(_ sweep: SweepReport, perVideo: Bool, asList: Bool = true, store: String? = nil) throws {
+    func show(_ sweep: SweepReport, perVideo: Bool, asList: Bool = true) throws {
         let records = zip(sweep.names, sweep.runs).map { name, run in
             var record = JSONResult(run, perVideo: perVideo)
             record.summary["suite_name"] = name
@@ -117,7 +116,7 @@ extension OutputOptions {
             status = "test sets: \(experiment.statusText)\n".withoutControlCharacters
         }
         let paths = Self.paths(
-            of: sweep.folder, store: store, hasReport: sweep.runs.contains(where: \.isWritten))
+            of: sweep.folder, hasReport: sweep.runs.contains(where: \.isWritten))
         let tables = sweep.paperTables == nil ? "" : "\ntables: \(sweep.folder.path)/table-*.md"
         let screen = status + text(of: sweep, perVideo: perVideo) + "\n\n" + paths + tables
         if asList { return try show(records, screen) }

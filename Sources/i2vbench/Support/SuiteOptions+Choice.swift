@@ -24,7 +24,7 @@ extension SuiteOptions {
         return Choice(id: "folder", files: name)
     }
 
-    /// Reads the samples of a suite, as `run` does with the same options.
+    /// Reads the samples of a suite, as `sweep` does with the same options.
     func open(_ choice: Choice, annotations: String?, input: InputOptions = InputOptions()) throws
         -> any Suite
     {

@@ -41,8 +41,8 @@ struct SweepArguments: ParsableArguments {
 
     /// - Parameters:
     ///   - source: the plan that `options` name, as the command has completed it.
-    ///   - store: the path of a database in place of that in the results folder.
-    func run(_ source: PlanSource, store: String? = nil) throws {
+    ///   - printsList: whether JSON is a list of test sets, instead of the object of the only one.
+    func run(_ source: PlanSource, printsList: Bool = true) throws {
         options.ablation.warnOfSingleRow(messages)
         if printPlan { return try printText(of: source) }
         let part = try shard.map { RunPart.shard(try Shard($0)) } ?? .whole
@@ -55,10 +55,7 @@ struct SweepArguments: ParsableArguments {
         work.apply(to: &sweep.context)
         sweep.withPublished = published.withPublished
         sweep.backup = saveTo.map { .init(folder: SweepFolder($0), interval: saveEvery * 60) }
-        sweep.context.store = store
 
-        // `ablate` prints a JSON object for a test set, and a list only for a plan.
-        let printsList = !source.isAblationOfTestSet
         func perform() throws -> SweepReport? {
             var driver = try sweep.driver()
             return try work.perform(
@@ -84,7 +81,7 @@ struct SweepArguments: ParsableArguments {
                 let page = run.isWritten ? "/report.md" : ""
                 messages.note("finished: \(run.folder.path)\(page)")
             }
-            messages.note(interrupted, in: sweep.context.store ?? sweep.folder.path)
+            messages.note(interrupted, in: sweep.folder.path)
         }
         if let shard = sweep.part.shard {
             try show(shard, results.outcomes, store: sweep.folder.store)
@@ -93,7 +90,7 @@ struct SweepArguments: ParsableArguments {
             }
         } else if interrupted == nil {
             try messages.show(
-                results, perVideo: work.values.perVideo, asList: asList, store: sweep.context.store)
+                results, perVideo: work.values.perVideo, asList: asList)
         }
         if results.exitCode != 0 { throw ExitCode(results.exitCode) }
     }

@@ -3,6 +3,7 @@ import Checkpoints
 import Foundation
 import Generators
 import Media
+import HarnessTestSupport
 import I2VBenchKit
 import Tensor
 import Testing
@@ -14,7 +15,7 @@ struct SweepPlanTests {
         let plan = try PlanFolder().read("suites: demo\nsystems: consisti2v\n")
         #expect(plan.name == "plan" && plan.suites.map(\.id) == ["demo"] && plan.suites[0].name == "demo")
         let run = plan.run
-        #expect(run.generators.map(\.id) == ["consisti2v"] && run.seeds == [0] && run.study == .single)
+        #expect(run.generators.map(\.id) == ["consisti2v"] && run.seeds == [0] && run.ablations == nil)
         #expect(run.metrics == nil && run.weights == nil && run.encoding == .standard)
         #expect(plan.compute(threads: 3) == Compute(threads: 3))
     }
@@ -59,7 +60,7 @@ struct SweepPlanTests {
         #expect(own.systems == [folder.folder + "/SEINE.json"] && plan.suites[0].systems.isEmpty)
         let run = plan.run
         #expect(run.seeds == [0, 1, 7])
-        #expect(run.study == (try Study.ablation("full,frameinit+tcond")))
+        #expect(try run.ablations?.ofConsistI2V == AblationRows("full,frameinit+tcond").ofConsistI2V)
         #expect(run.metrics == ["fvd", "clipsim"] && run.weights == "synthetic:3")
         let settings = Dictionary(uniqueKeysWithValues: run.settings.map { ($0.name, $0.values[0].text) })
         #expect(

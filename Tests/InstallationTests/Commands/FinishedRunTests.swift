@@ -10,7 +10,7 @@ import Testing
     private static let finished = Swift.Result { () throws -> Workspace in
         let workspace = try Workspace()
         let result = try Tool.run([
-            "run", "demo", "--limit", "2", "--steps", "1", "--metrics", "temporal_flickering", "--threads",
+            "sweep", "demo", "--limit", "2", "--steps", "1", "--metrics", "temporal_flickering", "--threads",
             "1",
             "--seeds", "0,1", "--out", workspace.path("first"),
         ])
@@ -33,7 +33,7 @@ import Testing
             text.contains("ConsistI2V (published)") && text.contains("Variance between samples and seeds"))
         // The contact sheets of the run came along.
         #expect(text.contains("](assets/samples-"))
-        let plain = try String(contentsOfFile: first + "/details.md", encoding: .utf8)
+        let plain = try String(contentsOfFile: first + "/demo/details.md", encoding: .utf8)
         #expect(!plain.contains("ConsistI2V (published)"))
         let odd = try Tool.run(["report", first, "--formats", "markdwon"])
         #expect(odd.status == 64 && odd.errors.contains("Did you mean markdown"))
@@ -48,7 +48,7 @@ import Testing
         let result = try Tool.run(["explain", cell, "--check"])
         #expect(result.status == 0)
         for part in [
-            "demo weights", "test set", "command", "i2vbench run demo", "unchanged",
+            "demo weights", "test set", "command", "i2vbench sweep demo", "unchanged",
             "mean over 4 of 4 videos",
         ] {
             #expect(result.output.contains(part), "\(part)")
@@ -70,7 +70,7 @@ import Testing
         let first = workspace.path("first")
         let command = try Tool.run(["reproduce", first])
         #expect(command.status == 0)
-        #expect(command.output.contains("&& i2vbench run demo --limit 2 --steps 1"))
+        #expect(command.output.contains("&& i2vbench sweep demo --limit 2 --steps 1"))
         #expect(command.output.contains("first/reproduced-1"))
         let second = workspace.path("second")
         let again = try Tool.run(["reproduce", first + ":1", "--execute", "--out", second])

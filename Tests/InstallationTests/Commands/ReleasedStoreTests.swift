@@ -71,7 +71,8 @@ struct ReleasedStoreTests {
     func dataset() throws {
         let stamps = try DemoRun.videoStamps(project + "/dataset")
         try run([
-            "run", "ucf-101", "ucf.json", "--metrics", "fvd@i3d-tats,temporal_flickering", "--steps", "1",
+            "sweep", "ucf-101", "--data", "ucf.json", "--metrics", "fvd@i3d-tats,temporal_flickering",
+            "--steps", "1",
             "--width", "64", "--height", "64", "--weights", "demo", "--out", "dataset",
         ])
         #expect(try DemoRun.videoStamps(project + "/dataset") == stamps)

@@ -5,16 +5,16 @@ import Store
 import TestSupport
 import Testing
 
-/// `run`, its resumption after a signal, `runs` and `show`.
+/// `sweep`, its resumption after a signal, `runs` and `show`.
 @Suite(.serialized, .slow, .withReports) struct RunTests {
     @Test("It ends with a report, and the same command again changes nothing")
     func twice() throws {
         let (workspace, before, files) = try DemoRun.undisturbed.get()
         let out = workspace.path("out")
         for name in ["report.md", "report.json", "scores.csv"] {
-            #expect(FileManager.default.fileExists(atPath: "\(out)/\(name)"))
+            #expect(FileManager.default.fileExists(atPath: "\(out)/demo/\(name)"))
         }
-        let markdown = try String(contentsOfFile: out + "/details.md", encoding: .utf8)
+        let markdown = try String(contentsOfFile: out + "/demo/details.md", encoding: .utf8)
         #expect(markdown.contains("demo weights") && markdown.contains("N = "))
         let stamps = try DemoRun.videoStamps(out)
         let again = try Tool.run(DemoRun.arguments(out))

@@ -50,7 +50,10 @@ import Testing
         let stamps = try DemoRun.videoStamps(out)
         // The same plan by the other command: everything is there.
         let again = try Tool.run(
-            ["run", "demo", "--ablate", "--metrics", "temporal_flickering,subject_consistency", "--out", out]
+            [
+                "sweep", "demo", "--rows", "paper", "--metrics", "temporal_flickering,subject_consistency",
+                "--out", out,
+            ]
                 + common)
         #expect(again.status == 0)
         #expect(try DemoRun.videoStamps(out) == stamps)

@@ -9,7 +9,7 @@ package enum DemoRun {
     /// Four samples, two systems of the small model with one step each, real clips, and the metric of pixels.
     package static func arguments(_ out: String) -> [String] {
         [
-            "run", "demo", "--limit", "4", "--steps", "1", "--frames", "4", "--metrics",
+            "sweep", "demo", "--limit", "4", "--steps", "1", "--frames", "4", "--metrics",
             "temporal_flickering", "--threads",
             "1",
             "--out", out,
@@ -19,7 +19,7 @@ package enum DemoRun {
     /// The same number of videos from a script, for tests that are not about generating.
     package static func scriptArguments(_ out: String) throws -> [String] {
         try [
-            "run", TinyInputs.samples, "--limit", "8", "--generator", TinyInputs.model, "--metrics",
+            "sweep", TinyInputs.samples, "--limit", "8", "--generator", TinyInputs.model, "--metrics",
             "temporal_flickering", "--threads", "1", "--out", out,
         ]
     }

@@ -22,7 +22,7 @@ package enum Tool {
     /// Adds `--no-report` to a command that evaluates, unless the test has the trait `.withReports`.
     private static func sparingReports(_ arguments: [String]) -> [String] {
         guard !ReportsTrait.isActive, let command = arguments.first else { return arguments }
-        let evaluates = ["score", "run", "ablate", "grid", "sweep", "merge", "import-scores"].contains(
+        let evaluates = ["score", "ablate", "sweep", "merge", "import-scores"].contains(
             command)
         let reproduces = command == "reproduce" && arguments.contains("--execute")
         let writesNoReport = arguments.contains(

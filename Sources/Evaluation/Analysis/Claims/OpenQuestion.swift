@@ -8,7 +8,7 @@ package struct OpenQuestion {
     package private(set) var bound: Double?
     /// The fewest samples behind an undecided comparison.
     package let samples: Int?
-    /// An upper limit that only JSON and CSV files have, because readers take it for a forecast. nil if it cannot be estimated, or if no test set could be that large.
+    /// An upper limit, which holds for any true difference. nil if it cannot be estimated, or if no test set could be that large.
     package private(set) var samplesNeeded: Int?
     /// For a distribution metric: the samples that would show the clearest of the undecided differences, if it is the true one.
     package private(set) var samplesToConfirm: Int?

@@ -18,7 +18,7 @@ package struct Allowances: Sendable, Hashable {
     /// As `--allow` takes them.
     package var text: String { names.joined(separator: ",") }
 
-    func contains(_ kind: some RawRepresentable<String>) -> Bool { names.contains(kind.rawValue) }
+    package func contains(_ kind: some RawRepresentable<String>) -> Bool { names.contains(kind.rawValue) }
 }
 
 /// Files hold the text, as it is given on the command line.

@@ -7,13 +7,10 @@ extension MetricInfo {
     /// 1 if higher values are better or neither is, otherwise −1.
     package var sign: Double { direction == .lower ? -1 : 1 }
 
-    package var traits: MetricTraits { declaredTraits ?? ReleasedTraits.traits(of: self) }
+    package var traits: MetricTraits { declaredTraits ?? MetricTraits(family: family, inputs: inputs ?? []) }
 
     /// Whether it is temporal flickering, in any of its variants: the mean change of the pixels from frame to frame.
     package var measuresPixelChange: Bool { name == "temporal_flickering" }
-
-    /// `fvd` of `fvd@i3d-tats`.
-    var name: String { String(id.prefix { $0 != "@" }) }
 
     /// What `--margin auto` means for this metric, in the units of the tables.
     package var automaticMargin: EquivalenceMargin {

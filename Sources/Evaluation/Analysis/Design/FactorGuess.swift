@@ -51,7 +51,7 @@ package struct FactorGuess {
         notes.append("guessed from \(names): \(reading)")
     }
 
-    /// Earlier versions, and programs that build their own reports, state a variant's row of the paper but not its model.
+    /// A variant that is planned on its own, such as “Ours w/o FrameInit”, has a row of the paper but no model.
     private mutating func readModelsOfPaperRows() {
         let full = systems.first { $0.paperRow == Ablation() }?.modelName ?? ""
         for index in systems.indices where systems[index].model == nil && systems[index].paperRow != nil {

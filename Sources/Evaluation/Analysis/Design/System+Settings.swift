@@ -21,7 +21,7 @@ extension System {
         (toggles?.settings ?? []) + (settings ?? []).filter { $0.kind == .component }
     }
 
-    /// The row of the ConsistI2V paper's ablation, for published results and released names; nil for other models.
+    /// The row of the ConsistI2V paper's ablation, for published results; nil for other models.
     package var paperRow: Ablation? { toggles }
 
     package var isGridPoint: Bool { gridPoint != nil }
@@ -44,7 +44,7 @@ extension System {
 
     /// The kinds of conditioning that ConsistI2V ran without, in weights that were trained with them.
     package var removedAtInference: [String] {
-        // Nothing says how a script's weights were trained. Earlier versions recorded no settings.
+        // Nothing says how a script's weights were trained.
         let hasKnownWeights = settings?.contains { $0.name == VariantSetting.weights } ?? true
         guard let paperRow, hasKnownWeights else { return [] }
         let conditioning = [Ablation.Component.temporalConditioning, .spatialConditioning]

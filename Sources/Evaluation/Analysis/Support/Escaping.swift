@@ -39,16 +39,3 @@ package enum FileSlug {
         return words.isEmpty ? fallback : String(words.map(String.init).joined(separator: "-").prefix(60))
     }
 }
-
-package enum ShellText {
-    /// One word so that a shell reads it back.
-    package static func quoted(_ word: String) -> String {
-        let isPlain =
-            !word.isEmpty
-            && word.unicodeScalars.allSatisfy { scalar in
-                scalar.properties.isAlphabetic || ("0"..."9").contains(scalar)
-                    || "-_./=,:@%+".unicodeScalars.contains(scalar)
-            }
-        return isPlain ? word : "'" + word.replacing("'", with: "'\\''") + "'"
-    }
-}

@@ -20,8 +20,8 @@ struct MergedSettings {
         let stronger = settingsForTestSets(among: common)
         write(SettingResolver.winners(among: common.filter { !stronger.contains($0) }), into: &fields)
         if !stronger.isEmpty { try write(stronger, intoTestSetsOf: &fields, plan) }
-        if common.count < settings.count, let entries = fields["systems"]?.sequence {
-            fields["systems"] = Node(try withOwnSettings(Array(entries), of: plan))
+        if common.count < settings.count, let entries = fields["models"]?.sequence {
+            fields["models"] = Node(try withOwnSettings(Array(entries), of: plan))
         }
         return .mapping(fields)
     }
@@ -58,7 +58,7 @@ struct MergedSettings {
             }
             entries[index].mapping?["options"] = .mapping(options)
         }
-        fields["suites"] = Node(entries)
+        fields["test_sets"] = Node(entries)
     }
 
     private func write(_ settings: [GivenSetting], into fields: inout Node.Mapping) {
@@ -78,12 +78,12 @@ struct MergedSettings {
         fields["options"] = options.isEmpty ? nil : .mapping(options)
     }
 
-    /// - Parameter entries: those of `systems`.
+    /// - Parameter entries: those of `models`.
     private func withOwnSettings(_ entries: [Node], of plan: SweepPlan) throws -> [Node] {
         var customModels = plan.run.generators.filter { $0.bundled == nil }
         return try entries.map { entry in
-            var fields = entry.mapping ?? Node.Mapping([(Node("system"), entry)])
-            guard let model = customModels.first, let name = fields["system"]?.string,
+            var fields = entry.mapping ?? Node.Mapping([(Node("model"), entry)])
+            guard let model = customModels.first, let name = fields["model"]?.string,
                 reader.program(name) == model.id
             else { return entry }
             customModels.removeFirst()

@@ -11,11 +11,7 @@ final class PlanProblems {
         "field": "sweep --help-hidden", "metric": "list metrics", "test set": "list suites",
     ]
 
-    func add(_ text: String, at line: Int, missing: PlanProblem.Missing? = nil) {
-        var problem = PlanProblem(line: line, text)
-        problem.missing = missing
-        list.append(problem)
-    }
+    func add(_ text: String, at line: Int) { list.append(PlanProblem(line: line, text)) }
 
     func addUnknown(_ kind: String, _ name: String, _ known: [String], at line: Int) {
         if let variable = PlanPath.unsetVariable(in: name) {
@@ -134,9 +130,8 @@ struct PlanFields {
         guard case .sequence(let list) = field.value else {
             return [Placed(value: field.value, line: field.value.mark?.line ?? field.line)]
         }
-        let manualName = SweepPlanReader.synonyms.first { $0.value == name }?.key ?? name
         if list.isEmpty {
-            problems.add("\(manualName): expected at least one \(what), found none", at: field.line)
+            problems.add("\(name): expected at least one \(what), found none", at: field.line)
         }
         return list.map { Placed(value: $0, line: $0.mark?.line ?? field.line) }
     }

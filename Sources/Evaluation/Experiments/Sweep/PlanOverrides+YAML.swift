@@ -14,7 +14,7 @@ extension PlanOverrides {
         guard var fields = plan.mapping else { return plan }
         if !generators.isEmpty {
             let models = generators.map { PathKind(at: $0) == .file ? Self.fullPath($0) : $0 }
-            fields.set("systems", Node(models.map { Node($0) }))
+            fields.set("models", Node(models.map { Node($0) }))
         }
         if let ablations { fields.replaceEverywhere("ablations", with: Node(ablations)) }
         let changesSuites = hasCustomGenerator || !tables.isEmpty || !data.isEmpty || !annotations.isEmpty
@@ -25,7 +25,7 @@ extension PlanOverrides {
         if !planned.contains(where: { [.dataset, .user].contains($0?.source) }) {
             // Without a dataset, `--data` is the folder of the plan's tables.
             for (index, entry) in entries.enumerated()
-            where FileKind(path: entry["suite"]?.string ?? "") == .text {
+            where FileKind(path: entry["test_set"]?.string ?? "") == .text {
                 planned[index] = try suites.definition("folder")
             }
         }
@@ -39,7 +39,7 @@ extension PlanOverrides {
                 entries[index].mapping?.set("annotations", Node(Self.fullPath(path)))
             }
         }
-        fields["suites"] = Node(entries)
+        fields["test_sets"] = Node(entries)
         return .mapping(fields)
     }
 
@@ -86,7 +86,7 @@ extension PlanOverrides {
             entry.mapping?.set(given.of(testSet: listed, among: entries, suites: suites))
             return entry
         }
-        fields["suites"] = Node(completed)
+        fields["test_sets"] = Node(completed)
         return .mapping(fields)
     }
 }
@@ -118,19 +118,19 @@ extension PlanValues {
 }
 
 extension SuiteRegistry {
-    /// nil for an entry of `suites` that names a folder or a manifest, or nothing.
+    /// nil for an entry of `test_sets` that names a folder or a manifest, or nothing.
     fileprivate func definition(of entry: Node) -> SuiteDefinition? {
-        let name = entry.scalar?.string ?? entry["suite"]?.string
+        let name = entry.scalar?.string ?? entry["test_set"]?.string
         return name.flatMap(ids.spelt).flatMap { try? definition($0) }
     }
 }
 
 extension Node.Mapping {
-    /// With a name written out as `suite: NAME`. A plan of folders needs none, and has one without fields.
+    /// With a name written out as `test_set: NAME`. A plan of folders needs none, and has one without fields.
     var suiteEntries: [Node] {
-        let listed = self["suites"] ?? .mapping([:])
+        let listed = self["test_sets"] ?? .mapping([:])
         let entries = listed.sequence.map(Array.init) ?? [listed]
-        return entries.map { $0.scalar == nil ? $0 : .mapping(Node.Mapping([(Node("suite"), $0)])) }
+        return entries.map { $0.scalar == nil ? $0 : .mapping(Node.Mapping([(Node("test_set"), $0)])) }
     }
 
     /// - Parameter metrics: as the command line names them, with paths relative to the working directory.
@@ -149,7 +149,7 @@ extension Node.Mapping {
         var entries = suiteEntries
         guard entries.contains(where: { $0[key] != nil }) else { return }
         for index in entries.indices { entries[index].mapping?[key] = nil }
-        self["suites"] = Node(entries)
+        self["test_sets"] = Node(entries)
     }
 
     /// The key is new, so that errors do not name the line of the old value.

@@ -12,8 +12,6 @@ package struct PlanSource: Sendable {
     package let overrides: PlanOverrides
     package let kind: Kind
     private let copy: String?
-    /// Whether the command is `ablate` with a test set. Its released forms differ from those of `sweep --rows` in a few details.
-    package private(set) var isAblationOfTestSet = false
 
     package static let bundled = ["paper"]
 
@@ -29,19 +27,14 @@ package struct PlanSource: Sendable {
     package func ablated() throws -> PlanSource {
         var changed = overrides
         if changed.ablations == nil, try !hasAblations { changed.ablations = AblationRows.standard }
-        var source = PlanSource(name, overrides: changed, copy: copy)
-        source.isAblationOfTestSet = kind == .testSet
-        return source
+        return PlanSource(name, overrides: changed, copy: copy)
     }
 
     /// The command that runs this plan.
     ///
     /// - Parameter options: those that do not change the plan.
     func command(with options: [String]) -> [String] {
-        guard isAblationOfTestSet else { return ["i2vbench", "sweep", name] + options + overrides.words }
-        var stated = overrides
-        if stated.ablations == AblationRows.standard { stated.ablations = nil }
-        return ["i2vbench", "ablate", name] + options + stated.words
+        ["i2vbench", "sweep", name] + options + overrides.words
     }
 
     /// Names the results folder, and is where relative paths start.
@@ -82,7 +75,7 @@ package struct PlanSource: Sendable {
             let plans = Bundle.module.bundleURL.appendingPathComponent("Plans")
             return try ManifestText.read("\(plans.path)/\(name.lowercased()).yaml")
         case .testSet:
-            let plan: Node = ["suites": [Node(name, .implicit, .doubleQuoted)], "systems": ["consisti2v"]]
+            let plan: Node = ["test_sets": [Node(name, .implicit, .doubleQuoted)], "models": ["consisti2v"]]
             return try Yams.serialize(node: plan, width: -1, allowUnicode: true)
         }
     }
@@ -93,7 +86,6 @@ package struct PlanSource: Sendable {
         var plan = try reader(suites, allowsMissingDatasets: allowsMissingDatasets).read(root(suites))
         plan.run.planText = try originalText()
         if overrides.ablations != nil { plan.name += ExperimentResults.ablationEnding }
-        plan.allowsUnlikeModels = isAblationOfTestSet
         return plan
     }
 
@@ -139,7 +131,7 @@ package struct PlanSource: Sendable {
             file: file, isImplied: kind == .testSet, suites: suites,
             allowsMissingDatasets: allowsMissingDatasets,
             givenValues: overrides.fullValues,
-            givenSettings: try overrides.settings(), isAblationOfTestSet: isAblationOfTestSet)
+            givenSettings: try overrides.settings())
     }
 
     private func root(_ suites: SuiteRegistry) throws -> Node {
@@ -150,7 +142,7 @@ package struct PlanSource: Sendable {
     private func written() throws -> Node {
         let root = try YAMLReader.compose(originalText(), file: name)
         var plan = try renaming(SweepPlanReader.synonyms, in: root)
-        for (list, names) in ["suites": ["test_set": "suite"], "systems": ["model": "system"]] {
+        for (list, names) in ["test_sets": ["suite": "test_set"], "models": ["system": "model"]] {
             guard var value = plan.mapping?[list] else { continue }
             if var entries = value.sequence {
                 for index in entries.indices { entries[index] = try renaming(names, in: entries[index]) }

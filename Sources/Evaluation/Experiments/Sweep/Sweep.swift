@@ -73,7 +73,7 @@ extension SweepPlan {
                     guard case .unknown(RunnerError.category, _, _, _) = error else { throw error }
                     throw problem("categories: \(error)", at: suite.line)
                 }
-                if !allowsUnlikeModels { try checkProtocol(of: resolved, suite) }
+                try checkProtocol(of: resolved, suite)
                 return resolved
             }
         }
@@ -100,10 +100,13 @@ extension SweepPlan {
         guard let first = made.first else { return }
         let forms = Set(made.filter { $0.model == first.model }.map(\.form))
         let models = made.grouped(by: \.model)
-        if let other = models.first(where: { forms.isDisjoint(with: $0.map(\.form)) })?.first {
+        let allowed = resolved.plan.hashed.reportSettings?.allowed ?? Allowances()
+        let isAllowed = [BasisDifference.Kind.size, .length].contains(where: allowed.contains)
+        if !isAllowed, let other = models.first(where: { forms.isDisjoint(with: $0.map(\.form)) })?.first {
             throw refuse(
                 "in the test set “\(suite.id)”, “\(first.label)” generates videos of \(first.form), "
-                    + "“\(other.label)” of \(other.form); set the same size and length under “options”")
+                    + "“\(other.label)” of \(other.form); set the same size and length under “options”, or add --allow size,length"
+            )
         }
         let imported = try suite.systems.first.flatMap { try ImportedSystem(file: $0).comparison }
         guard let named = comparison ?? imported, named != Self.nativeProtocol else { return }

@@ -56,8 +56,6 @@ public struct SweepEvaluation: Sendable {
     /// The options that can make the results differ from those of the plan as it is written.
     private let changingOptions: [String]
     private var root: ResultFolder { context.folder }
-    /// A second name that leads to the results folder.
-    private var alias: ResultFolder?
 
     /// - Parameters:
     ///   - plan: a plan file, a test set, or `paper` for the tables of the ConsistI2V paper.
@@ -93,20 +91,7 @@ public struct SweepEvaluation: Sendable {
         wholeText = try (try? whole.text(suites: suites)) ?? whole.originalText()
         changingOptions = source.overrides.affectingResults.words
 
-        var root = folder.map { ResultFolder($0) } ?? ResultFolder(name: plan.name, for: source.input)
-        if folder == nil, source.kind == .testSet, source.overrides.ablations != nil {
-            // Released programs look for the name of the test set's kind, such as `runs/folder-ablation`.
-            let former = ResultFolder(
-                name: selected[0].id + ExperimentResults.ablationEnding, for: source.input)
-            // `merge` has to find the shards that `ablate` has put into such a folder.
-            let continuesFormer = former.hasOwnResults && (source.isAblationOfTestSet || !root.hasOwnResults)
-            if continuesFormer {
-                alias = root
-                root = former
-            } else if source.isAblationOfTestSet {
-                alias = former
-            }
-        }
+        let root = folder.map { ResultFolder($0) } ?? ResultFolder(name: plan.name, for: source.input)
         context = EvaluationContext(folder: root, suites: suites, locator: locator)
     }
 
@@ -138,7 +123,7 @@ public struct SweepEvaluation: Sendable {
         context.spareFolders = [folder, backup?.folder].compactMap { $0?.whole }.flatMap {
             [$0.path] + $0.shardFolders
         }
-        if part == .whole, context.store == nil {
+        if part == .whole {
             context.overview = { [folder] in try UnmergedShards(in: folder.path)?.open() }
         }
         var driver = EvaluationDriver(plan.requests(filter), context: context)
@@ -189,7 +174,7 @@ public struct SweepEvaluation: Sendable {
     {
         var driver = driver
         let storage = SweepStorage(
-            root: root, alias: alias, folder: folder, store: context.store, part: part, backup: backup,
+            root: root, folder: folder, part: part, backup: backup,
             interruption: interruption)
         driver.storage = storage
         let results = try driver.run(observer: storage.saving(during: observer), interruption: interruption)

@@ -23,7 +23,7 @@ package struct SweepPlan: Sendable {
         package var table: Int?
         /// Its own metrics and ablations; nil for the plan's.
         var metrics: [String]?
-        var study: RequestedStudy?
+        var ablations: AblationRows?
         /// Over the plan's.
         var settings: [GivenSetting] = []
         /// Whether it has no test set, so that its samples are those of the plan's folders.
@@ -43,7 +43,7 @@ package struct SweepPlan: Sendable {
     package var withPublished: Bool
     /// Id of the `ComparisonProtocol` of all imported systems, or `native`; nil if not specified.
     package var comparison: String?
-    /// Where `protocol`, or else `systems`, stands.
+    /// Where `protocol`, or else `models`, stands.
     var comparisonLine: Int
     /// The number of suites in the file, before any are selected.
     var suiteCount: Int
@@ -53,8 +53,6 @@ package struct SweepPlan: Sendable {
     package var paper: PlannedPaper?
     /// Whether the user named only a test set, so that there is no file whose lines a message could name.
     var isImplied = false
-    /// Whether its models may differ in the size and length of their videos. An ablation compares each only with itself.
-    var allowsUnlikeModels = false
 
     /// The protocol for videos in their original format.
     package static let nativeProtocol = "native"
@@ -88,8 +86,8 @@ extension SweepPlan {
             run.annotations = suite.annotations
             run.metrics = part.metrics ?? suite.metrics ?? run.metrics
             run.onlySystems = part.systems
-            run.requestedStudy = suite.study ?? run.requestedStudy
-            if suite.study != nil { run.studyOrigin = .suite }
+            run.ablations = suite.ablations ?? run.ablations
+            if suite.ablations != nil { run.ablationsOrigin = .suite }
             run.settings += suite.settings
             run.reportFolder = suite.name
             run.suiteCount = suiteCount

@@ -19,8 +19,8 @@ extension SweepPlanReader {
         run.applyFrameRate(checked: values)
         check(run, generators, line: fields.node("options")?.line ?? PlanProblem.commandLine)
 
-        run.studyOrigin = .plan
-        run.requestedStudy = study(fields, generators)
+        run.ablationsOrigin = .plan
+        run.ablations = ablations(fields, generators)
         run.metrics = metrics(fields)
         run.untilDecided = run.untilDecided.map { program($0) ?? $0 }
         run.reportSettings.omitsPublished = fields.flag("with_published") == false
@@ -35,7 +35,7 @@ extension SweepPlanReader {
         common: RunConfiguration
     ) {
         entry.metrics = metrics(fields)
-        if fields.node("ablations") != nil { entry.study = study(fields, generators) }
+        if fields.node("ablations") != nil { entry.ablations = ablations(fields, generators) }
         guard let field = fields.node("options") else { return }
         entry.settings = options(field, origin: .suite, for: common.generators)
         var run = common
@@ -44,8 +44,8 @@ extension SweepPlanReader {
     }
 
     /// What every generator is compared with.
-    private func study(_ fields: PlanFields, _ generators: [NamedGenerator]) -> RequestedStudy {
-        guard let names = fields.texts("ablations") else { return .single }
+    private func ablations(_ fields: PlanFields, _ generators: [NamedGenerator]) -> AblationRows? {
+        guard let names = fields.texts("ablations") else { return nil }
         for generator in generators {
             // A custom model is asked when its variants are planned.
             guard let descriptor = generator.choice.bundled?.descriptor, descriptor.components.isEmpty,
@@ -65,7 +65,7 @@ extension SweepPlanReader {
         for components in bundled.uniqued() {
             checkRows(names, of: components, at: fields.line(of: "ablations"))
         }
-        return .ablation(AblationRows(names.map(\.value).joined(separator: ",")))
+        return AblationRows(names.map(\.value).joined(separator: ","))
     }
 
     private func checkRows(_ names: [Placed<String>], of components: [ModelComponent], at line: Int) {

@@ -60,7 +60,7 @@ extension SweepPlanReader {
         case .besides(let words) where PathKind(at: full) == nil && !full.contains(where: "{*?[".contains):
             if words.contains(text) { return entry }
             let rule = entry.line == PlanProblem.commandLine ? "" : " (paths are relative to the plan)"
-            problems.add("\(option.key): \(full) does not exist\(rule)", at: entry.line, missing: .file)
+            problems.add("\(option.key): \(full) does not exist\(rule)", at: entry.line)
             return nil
         case .all, .besides: return PlanValue.Entry(.text(full), line: entry.line)
         }
@@ -92,7 +92,7 @@ extension SweepPlanReader {
         } else if text.line == PlanProblem.commandLine {
             problems.add(
                 "\(name): expected official, small, demo, synthetic or a path, but \(path) does not exist",
-                at: text.line, missing: .weights)
+                at: text.line)
         } else {
             problems.addUnknown(
                 "weights", (path as NSString).lastPathComponent, ["official", "small", "demo", "synthetic"],

@@ -10,12 +10,12 @@ import Yams
 struct SweepPlanReader {
     private static let fields =
         [
-            "name", "suites", "systems", "ablations", "metrics", "options", "protocol", "with_published",
+            "name", "test_sets", "models", "ablations", "metrics", "options", "protocol", "with_published",
             "paper",
         ]
         + PlanOption.all.map(\.key)
-    /// The manual's words for two of them.
-    static let synonyms = ["test_sets": "suites", "models": "systems"]
+    /// Other spellings of two of them.
+    static let synonyms = ["suites": "test_sets", "systems": "models"]
     static let keys = fields + synonyms.keys.sorted()
 
     let file: String
@@ -29,8 +29,6 @@ struct SweepPlanReader {
     let givenSettings: [GivenSetting]
     /// Whether weights may be absent, as in a plan that is printed for another machine.
     var allowsMissingWeights = false
-    /// See `PlanSource.isAblationOfTestSet`. Its dry run accepts a dataset that is not downloaded yet.
-    var isAblationOfTestSet = false
     let problems = PlanProblems()
 
     /// - Throws: `RunnerError.plan` with every problem.
@@ -94,7 +92,7 @@ struct SweepPlanReader {
             precision: values["precision"] == nil ? nil : run.compute.precision,
             withPublished: fields.flag("with_published") ?? false,
             comparison: comparison,
-            comparisonLine: fields.line(of: comparison == nil ? "systems" : "protocol"),
+            comparisonLine: fields.line(of: comparison == nil ? "models" : "protocol"),
             suiteCount: entries.count, devices: devices, paper: paper(fields), isImplied: isImplied)
     }
 
@@ -133,7 +131,7 @@ struct SweepPlanReader {
 
 extension SweepPlanReader {
     private static let suiteFields =
-        ["suite", "data", "name", "annotations", "metrics", "ablations", "options", "table"]
+        ["test_set", "data", "name", "annotations", "metrics", "ablations", "options", "table"]
         + PlanOption.all.filter(\.isOfSuite).map(\.key)
 
     private func suiteEntries(
@@ -142,7 +140,9 @@ extension SweepPlanReader {
         let generators = systems.generators
         let needsNoTestSet = !systems.folders.isEmpty && generators.isEmpty && systems.imported.isEmpty
         let implied = needsNoTestSet ? [Placed(value: Node.mapping([:]), line: fields.line)] : nil
-        guard let nodes = fields.node("suites") == nil ? implied : fields.entries("suites", of: "test set")
+        guard
+            let nodes = fields.node("test_sets") == nil
+                ? implied : fields.entries("test_sets", of: "test set")
         else {
             problems.add("test_sets: expected at least one test set, found none", at: fields.line)
             return []
@@ -150,7 +150,7 @@ extension SweepPlanReader {
         let defaults = fields.values(of: \.isOfSuite)
         var entries: [SweepPlan.SuiteEntry] = []
         for node in nodes {
-            let lacksTestSet = needsNoTestSet && node.value.mapping != nil && node.value["suite"] == nil
+            let lacksTestSet = needsNoTestSet && node.value.mapping != nil && node.value["test_set"] == nil
             guard let (read, own) = lacksTestSet ? entry(ofFolders: node) : entry(ofTestSet: node) else {
                 continue
             }
@@ -257,12 +257,12 @@ extension SweepPlanReader {
         if !needsData {
             problems.add("the test set “\(suite.id)” has its own samples; remove “data”", at: data.line)
         }
-        guard PathKind(at: path(data.value)) == nil, !(mayBeMissing && (isOfPaper || isAblationOfTestSet))
+        guard PathKind(at: path(data.value)) == nil, !(mayBeMissing && isOfPaper)
         else { return }
         guard isOfPaper, suite.source == .dataset else {
             return problems.add(
                 "data: \(path(data.value)) does not exist"
-                    + (isImplied ? "" : " (paths are relative to the plan)"), at: data.line, missing: .file)
+                    + (isImplied ? "" : " (paths are relative to the plan)"), at: data.line)
         }
         let advice = (try? DatasetRelease(suiteFolder: suites.folder(of: suite)))?.advice(for: suite)
         problems.add(
@@ -301,7 +301,7 @@ extension SweepPlanReader {
         }
     }
 
-    private static let systemFields = ["system", "name", "options", "weights", "negative_prompt"]
+    private static let systemFields = ["model", "name", "options", "weights", "negative_prompt"]
 
     fileprivate struct Systems {
         var generators: [NamedGenerator] = []
@@ -312,7 +312,7 @@ extension SweepPlanReader {
 
     /// Ids of generators, files that `i2vbench import` wrote, manifests, folders and patterns; either as a word or as a record of fields.
     private func systems(_ fields: PlanFields) -> Systems {
-        guard let nodes = fields.entries("systems", of: "model") else {
+        guard let nodes = fields.entries("models", of: "model") else {
             return Systems(generators: [generator(ConsistI2VGenerator.id, at: fields.line, nil)])
         }
         var generators: [NamedGenerator] = []
@@ -377,7 +377,8 @@ extension SweepPlanReader {
 
     private func generator(_ id: String, at line: Int, _ own: PlanFields?) -> NamedGenerator {
         var generator = NamedGenerator(
-            choice: ChosenGenerator(id, place: .init(file: file, line: line)), line: line)
+            choice: ChosenGenerator(
+                id, place: .init(file: file, line: isImplied ? PlanProblem.commandLine : line)), line: line)
         guard let own else { return generator }
         generator.optionsLine = own.node("options")?.line
         generator.choice.settings = settings(

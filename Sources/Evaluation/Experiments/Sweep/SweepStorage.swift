@@ -13,10 +13,7 @@ final class SweepStorage: ResultStorage {
     }
 
     private let root: ResultFolder
-    private let alias: ResultFolder?
     private let folder: SweepFolder
-    /// The path of a database that the user has named; nil for that of the folder.
-    private let namedStore: String?
     private let part: RunPart
     private let backup: SweepArchive.Settings?
     private let interruption: Interruption
@@ -24,15 +21,13 @@ final class SweepStorage: ResultStorage {
     private let opened = Mutex<Opened?>(nil)
 
     init(
-        root: ResultFolder, alias: ResultFolder?, folder: SweepFolder, store: String?, part: RunPart,
+        root: ResultFolder, folder: SweepFolder, part: RunPart,
         backup: SweepArchive.Settings?,
         interruption: Interruption
     ) {
         self.interruption = interruption
         self.root = root
-        self.alias = alias
         self.folder = folder
-        namedStore = store
         self.part = part
         self.backup = backup
     }
@@ -45,12 +40,7 @@ final class SweepStorage: ResultStorage {
         let exists = FileManager.default.fileExists(atPath: folder.store)
         try archive?.check(beside: exists ? Store(path: folder.store, access: .readOnly) : nil)
         _ = try root.make()
-        do {
-            try alias?.makeAlias(of: root)
-        } catch {
-            observer.note("note: the results get no second name: \(error.readableDescription)")
-        }
-        let store = try namedStore.map { try Store(path: $0) } ?? folder.open(part)
+        let store = try folder.open(part)
         guard let archive else { return store }
         if let note = try archive.restore(into: store) { observer.note(note) }
         // A restored store may say that its shard had finished.

@@ -169,7 +169,7 @@ struct FramePlanner: Sendable {
     func complete(_ plan: inout RunPlan, reference: inout ReferenceSource, pairNotes: [String]) {
         plan.hashed.frames = frames.isDefault ? nil : frames
         plan.findings.frameNotes = (notes.texts + unusedOptions + pairNotes).unlessEmpty
-        plan.findings.facts? += notes.facts
+        plan.findings.facts += notes.facts
         guard plan.hashed.cuts == nil, case .videos(var videos) = reference else { return }
         let readsSet = plan.metrics.contains { $0.neededInputs.contains(.referenceSet) }
         for index in videos.indices where videos[index].clip == nil {

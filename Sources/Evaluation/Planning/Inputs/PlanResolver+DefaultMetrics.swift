@@ -7,12 +7,11 @@ import Tensor
 
 /// What became of the default metrics of the user's own files.
 package struct DefaultMetrics: Sendable, Hashable, Codable {
-    /// Ids of the main metrics that version 0.5.0 did not compute by default. Scripts of that time do not expect them, so they
-    /// decide no exit code. They are not in the test set's definition, which is part of its hash.
+    /// Ids of the main metrics that the test set's definition does not list, such as FVD. Nobody has asked for them, so they decide
+    /// no exit code.
     package var added: [String] = []
     /// Ids of those without any value. One note names them all.
     package var leftOut: [String] = []
-    package var note: String?
 }
 
 extension PlanResolver {
@@ -59,7 +58,7 @@ extension PlanResolver {
         supported.omissions += Self.emptyColumns(of: supported.resolved)
         var resolved = supported.withNote
         resolved.plan.findings.defaultMetrics = DefaultMetrics(
-            added: addedIDs, leftOut: supported.omissions.map(\.metric.id), note: supported.note)
+            added: addedIDs, leftOut: supported.omissions.map(\.metric.id))
         return resolved
     }
 

@@ -152,7 +152,7 @@ extension PlanResolver {
                 "List it under “models” in place of the folders, and remove the plan's \(inputs): \(table)"
         }
 
-        var command = ShellWords(configuration.words ?? [])
+        var command = ShellWords(parsing: configuration.command) ?? ShellWords([])
         for option in replaced { command.remove(option.flag) }
         var words = command.words
         guard case .score(let videos, _, _) = configuration.task, let place = words.firstRange(of: videos)

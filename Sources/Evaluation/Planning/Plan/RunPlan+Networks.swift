@@ -16,32 +16,17 @@ extension RunPlan.Hashed {
             let components = metrics[place].components ?? []
             // Stored plans may name the same weights by another file of theirs.
             metrics[place].weights = .worst(components.map(\.weights.current))
-            metrics[place].identity = identity(of: metrics[place]) { $0.current.sha256 }
+            metrics[place].identity = identity(of: metrics[place])
         }
     }
 
-    private func identity(of metric: MetricInfo, _ hash: (WeightIdentity) -> String) -> String? {
+    private func identity(of metric: MetricInfo) -> String? {
         let parts =
-            (metric.components ?? []).map { "\($0.extractor) \($0.version) \(hash($0.weights))" }.sorted()
+            (metric.components ?? []).map { "\($0.extractor) \($0.version) \($0.weights.current.sha256)" }
+            .sorted()
             + [metric.counterpart].compactMap(\.self) + Self.ownArithmetic(of: metric.components ?? [])
         return parts.isEmpty
             ? nil : SHA256.hex(of: (parts + [scoringArithmetic]).joined(separator: "\n").utf8)
-    }
-
-    /// Identities that a metric's scores may have been stored under when the same weights counted as others.
-    package func formerIdentities(of metric: MetricInfo) -> [String] {
-        if let former = metric.formerComponent {
-            var earlier = metric
-            earlier.components = [former.component]
-            return [identity(of: earlier) { $0.sha256 }].compactMap(\.self)
-        }
-        let longest = (metric.components ?? []).map(\.weights.formerHashes.count).max() ?? 0
-        return (0..<longest).compactMap { place in
-            identity(of: metric) { weights in
-                let former = weights.formerHashes
-                return former.isEmpty ? weights.sha256 : former[min(place, former.count - 1)]
-            }
-        }
     }
 
     fileprivate var networks: [NetworkWeights] { metrics.flatMap { $0.components ?? [] } }

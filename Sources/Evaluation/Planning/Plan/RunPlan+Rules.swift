@@ -19,7 +19,8 @@ extension RunPlan {
 
     /// The command of a report must not suggest a setting that no video has.
     mutating func removeFromCommand(_ option: GivenSetting) {
-        guard var line = invocation.words.map({ ShellWords($0) }), !option.isForCustomModels else { return }
+        guard !option.isForCustomModels else { return }
+        var line = ShellWords(invocation.words)
         if case .flag = option.values[0].parsed {
             line.words.removeAll { $0 == "--\(option.name)" }
         } else {
@@ -99,7 +100,7 @@ extension RunPlan {
 }
 
 extension MetricInfo {
-    /// What the metric reads beside the video. Plans of earlier versions do not say.
+    /// What the metric reads beside the video. Where a plan does not say, its descriptor does.
     package var neededInputs: [MetricInput] {
         inputs ?? (try? MetricRegistry.metric(id).descriptor.inputs) ?? []
     }

@@ -70,11 +70,11 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var programs: [PlannedProgram]?
     }
 
-    /// What planning has found out for the user and for the report. Plans of earlier versions lack the newer fields.
+    /// What planning has found out for the user and for the report.
     package struct Findings: Sendable, Hashable, Codable {
         package var prescribed: SuiteProtocol?
         /// What a reader must know about the scores.
-        package var facts: [ScoreFact]?
+        package var facts: [ScoreFact] = []
         /// How the copy of a dataset differs from its release.
         package var datasetWarnings: [String]?
         /// Positions of the systems with videos that do not start from their input images.
@@ -92,7 +92,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         /// What became of the default metrics, unless the user or a dataset has chosen the metrics.
         package var defaultMetrics: DefaultMetrics?
         /// The note that names the metrics that were left out, with the reasons.
-        var omittedMetrics: String?
+        package var omittedMetrics: String?
         /// Ids of the distribution metrics that are left out because the run may stop early.
         package var omittedSetMetrics: [String]?
         /// What to tell the user before the run starts, but not the readers of its report. It is not stored.
@@ -103,20 +103,17 @@ public struct RunPlan: Sendable, Hashable, Codable {
                 isReferenceRateUnknown, designNotes, defaultMetrics, omittedMetrics, omittedSetMetrics
         }
 
-        /// Earlier versions stored that note only for the default metrics of a folder.
-        package var omissions: String? { omittedMetrics ?? defaultMetrics?.note }
-
         mutating func add(designNotes notes: [Note]) {
             designNotes = (designNotes ?? []) + notes.texts
-            facts = (facts ?? []) + notes.facts
+            facts += notes.facts
         }
     }
 
     /// How the run was asked for, so that it can be repeated.
     package struct Invocation: Sendable, Hashable, Codable {
         package var command: String
-        /// The command as words, which `reproduce` starts from. Plans of earlier versions have none.
-        package var words: [String]?
+        /// The command as words, which `reproduce` starts from. Empty for a run that a program has started.
+        package var words: [String]
         package var directory: String?
         /// The text of a sweep's plan file when the command was given.
         package var planText: String?
@@ -141,7 +138,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
             metricArithmetic: scoringArithmetic == arithmetic ? nil : scoringArithmetic, reference: reference,
             files: files)
         hashed.complete()
-        invocation = Invocation(command: command, directory: directory)
+        invocation = Invocation(
+            command: command, words: ShellWords(parsing: command)?.words ?? [], directory: directory)
         inputs.promptSource = promptSource
         findings.prescribed = prescribed
     }
@@ -165,7 +163,6 @@ public struct RunPlan: Sendable, Hashable, Codable {
             promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
             directory: configuration.directory)
 
-        invocation.words = configuration.words
         invocation.planText = configuration.planText
         invocation.reportFolder = configuration.reportFolder
         invocation.suiteCount = configuration.suiteCount

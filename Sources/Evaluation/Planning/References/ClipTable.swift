@@ -115,7 +115,7 @@ extension ClipTable {
 
     /// The cut in one line.
     package var summary: String {
-        let startsElsewhere = (plan.findings.facts ?? []).contains {
+        let startsElsewhere = plan.findings.facts.contains {
             if case .otherInputFrame = $0.kind { true } else { false }
         }
         let texts = models.map { model in

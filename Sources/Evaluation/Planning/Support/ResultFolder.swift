@@ -11,8 +11,8 @@ public struct ResultFolder: Sendable {
     private let named: String
     /// Full paths of the user's files; none for suites that need none, whose folders their names keep apart.
     private let inputs: [String]
-    /// Whether a folder without a note may be theirs.
-    private let takesUnnoted: Bool
+    /// Whether the inputs are finished videos, and not a test set or a plan.
+    private let isScoring: Bool
 
     /// Tells whose a folder is.
     private static let note = "inputs.txt"
@@ -21,7 +21,7 @@ public struct ResultFolder: Sendable {
     package private(set) var isDefault = true
 
     public init(_ path: String) {
-        (name, named, inputs, takesUnnoted) = (nil, path, [], true)
+        (name, named, inputs, isScoring) = (nil, path, [], false)
         isDefault = false
     }
 
@@ -36,13 +36,13 @@ public struct ResultFolder: Sendable {
     ///   - name: of a suite or plan.
     ///   - file: the plan, or the user's files that the suite is made of.
     package init(name: String, for file: String? = nil) {
-        (self.name, named, takesUnnoted) = (name, "", true)
+        (self.name, named, isScoring) = (name, "", false)
         inputs = file.map { [URL(fileURLWithPath: $0).resolvingSymlinksInPath().path] } ?? []
     }
 
     /// - Parameter videos: files, folders, patterns or manifests, as they were given.
     package init(scoring videos: [String]) {
-        (named, takesUnnoted) = ("", false)
+        (named, isScoring) = ("", true)
         inputs = Set(videos.map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }).sorted()
         // Several inputs, and files of a pattern, are called after the folder that they share.
         let parts = inputs.map { path in
@@ -110,7 +110,7 @@ public struct ResultFolder: Sendable {
 
     /// The stores of the other default folders that have scored some of the same inputs: adding a system changes the folder's name.
     package var relatedStores: [String] {
-        guard !takesUnnoted else { return [] }
+        guard isScoring else { return [] }
         let own = path
         let scored = Set(inputs.map(Self.portable))
         return Store.paths(in: Self.root).filter { store in
@@ -123,7 +123,6 @@ public struct ResultFolder: Sendable {
     package func make() throws -> String {
         while true {
             let path = path
-            if !isNamed { Self.removeBrokenAlias(at: path) }
             try RunnerError.makeFolder(path)
             guard !inputs.isEmpty, owner(of: path) == nil else { return path }
             do {
@@ -173,46 +172,19 @@ public struct ResultFolder: Sendable {
         return text?.split(separator: "\n").map { Self.portable(String($0)) }
     }
 
-    private func isClaimed(_ path: String) -> Bool { owner(of: path) == inputs.map(Self.portable) }
+    private func isClaimed(_ path: String) -> Bool {
+        owner(of: path) == inputs.map(Self.portable) && !belongsToSweep(path)
+    }
+
+    /// Scoring a test set's own clips must not replace the results of its sweep, whose videos `prune` would then delete.
+    private func belongsToSweep(_ path: String) -> Bool {
+        isScoring && PathKind(at: path + "/videos") == .folder
+    }
 
     private func isOurs(_ path: String) -> Bool {
-        if let owner = owner(of: path) { return owner == inputs.map(Self.portable) }
+        if owner(of: path) != nil { return isClaimed(path) }
         // What has no note belongs to a suite or plan of that name.
         let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
-        return takesUnnoted || names.allSatisfy { $0.hasPrefix(".") }
-    }
-}
-
-// A second name for the same results, such as `runs/folder-ablation` for `runs/outdoor-ablation`.
-extension ResultFolder {
-    /// Whether these inputs have results under this name itself, and not behind an alias.
-    package var hasOwnResults: Bool {
-        let path = path
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
-        return !names.isEmpty && !FolderAlias.exists(at: path)
-    }
-
-    /// Makes this name lead to another default folder of the same inputs. A name that is in use stays as it is.
-    ///
-    /// - Throws: `RunnerError.unwritable`, as on a disk that has no symbolic links.
-    package func makeAlias(of target: ResultFolder) throws {
-        while true {
-            let alias = path
-            Self.removeBrokenAlias(at: alias)
-            guard PathKind(at: alias) == nil else {
-                // Another command may have taken this number for its own test set a moment ago.
-                if isOurs(alias) { return } else { continue }
-            }
-            if symlink(target.path.fileName, alias) == 0 { return }
-
-            let reason = String(cString: strerror(errno))
-            let wasTakenMeanwhile = PathKind(at: alias) != nil
-            guard wasTakenMeanwhile else { throw RunnerError.unwritable(path: alias, found: reason) }
-        }
-    }
-
-    /// An alias outlives the folder that the user has deleted.
-    private static func removeBrokenAlias(at path: String) {
-        if FolderAlias.exists(at: path), PathKind(at: path) == nil { unlink(path) }
+        return !isScoring || names.allSatisfy { $0.hasPrefix(".") }
     }
 }

@@ -15,8 +15,6 @@ package enum RunnerError: Error, Sendable, Equatable {
     case noSamples(suite: String, found: String, categories: [String])
     /// The generator does not support ablations.
     case notAblatable(generator: String)
-    /// The generator does not use FrameInit.
-    case noFrameInit(generator: String)
     case unwritable(path: String, found: String)
     /// The generator's settings do not support a sample's first frame.
     case firstFrame(sample: String, reason: String)
@@ -48,7 +46,7 @@ extension RunnerError: UserFacingError {
 
     package var exitCode: Int32 {
         switch self {
-        case .unknown, .noSeeds, .option, .notAblatable, .firstFrame, .noFrameInit, .noSystems, .sameLabel,
+        case .unknown, .noSeeds, .option, .notAblatable, .firstFrame, .noSystems, .sameLabel,
             .badShard:
             64
         case .noSamples, .damagedPlan, .changedSystem, .otherSamples, .plan, .otherShard,
@@ -86,9 +84,6 @@ extension RunnerError: UserFacingError {
             return
                 "the model “\(generator)” does not support ablations. A custom model declares its components with their "
                 + "flags, as in serve(…, components={\"Memory\": \"use_memory\"})."
-        case .noFrameInit(let generator):
-            return
-                "the model “\(generator)” does not use FrameInit. Use consisti2v."
         case .unwritable(let path, let found):
             return
                 "\(path): cannot be written (\(found)). Check permissions and free space, or choose "
@@ -111,8 +106,7 @@ extension RunnerError: UserFacingError {
                 + "`i2vbench import --data`."
         case .noSystems(let suite):
             return
-                "nothing to score on “\(suite)”: there is no model. Name "
-                + "imported models, as in `i2vbench run \(suite) --model none --systems NAME`."
+                "nothing to score on “\(suite)”: there is no model."
         case .sameLabel(let label):
             return
                 "two models are named “\(label)”; give one of them another “name” in a plan, or import it under another name."
@@ -175,10 +169,6 @@ package struct PlanProblem: Sendable, Hashable {
     /// Line number, starting at 1.
     package var line: Int
     package var text: String
-    /// What is missing; nil if a value is wrong in itself.
-    package var missing: Missing?
-
-    package enum Missing: Sendable { case file, weights }
 
     /// The line of a value that an option has set, not the file.
     package static let commandLine = 0

@@ -1,7 +1,7 @@
 import Records
 
 /// The variants of an ablation as the user has named them. What they are depends on the components of each model.
-package struct AblationRows: Sendable, Hashable {
+public struct AblationRows: Sendable, Hashable {
     private enum Row: Hashable {
         case chain, factorial
         case without([String])
@@ -15,7 +15,7 @@ package struct AblationRows: Sendable, Hashable {
 
     /// Reads comma-separated rows. Each names what is switched off, joined by `+`. `full` switches nothing off, and `paper` and
     /// `factorial` stand for several rows. The names that tables print work too, in any letter case: `w/o FrameInit & T.Cond.`.
-    package init(_ text: String) {
+    public init(_ text: String) {
         self.text = text
         // A label of three or more components has commas of its own.
         let joined = text.replacing(#/w/o(?:(?!w/o)[^&])*&/#.ignoresCase()) {
@@ -34,11 +34,6 @@ package struct AblationRows: Sendable, Hashable {
                 return .without(names.map(String.init))
             }
         }
-    }
-
-    init(_ ablations: [Ablation]) {
-        rows = ablations.map { .without($0.removed) }
-        text = ablations.map { $0.label ?? "full" }.joined(separator: ",")
     }
 
     /// What the only variant lacks; nil if there are several.

@@ -170,9 +170,8 @@ struct SettingLevels {
     /// In numeric order if all are numbers or checkpoints, else as they were given.
     let levels: [Level]
 
-    /// - Parameter keepsDescendingOrder: whether numbers that are given from high to low stay so.
     /// - Throws: `RunnerError` for a level that is given twice.
-    init(_ setting: GivenSetting, keepsDescendingOrder: Bool = false) throws {
+    init(_ setting: GivenSetting) throws {
         self.setting = setting
         let labels = Self.labels(of: setting)
         var seen: Set<String> = []
@@ -181,9 +180,7 @@ struct SettingLevels {
         }
         let given = zip(setting.values, labels).map { Level(value: $0, label: $1) }
         let positions = labels.compactMap(VariantSetting.position)
-        let isKept =
-            positions.count < given.count || keepsDescendingOrder && positions == positions.sorted(by: >)
-        levels = isKept ? given : zip(positions, given).sorted { $0.0 < $1.0 }.map(\.1)
+        levels = positions.count < given.count ? given : zip(positions, given).sorted { $0.0 < $1.0 }.map(\.1)
     }
 
     /// A slash alone does not make a path: `1/2`, `w/o` and `org/model` are none. A deleted checkpoint is known by its

@@ -183,7 +183,7 @@ struct CustomFactory: ModelFactory {
             throw RunnerError.unknownName(
                 kind: "generator", choice.id,
                 GeneratorRegistry.ids + WorkerProgram.adapterNames + [
-                    ChosenGenerator.smallModel, RunConfiguration.noGenerator,
+                    ChosenGenerator.smallModel
                 ])
         }
         self.path = path

@@ -30,8 +30,7 @@ struct ModelVariants {
     private let components: [ModelComponent]
     private let factors: [SettingLevels]
     private let rows: [Ablation]
-    private let study: RequestedStudy
-    private let studyOrigin: VariantSetting.Origin
+    private let ablationsOrigin: VariantSetting.Origin
 
     static let frameInitSettings: Set = [
         VariantSetting.noiseStep, "ds", "dt", VariantSetting.stopFrequency, "frameinit-filter",
@@ -40,29 +39,18 @@ struct ModelVariants {
     /// Options that take effect only together with others. A generator's identity has them only then.
     private static let conditional = frameInitSettings.union(["alpha"])
 
-    /// - Throws: `RunnerError` for a level that is given twice, and for a study that the model cannot take part in.
+    /// - Throws: `RunnerError` for a level that is given twice, and for an ablation that the model cannot take part in.
     init(
         _ choice: ChosenGenerator, settings: [GivenSetting], components: [ModelComponent],
-        study: RequestedStudy, studyOrigin: VariantSetting.Origin
+        ablations: AblationRows?, ablationsOrigin: VariantSetting.Origin
     )
         throws
     {
-        let canAblate = !components.isEmpty
-        var rows = [Ablation()]
-        switch study {
-        case .single: break
-        case .ablation(let named):
-            guard canAblate else { throw RunnerError.notAblatable(generator: choice.id) }
-            rows = try named.variants(of: components)
-        case .grid(let grid):
-            guard canAblate, choice.original != nil else {
-                throw RunnerError.noFrameInit(generator: choice.id)
-            }
-            if grid.includesBaseline { rows.append(Ablation(frameInit: false)) }
-        }
+        if ablations != nil, components.isEmpty { throw RunnerError.notAblatable(generator: choice.id) }
+        var rows = try ablations?.variants(of: components) ?? [Ablation()]
         var factors: [SettingLevels] = []
         for setting in settings where setting.isFactor {
-            let levels = try SettingLevels(setting, keepsDescendingOrder: study.isGrid)
+            let levels = try SettingLevels(setting)
             if let component = components.first(where: { $0.option == setting.name }) {
                 rows = try Self.rows(rows, varying: component, among: components, setting)
             } else {
@@ -73,8 +61,7 @@ struct ModelVariants {
         self.factors = factors
         self.rows = rows
         self.components = components
-        self.study = study
-        self.studyOrigin = studyOrigin
+        self.ablationsOrigin = ablationsOrigin
         given = settings
     }
 
@@ -105,7 +92,7 @@ struct ModelVariants {
             let product = count.multipliedReportingOverflow(by: factor.levels.count)
             return product.overflow ? .max / 16 : min(product.partialValue, .max / 16)
         }
-        return study.isGrid ? combinations : combinations * rows.count
+        return combinations * rows.count
     }
 
     /// The variants, and what to tell the user about settings that change nothing.
@@ -247,14 +234,7 @@ extension ModelVariants {
         planned.model = variant.built.networks
         planned.system.settings = settings(of: variant, defaults)
         planned.system.isControl = choice.bundled?.descriptor.isControl == true ? true : nil
-        if study.isGrid {
-            let point = gridPoint(of: variant)
-            let others = variant.choices.filter { !Self.gridFactors.contains($0.factor) }
-            planned.system.rename(point.label + Self.suffix(others))
-            planned.system.toggles = nil
-            planned.system.gridPoint = point
-            planned.system.model = model
-        } else if !factors.isEmpty {
+        if !factors.isEmpty {
             planned.system.rename(variant.row.title(of: model + Self.suffix(variant.choices)))
             planned.system.model = model
         } else if let name = choice.name {
@@ -265,14 +245,6 @@ extension ModelVariants {
             Spelling($0.key) == Spelling(VariantSetting.negativePrompt)
         }
         return planned.avoiding(negativePrompt?.value.text ?? "")
-    }
-
-    private static let gridFactors = [VariantSetting.noiseStep, VariantSetting.stopFrequency]
-
-    private func gridPoint(of variant: Variant) -> GridPoint {
-        GridPoint(
-            steps: variant.settings[VariantSetting.noiseStep].flatMap { Int($0) },
-            stopFrequency: variant.settings[VariantSetting.stopFrequency].flatMap { Double($0) })
     }
 
     /// ` (text-guidance 4, steps 10)`
@@ -314,28 +286,11 @@ extension ModelVariants {
     private func origin(of component: ModelComponent, in variant: Variant) -> VariantSetting.Origin? {
         if variant.built.generator.abilities.trainedWithout.contains(component) { return .checkpoint }
         let isAblated = rows.contains { !$0.has(component) }
-        return origin(component.option) ?? (isAblated ? studyOrigin : nil)
+        return origin(component.option) ?? (isAblated ? ablationsOrigin : nil)
     }
 
     private func isFactor(_ component: ModelComponent) -> Bool {
         if let flag = given.first(where: { $0.name == component.option }) { return flag.isFactor }
         return Set(rows.map { $0.has(component) }).count > 1
-    }
-}
-
-extension RequestedStudy {
-    fileprivate var isGrid: Bool { if case .grid = self { true } else { false } }
-}
-
-extension FrameInitGrid {
-    /// The grid as two factors.
-    var factors: [GivenSetting] {
-        [
-            GivenSetting(
-                VariantSetting.noiseStep, levels: steps.map { .init(.integer($0)) }, origin: .commandLine),
-            GivenSetting(
-                VariantSetting.stopFrequency, levels: stopFrequencies.map { .init(.number($0)) },
-                origin: .commandLine),
-        ]
     }
 }

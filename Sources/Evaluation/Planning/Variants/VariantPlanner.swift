@@ -60,11 +60,6 @@ struct VariantPlanner {
     init(_ configuration: RunConfiguration, suite: any Suite, weights: String, _ resolver: PlanResolver)
         throws
     {
-        var configuration = configuration
-        if case .grid(let grid) = configuration.requestedStudy {
-            for name in ["ds", "dt"] { configuration.generatorOptions[name] = nil }
-            configuration.settings = grid.factors + configuration.settings
-        }
         self.configuration = configuration
         self.weights = weights
         setup = Self.setup(for: suite, configuration, resolver.locator)
@@ -146,8 +141,8 @@ struct VariantPlanner {
     private func variants(of model: Model) throws -> ModelVariants {
         try ModelVariants(
             model.choice, settings: model.settings, components: model.factory.components,
-            study: model.isControl ? .single : configuration.requestedStudy,
-            studyOrigin: configuration.studyOrigin)
+            ablations: model.isControl ? nil : configuration.ablations,
+            ablationsOrigin: configuration.ablationsOrigin)
     }
 
     private func plan(_ variants: ModelVariants, of model: inout Model) throws {
@@ -256,6 +251,9 @@ extension VariantPlanner {
             if let bundled {
                 try GeneratorRegistry.check([setting.name: setting.values[0].parsed], for: bundled.choice.id)
             }
+            // Only `--generator-option` can give a name that no bundled model has, so it is misspelt.
+            let isUsual = GeneratorRegistry.all.contains { $0.settingName(like: setting.name) != nil }
+            if !isUsual { throw unknownProgramOption(setting.name, models) }
         }
         if let odd = ofPrograms.first, models.allSatisfy({ $0.choice.bundled != nil }) {
             throw unknownProgramOption(odd, models)

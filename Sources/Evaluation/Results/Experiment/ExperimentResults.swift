@@ -195,8 +195,8 @@ extension ExperimentResults {
     /// By the name of a suite: the table of the paper that the recorded plan assigns to it.
     package var paperTables: [String: Int] {
         // The plan was checked when it ran. Some earlier versions have not recorded it.
-        guard let plan = experiment?.plan,
-            let listed = (try? YAMLReader.compose(plan, file: "plan"))?["suites"]
+        guard let plan = experiment?.plan, let root = try? YAMLReader.compose(plan, file: "plan"),
+            let listed = root["test_sets"] ?? root["suites"]
         else { return [:] }
         let entries = listed.sequence.map { Array($0) } ?? [listed]
         var tables: [String: Int] = [:]

@@ -152,7 +152,8 @@ extension RunInputs {
 
         let renamed = pairs.filter { $0.old.id != $0.new.id }.map { "\($0.old.id) → \($0.new.id)" }
         if !renamed.isEmpty {
-            changes.append(PlanChange(.variants, "renamed: \(PlanWarnings.listed(renamed))"))
+            changes.append(
+                PlanChange(.variants, "renamed: \(PlanWarnings.listed(renamed))", isAddition: true))
         }
         return changes
     }
@@ -197,11 +198,13 @@ extension RunInputs {
         let areFiles = [old, new].map { $0?.hasPrefix("sha256:") == true }
         guard areFiles.contains(true) else { return change(.settings, name, old, new) }
 
-        let oldFile = (pair.old.settings?.value(of: name) ?? (areFiles[0] ? nil : old)).map(\.fileName)
+        // A setting without an origin was read from the key, and has no path.
+        let given = pair.old.settings?.filter { $0.origin != nil } ?? []
+        let oldFile = (given.value(of: name) ?? (areFiles[0] ? nil : old)).map(\.fileName)
         let newFile = (pair.new.settings?.value(of: name) ?? (areFiles[1] ? nil : new)).map(\.fileName)
         if oldFile != nil, oldFile != newFile { return change(.weights, name, oldFile, newFile) }
         // Before the format `11-keys`, only the path was recorded.
-        guard areFiles[0] || pair.old.settings != nil else { return [] }
+        guard areFiles[0] || !given.isEmpty else { return [] }
         // Earlier versions had a hash for a folder too. Now its files are named.
         if !areFiles[1], let path = pair.new.settings?.value(of: name), PathKind(at: path) == .folder {
             return []
@@ -313,7 +316,6 @@ extension RunInputs {
                 continue
             }
             let before = (earlier.components ?? []).map(\.weights)
-            guard before != [metric.formerComponent?.component.weights].compactMap(\.self) else { continue }
             changes += Self.weightChanges(of: metric.id, before, (metric.components ?? []).map(\.weights))
         }
         return changes

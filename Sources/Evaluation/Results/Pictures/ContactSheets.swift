@@ -148,18 +148,41 @@ extension ContactSheets {
     /// Samples that are shown for all settings.
     private static let gridSamples = 2
 
+    private func level(of name: String, _ system: System) -> String? {
+        system.factorSettings.first { $0.name == name }?.level
+    }
+
+    /// The positions of the variants that fill a grid of τ and D₀, and of the one without FrameInit. Further factors stay at their
+    /// first levels.
+    private var variantsOfGrid: Set<Int> {
+        let systems = report.plan.systems
+        let axes = [VariantSetting.noiseStep, VariantSetting.stopFrequency]
+        guard let first = systems.first(where: { system in axes.allSatisfy { level(of: $0, system) != nil } })
+        else {
+            return []
+        }
+        func otherFactors(_ system: System) -> [String] {
+            let shown = axes + [Ablation.Component.frameInit.rawValue]
+            return system.factorSettings.filter { !shown.contains($0.name) }.map { "\($0.name)=\($0.value)" }
+        }
+        return Set(
+            systems.indices.filter {
+                systems[$0].model == first.model && otherFactors(systems[$0]) == otherFactors(first)
+            })
+    }
+
     private var samplesOfGrid: [String] {
-        guard report.plan.systems.count(where: \.isGridPoint) > 1 else { return [] }
+        guard variantsOfGrid.count > 1 else { return [] }
         return report.samples.uniqued(by: \.category).prefix(Self.gridSamples).map(\.id)
     }
 
     /// A row for every number of noise steps, a column for every stop frequency, the middle and the last frame in each cell.
     private func gridSheet(_ sample: String, number: Int) throws -> ReportContent.Picture? {
-        let units = finished.filter { $0.sample == sample && report.plan.systems[$0.system].isGridPoint }
-            .filter(canBeShown)
+        let variants = variantsOfGrid
+        let units = finished.filter { $0.sample == sample && variants.contains($0.system) }.filter(canBeShown)
         guard let first = units.first, let length = first.file?.frames else { return nil }
         func level(of name: String, _ unit: RunUnit) -> String? {
-            report.plan.systems[unit.system].factorSettings.first { $0.name == name }?.level
+            self.level(of: name, report.plan.systems[unit.system])
         }
         let steps = units.map { level(of: VariantSetting.noiseStep, $0) }.uniqued()
         let stops = units.compactMap { level(of: VariantSetting.stopFrequency, $0) }.uniqued()

@@ -41,7 +41,7 @@ struct ProjectFolder: Sendable {
     }
 
     private static func arguments(of plan: RunPlan) -> [String] {
-        Array((plan.invocation.words ?? ShellWords(parsing: plan.command)?.words ?? []).dropFirst(2))
+        Array(plan.invocation.words.dropFirst(2))
     }
 
     private static func possiblePaths(in plan: RunPlan) -> [String] {

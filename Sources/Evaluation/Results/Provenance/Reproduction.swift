@@ -102,13 +102,12 @@ package struct Reproduction: Sendable {
     ///
     /// - Parameters:
     ///   - folder: where the new run writes; the old one's store is left alone.
-    ///   - home: the old run's folder, which may have been moved with the systems that were imported by name.
+    ///   - home: the old run's folder, which may have been moved with the imported models in it.
     ///
     /// Throws: `RunnerError.option` for a run whose command was not noted.
     package func arguments(out folder: String, home: String) throws -> [String] {
-        // Earlier versions, and programs that set `command`, kept only the text.
-        let recorded = plan.invocation.words ?? ShellWords(parsing: plan.command)?.words
-        guard let words = recorded?.dropFirst().map({ project?.following($0) ?? $0 }), let name = words.first
+        let words = plan.invocation.words.dropFirst().map { project?.following($0) ?? $0 }
+        guard let name = words.first
         else {
             throw RunnerError.option(
                 "run", expected: "an experiment started from the command line", found: plan.command,
@@ -119,9 +118,6 @@ package struct Reproduction: Sendable {
         var command = ShellWords(Array(words.dropLast(operands.count)))
         command.moveToEnd(list: "--reference")
         command.words.removeAll(where: ["--dry-run", "--json", "--per-video"].contains)
-        let imports =
-            FileManager.default.fileExists(atPath: "\(home)/systems")
-            ? home : command.value(of: "--out") ?? "runs/\(plan.suite.id)"
         command.remove("--store")
         if name == "sweep", words.count > 1, let copy = try planCopy(insteadOf: words[1], in: [home, folder])
         {
@@ -148,11 +144,15 @@ package struct Reproduction: Sendable {
         }
         // Features of scored videos would be taken from the run itself.
         if name == "score" { return command.words + ["--recompute"] + operands }
-        if let row, plan.hashed.stopping == nil, plan.systems.count(where: { $0.kind != .reference }) > 1 {
+        // A sweep has other names for the points of a stored grid.
+        let canSelectRow = plan.hashed.stopping == nil && !plan.systems.contains(where: \.isGridPoint)
+        if let row, canSelectRow, plan.systems.count(where: { $0.kind != .reference }) > 1 {
             command.set("--row", to: row)
         }
-        if let given = command.value(of: "--systems") {
-            command.set("--systems", to: files(of: given, in: imports).joined(separator: ","))
+        if let models = command.value(of: "--model"), case let found = following(models, to: home),
+            found != models
+        {
+            command.set("--model", to: found)
         }
         return command.words + operands
     }
@@ -174,14 +174,14 @@ package struct Reproduction: Sendable {
         return copy.path
     }
 
-    /// The files of the systems that `--systems` named. Those that were imported after the run are not among `all`.
-    private func files(of list: String, in home: String) -> [String] {
-        let names = list.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }
-        let given = Set(names.map { ($0 as NSString).lastPathComponent })
-        let all = plan.systems.filter { $0.kind == .imported && !given.contains("\($0.id).json") }.map(\.id)
-        return names.flatMap { $0 == "all" ? all : [$0] }.map {
-            $0.contains("/") || $0.hasSuffix(".json") ? $0 : "\(home)/systems/\($0).json"
-        }
+    /// The list of models, with the files of imported ones that have moved with the results folder.
+    private func following(_ models: String, to home: String) -> String {
+        let base = directory.map { URL(fileURLWithPath: $0, isDirectory: true) }
+        return models.components(separatedBy: ",").map { model in
+            let moved = "\(home)/systems/\(model.fileName)"
+            let isGone = PathKind(at: URL(fileURLWithPath: model, relativeTo: base).path) == nil
+            return isGone && model.hasSuffix(".json") && PathKind(at: moved) == .file ? moved : model
+        }.joined(separator: ",")
     }
 }
 
@@ -209,7 +209,7 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
     /// How many videos the earlier run has, and how many are identical.
     public var videos: Int
     public var identicalVideos: Int
-    /// Whether both plans are the same; nil if only some metrics or one system were repeated.
+    /// Whether both plans are the same; nil if only a part was repeated, or under other names.
     public var isSamePlan: Bool?
 
     /// Whether every number is equal to the last bit.
@@ -231,20 +231,30 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         func takesPart(_ metric: String, _ system: String) -> Bool {
             (metrics?.contains(metric) ?? !unrepeated.contains(metric)) && (row ?? system) == system
         }
+        // A variant may have another name by now.
+        var presentNames: [String: String] = [:]
+        for system in before.plan.systems where !after.plan.systems.contains(where: { $0.id == system.id }) {
+            presentNames[system.id] = after.plan.systems.first { $0.generator == system.generator }?.id
+        }
+        func repeated(_ video: ReportContent.VideoKey) -> ReportContent.VideoKey {
+            var key = video
+            key.system = presentNames[video.system] ?? video.system
+            return key
+        }
         let found = Dictionary(grouping: new.scores, by: \.video)
         let scores = old.scores.filter { takesPart($0.metric, $0.video.system) && $0.value != nil }
         let sets = old.setValues.filter { takesPart($0.metric, $0.system) }
         differences =
             scores.compactMap { score in
-                let value = found[score.video]?.first { $0.metric == score.metric }?.value
+                let value = found[repeated(score.video)]?.first { $0.metric == score.metric }?.value
                 guard let expected = score.value, value != expected else { return nil }
                 return Difference(
                     system: score.video.system, metric: score.metric, sample: score.video.sample,
                     seed: score.video.seed, expected: expected, found: value)
             }
             + sets.compactMap { set in
-                let value = new.setValues.first { $0.system == set.system && $0.metric == set.metric }?
-                    .value
+                let system = presentNames[set.system] ?? set.system
+                let value = new.setValues.first { $0.system == system && $0.metric == set.metric }?.value
                 guard value != set.value else { return nil }
                 return Difference(
                     system: set.system, metric: set.metric, expected: set.value, found: value)
@@ -253,9 +263,9 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         let files = after.videoHashes
         let expected = before.videoHashes.filter { (row ?? $0.key.system) == $0.key.system }
         videos = expected.count
-        identicalVideos = expected.count { files[$0.key] == $0.value }
+        identicalVideos = expected.count { files[repeated($0.key)] == $0.value }
         let hashes = try [before, after].map { try $0.record.decodedPlan().version.key }
-        isSamePlan = metrics == nil && row == nil ? hashes[0] == hashes[1] : nil
+        isSamePlan = metrics == nil && row == nil && presentNames.isEmpty ? hashes[0] == hashes[1] : nil
     }
 
     /// With the numbers of further metrics of the same system, or of another suite's videos.

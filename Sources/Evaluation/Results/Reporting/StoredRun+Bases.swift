@@ -106,11 +106,8 @@ extension StoredRun {
         let found = findings(of: unit)
         if found?.panel != nil { flaws.insert(.panels) }
         if found?.repeatsFrames == true { flaws.insert(.repeats) }
-        // Plans of 0.7.0 and before name only the model.
-        let isListed =
-            plan.findings.misnamedSamples?[unit.system]?.contains(ownNames[unit.sample] ?? unit.sample)
-            ?? true
-        if plan.findings.wrongStarts?.contains(unit.system) == true, isListed { flaws.insert(.names) }
+        let misnamed = plan.findings.misnamedSamples?[unit.system] ?? []
+        if misnamed.contains(ownNames[unit.sample] ?? unit.sample) { flaws.insert(.names) }
         return flaws
     }
 

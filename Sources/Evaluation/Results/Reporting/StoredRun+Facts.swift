@@ -120,7 +120,6 @@ extension StoredRun {
     /// What its videos are made with stands under the provenance.
     private func row(_ system: System, units: [RunUnit]) -> System {
         var row = system
-        if system.kind == .generated { row.settings = system.settings ?? system.generator?.optionValues }
         let found = units.compactMap { unit in unit.file.map { (unit, $0) } }
         (row.generator, row.protocols) = (
             nil, system.comparisonProtocols(found.first.map { SuiteProtocol($1) })

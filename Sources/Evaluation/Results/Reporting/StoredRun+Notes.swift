@@ -39,7 +39,7 @@ extension StoredRun {
 
     /// What planning has found.
     private var plannedFacts: [ScoreFact] {
-        var facts = (plan.findings.facts ?? plan.factsInSentences).map(Note.fact).map(renamed).facts
+        var facts = plan.findings.facts.map(Note.fact).map(renamed).facts
         if let systems = plan.findings.wrongStarts {
             facts.append(ScoreFact(.wrongStart, variants: systems.map { plan.systems[$0].id }))
         }

@@ -40,24 +40,3 @@ extension StoredRun {
         }
     }
 }
-
-extension RunPlan {
-    /// Up to version 0.5.0, plans kept these facts only as sentences. No other code reads our own words.
-    var factsInSentences: [ScoreFact] {
-        let ofPairs: KeyValuePairs<String, ScoreFact.Kind> = [
-            "paired metrics compare frames of the same time": .pairedByTime,
-            "paired metrics compare frames by number": .pairedByIndex,
-            "paired metrics assume equal rates": .pairedByIndex,
-            "so the reference was cropped": .croppedReferences,
-        ]
-        let altered = (findings.datasetWarnings ?? []).filter {
-            $0.contains("not comparable with published ones")
-        }
-        var facts = altered.map { ScoreFact(.alteredDataset, note: $0.withoutFullStop) }
-        for note in findings.frameNotes ?? [] {
-            guard let kind = ofPairs.first(where: { note.contains($0.key) })?.value else { continue }
-            facts.append(ScoreFact(kind, metrics: metricIDs(reading: .realClip), note: note))
-        }
-        return facts
-    }
-}

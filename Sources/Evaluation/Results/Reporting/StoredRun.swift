@@ -262,7 +262,7 @@ package struct StoredRun {
         content.mainMetrics = mainMetrics
         content.addedDefaults = plan.findings.defaultMetrics?.added ?? []
         content.leftOutDefaults = plan.findings.defaultMetrics?.leftOut ?? []
-        content.omissions = [plan.findings.omissions, plan.stoppingNote].compactMap(\.self)
+        content.omissions = [plan.findings.omittedMetrics, plan.stoppingNote].compactMap(\.self)
         content.margins = plan.hashed.reportSettings?.margins
         content.allowed = plan.hashed.reportSettings?.allowed
         return content

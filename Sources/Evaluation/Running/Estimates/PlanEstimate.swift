@@ -158,8 +158,8 @@ extension PlanEstimate {
     ) throws -> [String: Int] {
         let missing = MissingScores(resolved)
         let inputs = PlannedInputs(resolved)
-        let stored = try store.map {
-            try StoredScores($0, resolved.plan, relatedStores: relatedStores)
+        let stored = store.map {
+            StoredScores($0, relatedStores: relatedStores)
         }
         func isStored(_ metric: MetricInfo, _ unit: RunUnit, _ video: ScoredFile?) throws -> Bool {
             if shared.scores[unit.video]?.contains(metric.column) == true { return true }

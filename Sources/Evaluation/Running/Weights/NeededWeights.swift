@@ -38,7 +38,7 @@ package struct NeededWeights: Sendable {
             configuration.generatorWeights != nil
                 || configuration.settings.contains { $0.name == VariantSetting.weights }
         }
-        isAblation = configurations.contains { if case .ablation = $0.requestedStudy { true } else { false } }
+        isAblation = configurations.contains { $0.ablations != nil }
         for configuration in configurations {
             guard suites.ids.contains(configuration.task.suite) else { continue }
             let definition = try suites.definition(configuration.task.suite)

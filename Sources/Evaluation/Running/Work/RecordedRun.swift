@@ -55,8 +55,7 @@ package final class RecordedRun {
         origin = Origin(
             run: id, engine: EngineRecord(code: environment.codeVersion, kernels: Compute.current.kernels))
         wasFinished = try store.run(id).state == .finished
-        storedScores = try StoredScores(
-            store, resolved.plan, relatedStores: wasFinished ? [] : assignment.relatedStores)
+        storedScores = StoredScores(store, relatedStores: wasFinished ? [] : assignment.relatedStores)
         if !wasFinished {
             try Reuse(resolved, inputs, run: id, part: part, store: store).takeScores(storedScores)
         }

@@ -30,17 +30,11 @@ struct StoredVideos {
         let plan = resolved.plan
         let hash = try plan.systems[system].generatorHash(arithmetic: plan.arithmetic)
         var sources = [try source(hash)]
-        // Before the format `11-keys`, a custom generator was identified by the arithmetic and by its options' paths.
         if let files = resolved.sources[system].custom?.optionFiles,
-            var former = plan.systems[system].generator
+            let generator = plan.systems[system].generator
         {
-            former.settings.merge(files.paths) { $1 }
-            let formerHash = SHA256.hex(of: try System.identity(of: former, arithmetic: plan.arithmetic).utf8)
-            if formerHash != hash {
-                sources.append(
-                    try source(
-                        formerHash, earliest: files.lastChange.map { $0 - StoredScores.clockTolerance }))
-            }
+            let earlier = try files.earlierHash(of: generator, arithmetic: plan.arithmetic)
+            if earlier != hash { sources.append(try source(earlier, earliest: files.earliestValidVideo)) }
         }
         if plan.systems[system].kind == .reference {
             sources = try Self.realClips(like: system, of: plan, in: store)

@@ -62,6 +62,14 @@ package struct ImportedSystem: Sendable, Hashable, Codable {
         (self.comparison, self.videos) = (comparison, videos)
     }
 
+    /// Whether `import` has written this file, in any version of its format.
+    static func isStored(in file: String) -> Bool {
+        struct Header: Decodable { var format: String }
+        let header = try? JSONDecoder().decode(
+            Header.self, from: Data(contentsOf: URL(fileURLWithPath: file)))
+        return header?.format.hasPrefix(format.prefix { $0 != "/" }) == true
+    }
+
     /// Throws: `SuiteError` naming the file and the field.
     package init(file: String) throws {
         self = try StoredJSON.read(file, "a model imported with `i2vbench import`", Self.format)

@@ -209,9 +209,6 @@ extension WeightIdentity {
         }
     }
 
-    /// Hashes that the same weights had as another published file.
-    package var formerHashes: [String] { Self.earlier.filter { $0.value.sha256 == sha256 }.keys.sorted() }
-
     /// Today's identities by the hashes of editions, alone and with the aesthetic head, whose hash is made of both.
     private static let earlier: [String: WeightIdentity] = {
         let head = OfficialFile.all.first { $0.id == "laion_aesthetic_l14" }?.sha256 ?? ""

@@ -9,7 +9,7 @@ import Hashing
 package struct OptionFiles: Sendable {
     /// The values of all options as text, as a new key has them.
     private(set) var settings: [String: String] = [:]
-    /// The text of those that name files, which is what stores before the format `11-keys` identified them by.
+    /// The text of those that name files.
     package private(set) var paths: [String: String] = [:]
     /// SHA-256 of each file that an option names, by its full path.
     package private(set) var hashes: [String: String] = [:]
@@ -19,7 +19,7 @@ package struct OptionFiles: Sendable {
     private(set) var outputs: [String] = []
 
     /// Such a file may name the files beside it, so its path counts too.
-    private static let settingEndings: Set = ["json", "yaml", "yml", "toml"]
+    static let settingEndings: Set = ["json", "yaml", "yml", "toml"]
 
     /// - Throws: `WorkerError.unusable` for a file that cannot be read.
     init(_ options: [String: OptionValue], of program: WorkerProgram, _ description: WorkerDescription) throws
@@ -82,49 +82,10 @@ package struct OptionFiles: Sendable {
 
     static func full(_ path: String) -> String { URL(fileURLWithPath: path).standardizedFileURL.path }
 
-    private static func ending(_ path: String) -> String { (path as NSString).pathExtension.lowercased() }
+    static func ending(_ path: String) -> String { (path as NSString).pathExtension.lowercased() }
 
     static func isRegular(_ path: String) -> Bool {
         var status = stat()
         return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
-    }
-}
-
-// Earlier versions identified a folder by its files with certain endings. This recognises their results.
-extension OptionFiles {
-    private static let weightEndings: Set = ["safetensors", "ckpt", "pt", "pth", "bin", "gguf", "onnx"]
-
-    private static func files(in folder: String, endings: Set<String>) -> [String] {
-        files(in: folder, depth: 2).filter { endings.contains(ending($0)) }
-    }
-
-    var earlierSettings: [String: String] {
-        var earlier = settings
-        for (name, folder) in folders {
-            let lines = Self.files(in: folder, endings: Self.weightEndings).map {
-                "\($0.dropFirst(folder.count + 1)) \(SourceTree.hash(of: $0))"
-            }
-            if !lines.isEmpty {
-                earlier[name] = "sha256:" + SHA256.hex(of: lines.joined(separator: "\n").utf8)
-            }
-        }
-        return earlier
-    }
-
-    /// The weights and configurations that such results are taken to have read.
-    var presumedReads: [String] {
-        let withWeights = folders.values.filter { !Self.files(in: $0, endings: Self.weightEndings).isEmpty }
-        return withWeights.flatMap {
-            Self.files(in: $0, endings: Self.weightEndings.union(Self.settingEndings))
-        }
-    }
-
-    /// When any of the files was last changed, in seconds since 1970; nil if there are none.
-    package var lastChange: Double? {
-        let weights = folders.values.flatMap { Self.files(in: $0, endings: Self.weightEndings) }
-        return (weights + hashes.keys).compactMap { path -> Double? in
-            var status = stat()
-            return stat(path, &status) == 0 ? Double(status.st_mtim.tv_sec) : nil
-        }.max()
     }
 }

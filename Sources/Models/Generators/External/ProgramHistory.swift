@@ -14,11 +14,19 @@ package final class ProgramHistory: Sendable {
         package var values: [String: String]
         /// Those that are options at their defaults. A harmless edit may have added them.
         package var defaults: Set<String> = []
-        /// What earlier versions recorded in place of `values`.
-        package var former: [[String: String]] = []
         package var floatRange: FloatRange?
 
         package init(_ values: [String: String]) { self.values = values }
+
+        /// Keeps the options of a custom metric apart from the fields of its description.
+        package static let optionPrefix = "option "
+
+        /// The options of a custom metric, by their own names.
+        package var metricOptions: [String: String] {
+            let options = values.filter { $0.key.hasPrefix(Self.optionPrefix) }
+            return Dictionary(
+                uniqueKeysWithValues: options.map { (String($0.dropFirst(Self.optionPrefix.count)), $1) })
+        }
     }
 
     /// The latest first.
@@ -95,13 +103,13 @@ package final class ProgramHistory: Sendable {
         let tree = SourceTree(worker.program, worker.description, worker.optionFiles)
         let settings = makeSettings(tree.options.settings)
         let earlier =
-            hasEarlierFolders(tree, settings) ? makeSettings(tree.options.earlierSettings) : settings
+            records.haveEarlierFolders(tree, settings) ? makeSettings(tree.options.earlierSettings) : settings
         let variant = ProgramVariant(
             settings: settings, earlier: earlier, description: worker.description, tree: tree)
         // Edits that this command declares for other variants are left out, so the order of variants does not matter.
         var comparison = ProgramComparison(tree: tree, edits: storedEdits)
         let ofScript = records(ofScript: tree, named: settings.values["name"])
-        let alike = variant.candidates(among: records, comparison).map(withKnownImports)
+        let alike = variant.candidates(among: records, comparison).map(records.withKnownImports)
             .map(tree.remote.completing).filter { isFree($0.key, for: tree) }
         let candidates = atAcceptedPaths(alike, tree)
         let keysOfScript = Set(ofScript.map(\.key))
@@ -229,44 +237,14 @@ package final class ProgramHistory: Sendable {
         }
     }
 
-    /// Whether a record may identify a folder as earlier versions did. Finding out hashes files that no model may read.
-    private func hasEarlierFolders(_ tree: SourceTree, _ settings: Settings) -> Bool {
-        !tree.options.folders.isEmpty
-            && records.contains { record in
-                [nil, settings.values["name"]].contains(record.settings["name"])
-                    && !record.files.contains(where: \.isValueOfOption) && !record.has(.readsSeen)
-            }
-    }
-
     /// Every version of the record's files that its results may come from, at their present places.
     private func updatedFiles(of record: ProgramRecord, _ comparison: ProgramComparison) -> Set<SourceFile> {
-        let tree = comparison.tree
-        var files = record.files.filter(\.isRemark)
-        // What an earlier version has read is unknown, and nothing may be loaded again.
-        if record.script == nil { files.formUnion(tree.later) }
-        if !record.has(.readsSeen), !record.files.contains(where: \.isValueOfOption) {
-            files.formUnion(tree.options.presumedReads.compactMap { tree.file(at: $0) })
-        }
+        var files = record.files.filter(\.isRemark).union(record.presumedFiles(in: comparison.tree))
         for entry in comparison.entries(of: record) {
             files.formUnion(entry.versions.map(entry.present.with))
             if !entry.isMissing { files.insert(entry.present) }
         }
         return files
-    }
-
-    /// Results of earlier versions count as made by the modules that were first seen with their script, for any variant.
-    private func withKnownImports(_ record: ProgramRecord) -> ProgramRecord {
-        guard record.script == nil else { return record }
-        let tracked = records.filter { other in
-            other.script != nil
-                && other.files.contains { $0.name == SourceFile.scriptName && $0.sha256 == record.revision }
-        }
-        guard let first = tracked.last(where: { $0.revision == record.revision }) ?? tracked.last else {
-            return record
-        }
-        var completed = record
-        completed.files.formUnion(first.inputs.filter(\.isShared))
-        return completed
     }
 
     /// The records of all variants of a script. After a move, it is recognised by the names of its file and model.

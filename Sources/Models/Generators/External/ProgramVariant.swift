@@ -3,25 +3,18 @@ import Records
 /// Recognises the records of one variant, whatever has become of its files.
 struct ProgramVariant: Sendable {
     let settings: ProgramHistory.Settings
-    /// With folders as earlier versions identified them.
+    /// With the folders of `OptionFiles.earlierSettings`.
     let earlier: ProgramHistory.Settings
     let description: WorkerDescription
     let tree: SourceTree
 
     /// The records that its results may be stored under.
     func candidates(among records: [ProgramRecord], _ comparison: ProgramComparison) -> [ProgramRecord] {
-        var found = records.filter { isCandidate($0, comparison) }
-        guard !found.contains(where: { $0.revision == tree.script.sha256 }) else { return found }
-        let former = records.first { record in
-            record.script == nil && earlier.former.contains { withWeights(of: record, $0) == record.settings }
-                && record.files.allSatisfy { $0.sha256 == tree.script.sha256 }
-        }
-        if var former {
-            former.settings = withWeights(of: former, earlier.values)
-            former.revision = tree.script.sha256
-            found.append(former)
-        }
-        return found
+        let found = records.filter { isCandidate($0, comparison) }
+        guard !found.contains(where: { $0.revision == tree.script.sha256 }),
+            let earlier = recordWithoutScript(among: records)
+        else { return found }
+        return found + [earlier]
     }
 
     func isCandidate(_ record: ProgramRecord, _ comparison: ProgramComparison) -> Bool {
@@ -110,7 +103,7 @@ struct ProgramVariant: Sendable {
     }
 
     /// With the record's name for the weights, if their files are compared instead.
-    private func withWeights(of record: ProgramRecord, _ values: [String: String]) -> [String: String] {
+    func withWeights(of record: ProgramRecord, _ values: [String: String]) -> [String: String] {
         guard let stored = record.settings["weights"], tree.remote.decide(on: record) else { return values }
         return values.merging(["weights": stored]) { $1 }
     }

@@ -9,7 +9,7 @@ struct RemoteFiles: Sendable {
     let files: Set<SourceFile>?
     private let weights: String
     /// `WorkerDescription.storedRemoteFiles`
-    private let stored: [String: [String: String]]
+    let stored: [String: [String: String]]
 
     init(_ description: WorkerDescription) {
         files = description.remoteFiles.map(Self.files)
@@ -17,7 +17,7 @@ struct RemoteFiles: Sendable {
         stored = description.storedRemoteFiles ?? [:]
     }
 
-    private static func files(_ stated: [String: String]) -> Set<SourceFile> {
+    static func files(_ stated: [String: String]) -> Set<SourceFile> {
         let files = stated.map { path, contents in
             let name = FileRole.remote.name(path)
             let hash = contents.hasPrefix("/") ? SourceTree.hash(of: contents) : contents
@@ -39,13 +39,5 @@ struct RemoteFiles: Sendable {
     func decide(on record: ProgramRecord) -> Bool {
         if areAccepted(by: record) { return true }
         return files != nil && (record.hasRemoteFiles || stored[record.settings["weights"] ?? ""] != nil)
-    }
-
-    /// Adds the files to a record of an earlier version, which has only `weights`.
-    func completing(_ record: ProgramRecord) -> ProgramRecord {
-        guard !record.hasRemoteFiles, !areAccepted(by: record) else { return record }
-        var completed = record
-        completed.files.formUnion(Self.files(stored[record.settings["weights"] ?? ""] ?? [:]))
-        return completed
     }
 }

@@ -1,3 +1,4 @@
+import Hashing
 import Records
 
 /// The first line of a worker: what it is. Fields that only generators or judges have are nil in others.
@@ -218,5 +219,14 @@ extension WorkerDescription {
             resolved[name] = values[name] ?? value
         }
         return resolved
+    }
+}
+
+extension WorkerDescription {
+    /// Identifies a custom metric with these options, at a revision of its code.
+    package func hash(revision: String, options: [String: String]) -> String {
+        let settings = options.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
+        let lines = [revision, version?.text ?? "", weights ?? ""] + settings
+        return SHA256.hex(of: lines.joined(separator: "\n").utf8)
     }
 }

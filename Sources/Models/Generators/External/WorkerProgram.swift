@@ -15,21 +15,6 @@ package struct WorkerProgram: Sendable, Hashable {
     /// The hash of the file as it is, which `sha256` need not be.
     let contents: String
 
-    /// Bundled adapters that were edited without changing their videos, and users' copies of them: the hash of the file, and
-    /// the hash under which the videos are stored. Any further edit makes an adapter another model again.
-    private static let formerHashes = [
-        "3f5fe0f67df57e5efb9c12d906894a12d07711e6e6db5573502d7c062e0d8eed": diffusersHash,
-        "b9f67dd5e75a7c51eca1aac3c14692804ee476463b91aadbcdf8e8e18a8d9600": templateHash,
-        "07b0cd074b88a9892c22dfa1a27d976c947abf5946c065790fc2c50e0808e817": templateHash,
-        "bd0ca7af3fc67a26db153be5c4abb083a664c09fb391dbd5514dc915a0eabbd9": judgeHash,
-    ]
-    private static let judgeHash = "65312c48c9260bbe9eaec564df4483c1a7d851d22292b5ac85f1ac79ba36ffac"
-    private static let templateHash = "10baa6a9533f2e715e72b58391f96df1abd50cfa6317f90e3ba2760fc56518ce"
-    /// The bundled `diffusers_i2v` always has this hash, because its videos take days. An edit that changes them must raise the
-    /// `version` in its description.
-    private static let diffusersHash = "363dd9f473d200320d7b7a67564b3b727ba8990f44a2c065e3c3a7e15293a489"
-    private static var diffusersPath: String { "\(adapters)/diffusers_i2v.py" }
-
     package init(path: String, options: [String: OptionValue] = [:], shared: [String: OptionValue] = [:])
         throws
     {
@@ -46,13 +31,8 @@ package struct WorkerProgram: Sendable, Hashable {
         self.path = full
         self.options = options
         self.shared = shared
-        self.sha256 = full == Self.diffusersPath ? Self.diffusersHash : Self.formerHashes[sha256] ?? sha256
+        self.sha256 = Self.storedHash(of: full, contents: sha256)
         contents = sha256
-    }
-
-    /// Whether the videos that earlier versions stored for these options are wrong: `diffusers_i2v` took 0 for "not given".
-    package func droppedZeros(among options: [String: OptionValue]) -> Bool {
-        path == Self.diffusersPath && options.values.contains { $0 == .integer(0) || $0 == .number(0) }
     }
 
     /// The folder that its files move with. The bundled adapters do not move with a project.

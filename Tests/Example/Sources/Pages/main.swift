@@ -65,7 +65,7 @@ print(count, "frames")
 
 // RunConfiguration: the options of the command line, here an ablation of one sample.
 var ablation = RunConfiguration(.generate(suite: "demo", files: nil))
-ablation.study = try .ablation("paper")
+ablation.ablations = AblationRows("paper")
 ablation.metrics = ["temporal_flickering"]
 ablation.limit = 1
 let rows = try Evaluation(ablation, folder: ResultFolder("ablation")).plan().plan.plan.systems.map(\.title)

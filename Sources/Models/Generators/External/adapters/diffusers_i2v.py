@@ -1,6 +1,6 @@
 """Image-to-video pipelines of diffusers: Wan, CogVideoX, LTX, Stable Video Diffusion and others.
 
-    i2vbench run demo --generator diffusers_i2v --generator-option model=Lightricks/LTX-Video
+    i2vbench sweep demo --model diffusers_i2v --generator-option model=Lightricks/LTX-Video
 
 `model` is a repository of the Hugging Face Hub or a folder. docs/diffusers.md has the installation line and the options.
 """

@@ -1,6 +1,6 @@
 """Copy this file and put your own model into it:
 
-    i2vbench run demo --generator my_model.py --generator-option strength=0.5
+    i2vbench sweep demo --model my_model.py --generator-option strength=0.5
 """
 
 from i2vbench_worker import serve, tell

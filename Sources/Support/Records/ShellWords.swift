@@ -10,7 +10,8 @@ package struct ShellWords: Sendable, Equatable {
         var word: String?
         var quote: Character?
         var isEscaped = false
-        for character in text {
+        // A quote before a combining mark is still a quote.
+        for character in text.unicodeScalars.map(Character.init) {
             if isEscaped {
                 // Inside double quotes a backslash stands for itself before most characters.
                 let isKept = quote == "\"" && !"$`\"\\\n".contains(character)
@@ -101,5 +102,18 @@ package struct ShellWords: Sendable, Equatable {
     package mutating func set(_ option: String, to value: String) {
         remove(option)
         words += [option, value]
+    }
+}
+
+package enum ShellText {
+    /// One word so that a shell reads it back.
+    package static func quoted(_ word: String) -> String {
+        let isPlain =
+            !word.isEmpty
+            && word.unicodeScalars.allSatisfy { scalar in
+                scalar.properties.isAlphabetic || ("0"..."9").contains(scalar)
+                    || "-_./=,:@%+".unicodeScalars.contains(scalar)
+            }
+        return isPlain ? word : "'" + word.replacing("'", with: "'\\''") + "'"
     }
 }

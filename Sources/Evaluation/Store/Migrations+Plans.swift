@@ -1,0 +1,268 @@
+internal import Foundation
+internal import GRDB
+
+// Rewrites the stored plans in today's form, so that no reader has to know which version wrote one. Their hashes stay.
+extension Migrations {
+    /// The format that `completePlans(in:)` leads to.
+    static let plansVersion = 21
+
+    static func completePlans(in database: Database) throws {
+        var commands: [String: String] = [:]
+        for (table, id, column) in [("run", "id", "plan"), ("recorded_suite", "run", "run_plan")] {
+            let rows = try Row.fetchAll(
+                database, sql: "SELECT DISTINCT \(id), \(column) FROM \(table) WHERE \(column) IS NOT NULL")
+            for row in rows {
+                let text: String = row[1]
+                // A damaged plan is reported when its run is read.
+                guard let plan = try? CanonicalJSON.value(EarlierPlan.self, text) else { continue }
+                let invocation = plan.invocation(
+                    hasUnlikeVideos: try hasUnlikeVideos(run: row[0], in: database))
+                commands[plan.command] = invocation.command
+
+                var changes = try plan.changes()
+                try changes.set("$.command", to: invocation.command)
+                try changes.set("$.words", to: invocation.words)
+                try database.run(
+                    "UPDATE \(table) SET \(column) = ? WHERE \(id) = ? AND \(column) = ?",
+                    [try changes.applied(to: text, in: database), row[0] as Int64, text])
+            }
+        }
+        for (earlier, present) in commands where earlier != present {
+            try database.run(
+                "UPDATE recorded_experiment SET command = ? WHERE command = ?", [present, earlier])
+        }
+        try completeCarriedMetrics(in: database)
+    }
+
+    /// Whether the models of a run have made videos of several sizes or lengths.
+    private static func hasUnlikeVideos(run: Int64, in database: Database) throws -> Bool {
+        let forms = try database.number(
+            """
+            SELECT count(*) FROM (
+                SELECT DISTINCT width, height, frames FROM run_video JOIN video ON video.id = run_video.video
+                WHERE run = ? AND status = 'finished')
+            """, [run])
+        return (forms ?? 0) > 1
+    }
+
+    private static func completeCarriedMetrics(in database: Database) throws {
+        let rows = try Row.fetchAll(
+            database,
+            sql: """
+                SELECT run, position, metric FROM carried_metric WHERE json_extract(details, '$.metric.frameLayout') IS NULL
+                """)
+        for row in rows {
+            guard let layout = EarlierFrameLayouts.layout(of: row["metric"]) else { continue }
+            try database.run(
+                "UPDATE carried_metric SET details = json_set(details, '$.metric.frameLayout', json(?)) WHERE run = ? AND position = ?",
+                [try CanonicalJSON.text(layout), row["run"] as Int64, row["position"] as Int64])
+        }
+    }
+}
+
+/// New values at some paths of a JSON text. SQLite sets them, and leaves all other digits as they are.
+private struct JSONChanges {
+    private var values: [(path: String, json: String)] = []
+
+    mutating func set(_ path: String, to value: some Encodable) throws {
+        values.append((path, try CanonicalJSON.text(value)))
+    }
+
+    func applied(to text: String, in database: Database) throws -> String {
+        try values.reduce(text) { text, change in
+            try String.fetchOne(
+                database, sql: "SELECT json_set(?, ?, json(?))", arguments: [text, change.path, change.json])
+                ?? text
+        }
+    }
+}
+
+/// The fields of a stored plan that some version has left out or named otherwise.
+private struct EarlierPlan: Decodable {
+    struct Variant: Decodable {
+        var id: String?
+        var generator: GeneratorIdentity?
+        var settings: [VariantSetting]?
+        /// Up to version 0.2.0, these three stood for `id`, `seeds` and `isReal`.
+        var label: String?
+        var indices: [UInt64]?
+        var kind: String?
+
+        var name: String { id ?? label ?? "" }
+        var isImported: Bool { generator?.id == GeneratorIdentity.externalID }
+        var isGenerated: Bool { !isImported && generator?.id != System.reference.generator?.id }
+    }
+
+    struct Metric: Decodable {
+        var id: String
+        var inputs: [MetricInput]?
+        var frameLayout: FrameLayout?
+        /// Up to version 0.2.0, the scale had this name, and the range was a list of its two ends.
+        var displayScale: Double?
+        var ends: [Double] = []
+
+        private enum CodingKeys: String, CodingKey { case id, inputs, frameLayout, displayScale, range }
+
+        init(from decoder: any Decoder) throws {
+            let fields = try decoder.container(keyedBy: CodingKeys.self)
+            id = try fields.decode(String.self, forKey: .id)
+            inputs = try fields.decodeIfPresent([MetricInput].self, forKey: .inputs)
+            frameLayout = try fields.decodeIfPresent(FrameLayout.self, forKey: .frameLayout)
+            displayScale = try fields.decodeIfPresent(Double.self, forKey: .displayScale)
+            if displayScale != nil { ends = try fields.decodeIfPresent([Double].self, forKey: .range) ?? [] }
+        }
+
+        var comparesWithClips: Bool {
+            inputs?.contains(.realClip) ?? ["psnr", "ssim", "lpips@"].contains(where: id.hasPrefix)
+        }
+    }
+
+    struct TestSet: Decodable { var id: String }
+    struct DefaultMetrics: Decodable { var note: String? }
+    /// A value of which only its presence matters.
+    struct Present: Decodable { init(from decoder: any Decoder) {} }
+
+    var suite: TestSet
+    var selection: [String]
+    var variants: [Variant]
+    var metrics: [Metric]
+    var arithmetic: String
+    var metricArithmetic: String?
+    var facts: Present?
+    var datasetWarnings: [String]?
+    var frameNotes: [String]?
+    var wrongStarts: [Int]?
+    var misnamedSamples: Present?
+    var defaultMetrics: DefaultMetrics?
+    var omittedMetrics: String?
+    var command: String
+    var words: [String]?
+
+    func invocation(hasUnlikeVideos: Bool) -> (command: String, words: [String]) {
+        let recorded = words ?? ShellWords(parsing: command)?.words ?? []
+        let earlier = EarlierCommand(
+            recorded, testSet: suite.id, importedModels: variants.filter(\.isImported).map(\.name),
+            hasUnlikeModels: hasUnlikeVideos && variants.count(where: \.isGenerated) > 1)
+        guard let present = earlier?.presentWords else { return (command, recorded) }
+        return (ShellWords(present).text, present)
+    }
+
+    func changes() throws -> JSONChanges {
+        var changes = JSONChanges()
+        for (index, variant) in variants.enumerated() {
+            try Self.complete(variant, at: "$.variants[\(index)]", &changes)
+        }
+        for (index, metric) in metrics.enumerated() {
+            try Self.complete(metric, at: "$.metrics[\(index)]", &changes)
+        }
+        // Metrics were computed in fp32 where the generator used half precision.
+        if metricArithmetic == nil, ["fp16-cuda", "fp16-exact-cuda"].contains(arithmetic) {
+            try changes.set("$.metricArithmetic", to: arithmetic.replacing("fp16", with: "fp32"))
+        }
+        if facts == nil { try changes.set("$.facts", to: factsInSentences) }
+        if omittedMetrics == nil, let note = defaultMetrics?.note {
+            try changes.set("$.omittedMetrics", to: note)
+        }
+        // Only the model was named, so any of its videos may be meant.
+        if misnamedSamples == nil, let wrongStarts {
+            let samples = Dictionary(wrongStarts.map { ($0, selection) }) { first, _ in first }
+            try changes.set("$.misnamedSamples", to: samples)
+        }
+        return changes
+    }
+
+    private static func complete(_ variant: Variant, at path: String, _ changes: inout JSONChanges) throws {
+        if variant.id == nil {
+            try changes.set("\(path).id", to: variant.name)
+            try changes.set("\(path).title", to: variant.name)
+            try changes.set("\(path).seeds", to: variant.indices ?? [])
+            if variant.kind == System.Kind.reference.rawValue { try changes.set("\(path).isReal", to: true) }
+        }
+        if variant.settings == nil, variant.isGenerated, let generator = variant.generator {
+            try changes.set("\(path).settings", to: generator.optionValues)
+        }
+    }
+
+    private static func complete(_ metric: Metric, at path: String, _ changes: inout JSONChanges) throws {
+        if let scale = metric.displayScale {
+            let ends = metric.ends
+            let isRange = ends.count == 2 && ends[0] <= ends[1]
+            try changes.set("\(path).scale", to: scale)
+            try changes.set("\(path).range", to: isRange ? ValueRange(ends[0]...ends[1]) : nil)
+        }
+        if metric.frameLayout == nil, let layout = EarlierFrameLayouts.layout(of: metric.id) {
+            try changes.set("\(path).frameLayout", to: layout)
+        }
+    }
+
+    /// Up to version 0.5.0, plans kept these facts only as sentences.
+    private var factsInSentences: [ScoreFact] {
+        let ofPairs: KeyValuePairs<String, ScoreFact.Kind> = [
+            "paired metrics compare frames of the same time": .pairedByTime,
+            "paired metrics compare frames by number": .pairedByIndex,
+            "paired metrics assume equal rates": .pairedByIndex,
+            "so the reference was cropped": .croppedReferences,
+        ]
+        let altered = (datasetWarnings ?? []).filter { $0.contains("not comparable with published ones") }
+        var facts = altered.map {
+            ScoreFact(.alteredDataset, note: $0.hasSuffix(".") ? String($0.dropLast()) : $0)
+        }
+        for note in frameNotes ?? [] {
+            guard let kind = ofPairs.first(where: { note.contains($0.key) })?.value else { continue }
+            facts.append(ScoreFact(kind, metrics: metrics.filter(\.comparesWithClips).map(\.id), note: note))
+        }
+        return facts
+    }
+}
+
+/// The per-frame values of the metrics that existed before plans recorded a `FrameLayout`.
+package enum EarlierFrameLayouts {
+    private struct Parts {
+        /// Shell patterns of the metrics' ids.
+        var metrics: [String]
+        var names: [String]
+        var axis: FrameAxis
+
+        init(_ metrics: [String], _ names: [String], _ axis: FrameAxis) {
+            self.metrics = metrics
+            self.names = names
+            self.axis = axis
+        }
+    }
+
+    private static let parts = [
+        Parts(["subject_consistency*", "background_consistency*"], ["cos_first", "cos_previous"], .pairs),
+        Parts(["i2v_*"], ["cos_image"], .frames),
+        Parts(["i2v_*"], ["cos_previous"], .pairs),
+        Parts(["clipsim", "isim_*", "appearance_style*"], ["similarity"], .frames),
+        Parts(["aesthetic_quality*", "imaging_quality*"], ["per_frame"], .frames),
+        Parts(["psnr*", "ssim*", "lpips@*"], ["per_frame"], .referencePairs),
+        Parts(["temporal_flickering*"], ["pair_mae"], .pairs),
+        Parts(["motion_smoothness*"], ["pair_mae"], .oddFrames),
+        Parts(["dynamic_degree"], ["top5", "mean_magnitude"], .leadingFlowPairs),
+        Parts(["dynamic_degree@flow"], ["top5", "mean_magnitude"], .flowPairs),
+        Parts(["object_consistency*", "multiple_objects*", "color*"], ["success"], .sampled),
+        Parts(["scene_consistency@corrected"], ["success"], .sampled),
+        Parts(["scene_consistency@vbench", "scene_consistency@long"], ["success"], .sampledThrice),
+        Parts(["spatial_relationship*"], ["per_frame"], .sampled),
+        Parts(["*@long*"], ["clips"], .clips),
+        Parts(["subject_consistency@long", "background_consistency@long"], ["within"], .clips),
+    ]
+
+    /// The other metrics of long videos cut clips of two seconds.
+    private static let withClipsOfTenSeconds = [
+        "aesthetic_quality@long", "imaging_quality@long", "human_action@long", "temporal_style@long",
+        "overall_consistency@long", "appearance_style@long-10s",
+    ]
+
+    /// nil for a metric without per-frame values, and for a custom one.
+    package static func layout(of metric: String) -> FrameLayout? {
+        var axes: [String: FrameAxis] = [:]
+        for entry in parts where entry.metrics.contains(where: { fnmatch($0, metric, 0) == 0 }) {
+            for name in entry.names { axes[name] = entry.axis }
+        }
+        guard !axes.isEmpty, !metric.hasSuffix("@external") else { return nil }
+        guard metric.contains("@long") else { return FrameLayout(axes) }
+        return FrameLayout(axes, clipSeconds: withClipsOfTenSeconds.contains(metric) ? 10 : 2)
+    }
+}

@@ -1,0 +1,173 @@
+import Files
+import Foundation
+import Hashing
+import Records
+
+// Recognises the results that earlier versions stored for a custom model or metric. No migration can do that, because it takes the
+// user's files, and it saves days of generating.
+
+// MARK: - Scripts
+
+extension WorkerProgram {
+    /// Bundled adapters that were edited without changing their videos, and users' copies of them: the hash of the file, and
+    /// the hash under which the videos are stored. Any further edit makes an adapter another model again.
+    private static let earlierHashes = [
+        "3f5fe0f67df57e5efb9c12d906894a12d07711e6e6db5573502d7c062e0d8eed": diffusersHash,
+        "b9f67dd5e75a7c51eca1aac3c14692804ee476463b91aadbcdf8e8e18a8d9600": templateHash,
+        "07b0cd074b88a9892c22dfa1a27d976c947abf5946c065790fc2c50e0808e817": templateHash,
+        "ac5d9490bbd72b44b5ddf1764d42548abdb03662b94d1c978e6d66c3461d6726": templateHash,
+        "43acbb4af30461274c71ca80d17f6bd418d006d1b23cbef9e6316946fd47b736": pyTorchHash,
+        "bd0ca7af3fc67a26db153be5c4abb083a664c09fb391dbd5514dc915a0eabbd9": judgeHash,
+    ]
+    private static let judgeHash = "65312c48c9260bbe9eaec564df4483c1a7d851d22292b5ac85f1ac79ba36ffac"
+    private static let pyTorchHash = "8ff7cbcaa14e9f46e45a0f254b31e7778a81c395c76f4fbd7a2cb8b28f88f837"
+    private static let templateHash = "10baa6a9533f2e715e72b58391f96df1abd50cfa6317f90e3ba2760fc56518ce"
+    /// The bundled `diffusers_i2v` always has this hash, because its videos take days. An edit that changes them must raise the
+    /// `version` in its description.
+    private static let diffusersHash = "363dd9f473d200320d7b7a67564b3b727ba8990f44a2c065e3c3a7e15293a489"
+    private static var diffusersPath: String { "\(adapters)/diffusers_i2v.py" }
+
+    /// The hash under which the results of a file with these contents are stored.
+    static func storedHash(of path: String, contents: String) -> String {
+        path == diffusersPath ? diffusersHash : earlierHashes[contents] ?? contents
+    }
+
+    /// Whether the videos that earlier versions stored for these options are wrong: `diffusers_i2v` took 0 for "not given".
+    package func droppedZeros(among options: [String: OptionValue]) -> Bool {
+        path == Self.diffusersPath && options.values.contains { $0 == .integer(0) || $0 == .number(0) }
+    }
+}
+
+// MARK: - Files that options name
+
+extension OptionFiles {
+    /// A folder was identified by its files with these endings.
+    private static let weightEndings: Set = ["safetensors", "ckpt", "pt", "pth", "bin", "gguf", "onnx"]
+    /// File systems round the times of files to this many seconds.
+    private static let clockTolerance = 2.0
+
+    private static func files(in folder: String, endings: Set<String>) -> [String] {
+        files(in: folder, depth: 2).filter { endings.contains(ending($0)) }
+    }
+
+    var earlierSettings: [String: String] {
+        var earlier = settings
+        for (name, folder) in folders {
+            let lines = Self.files(in: folder, endings: Self.weightEndings).map {
+                "\($0.dropFirst(folder.count + 1)) \(SourceTree.hash(of: $0))"
+            }
+            if !lines.isEmpty {
+                earlier[name] = "sha256:" + SHA256.hex(of: lines.joined(separator: "\n").utf8)
+            }
+        }
+        return earlier
+    }
+
+    /// The weights and configurations that such results are taken to have read.
+    fileprivate var presumedReads: [String] {
+        let withWeights = folders.values.filter { !Self.files(in: $0, endings: Self.weightEndings).isEmpty }
+        return withWeights.flatMap {
+            Self.files(in: $0, endings: Self.weightEndings.union(Self.settingEndings))
+        }
+    }
+
+    /// Before the format `11-keys`, a custom model was identified by the arithmetic and by the paths in its options.
+    package func earlierHash(of generator: GeneratorIdentity, arithmetic: String) throws -> String {
+        var earlier = generator
+        earlier.settings.merge(paths) { $1 }
+        return SHA256.hex(of: try System.identity(of: earlier, arithmetic: arithmetic).utf8)
+    }
+
+    /// Videos under that hash were made with the present files if they were written after this, in seconds since 1970. nil if the
+    /// options name no files.
+    package var earliestValidVideo: Double? {
+        let weights = folders.values.flatMap { Self.files(in: $0, endings: Self.weightEndings) }
+        return (weights + hashes.keys).compactMap { path -> Double? in
+            var status = stat()
+            return stat(path, &status) == 0 ? Double(status.st_mtim.tv_sec) - Self.clockTolerance : nil
+        }.max()
+    }
+}
+
+// MARK: - Records
+
+extension ProgramVariant {
+    /// A record from before the paths of scripts were stored, with today's settings in place of its own.
+    func recordWithoutScript(among records: [ProgramRecord]) -> ProgramRecord? {
+        let candidates = records.filter { record in
+            record.script == nil && record.files.allSatisfy { $0.sha256 == tree.script.sha256 }
+        }
+        guard !candidates.isEmpty else { return nil }
+        let forms = settingsAsModel + settingsAsMetric
+        guard
+            var found = candidates.first(where: { record in
+                forms.contains { withWeights(of: record, $0) == record.settings }
+            })
+        else { return nil }
+        found.settings = withWeights(of: found, earlier.values)
+        found.revision = tree.script.sha256
+        return found
+    }
+
+    /// Files counted by their hashes or by their paths, and the negative prompt was left out even if it was an option.
+    private var settingsAsModel: [[String: String]] {
+        [earlier.values, earlier.values.merging(tree.options.paths) { $1 }].map { values in
+            values.filter { $0.key != GeneratorIdentity.negativePromptKey }
+        }
+    }
+
+    /// Only one hash of a metric's script and options was recorded.
+    private var settingsAsMetric: [[String: String]] {
+        let options = earlier.metricOptions
+        return [options, options.merging(tree.options.paths) { $1 }].map { options in
+            ["metric": description.hash(revision: tree.script.sha256, options: options)]
+        }
+    }
+}
+
+extension [ProgramRecord] {
+    /// Whether one of these may identify a folder by its weights. Finding out hashes files that no model may read.
+    func haveEarlierFolders(_ tree: SourceTree, _ settings: ProgramHistory.Settings) -> Bool {
+        !tree.options.folders.isEmpty
+            && contains { record in
+                [nil, settings.values["name"]].contains(record.settings["name"]) && record.predatesReads
+            }
+    }
+
+    /// Results without a script count as made by the modules that were first seen with that script, for any variant.
+    func withKnownImports(_ record: ProgramRecord) -> ProgramRecord {
+        guard record.script == nil else { return record }
+        let tracked = filter { other in
+            other.script != nil
+                && other.files.contains { $0.name == SourceFile.scriptName && $0.sha256 == record.revision }
+        }
+        guard let first = tracked.last(where: { $0.revision == record.revision }) ?? tracked.last else {
+            return record
+        }
+        var completed = record
+        completed.files.formUnion(first.inputs.filter(\.isShared))
+        return completed
+    }
+}
+
+extension ProgramRecord {
+    fileprivate var predatesReads: Bool { !has(.readsSeen) && !files.contains(where: \.isValueOfOption) }
+
+    /// What its program is taken to have read where that was not recorded, because nothing may be loaded again to find out.
+    func presumedFiles(in tree: SourceTree) -> Set<SourceFile> {
+        var presumed: Set<SourceFile> = []
+        if script == nil { presumed.formUnion(tree.later) }
+        if predatesReads { presumed.formUnion(tree.options.presumedReads.compactMap { tree.file(at: $0) }) }
+        return presumed
+    }
+}
+
+extension RemoteFiles {
+    /// Adds the files to a record that has only `weights`.
+    func completing(_ record: ProgramRecord) -> ProgramRecord {
+        guard !record.hasRemoteFiles, !areAccepted(by: record) else { return record }
+        var completed = record
+        completed.files.formUnion(Self.files(stored[record.settings["weights"] ?? ""] ?? [:]))
+        return completed
+    }
+}

@@ -1,0 +1,49 @@
+import Foundation
+import SharedCases
+import TestSupport
+import Testing
+
+/// `Fixtures/stores-703767c1.tar.gz` holds a project in the store format `19-origins`, made by commit 703767c1 with commands that no
+/// longer exist. Pictures, tables and HTML pages are left out.
+///
+/// - `a-run`: `run clips --ablate`.
+/// - `a-grid`: `grid folder clips` with two values each of τ and D₀, and `--baseline`.
+/// - `runs/folder`: `run clips --systems Rival`, after `import`.
+/// - `runs/clips-ablation`, and the link `runs/folder-ablation`: `ablate folder clips --rows full,scond`.
+@Suite("Stores in the format 19-origins", .slow) struct OriginsFormatTests {
+    private let project: Project
+    private let options = "--weights demo --metrics flicker --steps 1 --frames 4 --width 32 --height 32"
+
+    init() throws {
+        project = try Project()
+        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-703767c1.tar.gz").path
+        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", project.path("")])
+        try #require(unpacked.status == 0)
+    }
+
+    /// The videos' bytes depend on the encoder of the machine, so the numbers are not compared with the stored ones.
+    @Test(arguments: [("a-run", 8), ("a-grid", 10), ("runs/folder", 4), ("runs/folder-ablation", 4)])
+    func everyExperimentCanBeReproduced(results: String, videos: Int) throws {
+        struct Check: Decodable {
+            struct Difference: Decodable { var found: Double? }
+            var values: Int
+            var differences: [Difference]
+        }
+        let result = try Tool.run(["reproduce", results, "--execute", "--json"], in: project.path(""))
+        let check = try JSONDecoder().decode(Check.self, from: Data(result.output.utf8))
+        #expect(check.values == videos)
+        #expect(check.differences.allSatisfy { $0.found != nil })
+    }
+
+    @Test(arguments: [
+        "ablate clips --out a-run",
+        "sweep clips --vary tau=1000,850 --vary d0=0.25,0.5 --vary no-frameinit=false,true --out a-grid",
+        "sweep clips --model consisti2v,runs/folder/systems/Rival.json --out runs/folder",
+        "ablate clips --rows full,scond",
+        "ablate clips --rows full,scond --out runs/folder-ablation",
+    ])
+    func thePresentCommandGeneratesNothing(command: String) throws {
+        let result = try project.run(line: "\(command) \(options)")
+        #expect(result.errors.contains("Generated 0 videos"))
+    }
+}
