@@ -6,12 +6,15 @@ import Testing
 struct BundleContentsTests {
     private let sender: ClipsProject
     private let options = "--metrics flicker --no-report"
+    private let published = "--model model.py --generator-option ckpt=public.pt"
+    private let unpublished = "--model unpublished.py --generator-option ckpt=private.pt"
 
     init() throws {
         sender = try ClipsProject()
         for name in ["model.py", "unpublished.py"] {
             try sender.project.write(Project.generator + "\n# \(name)\n", to: name)
         }
+        for name in ["public.pt", "private.pt"] { try sender.project.write(name, to: name) }
     }
 
     /// Those of the report's files that are pictures or videos.
@@ -21,8 +24,8 @@ struct BundleContentsTests {
     }
 
     @Test func theScriptsOfEarlierExperimentsStayBehind() throws {
-        try sender.run("sweep clips --model unpublished.py --generator-option level=private \(options)")
-        try sender.run("sweep clips --model model.py --seeds 1 \(options)")
+        try sender.run("sweep clips \(unpublished) \(options)")
+        try sender.run("sweep clips \(published) --seeds 1 \(options)")
         try sender.run("report runs/clips --bundle --out sent")
 
         #expect(try sender.column("SELECT script FROM program", in: "sent") == ["model.py"])
@@ -34,8 +37,8 @@ struct BundleContentsTests {
     @Test(arguments: ["runs/private", "runs/private runs/clips"])
     func anEarlierBundleLeavesNothing(earlier: String) throws {
         for number in 0..<2 { try sender.project.put("private/\(number).png", 50 + number) }
-        try sender.run("sweep private --model unpublished.py --metrics flicker")
-        try sender.run("sweep clips --model model.py --metrics flicker")
+        try sender.run("sweep private \(unpublished) --metrics flicker")
+        try sender.run("sweep clips \(published) --metrics flicker")
         try sender.run("report runs/clips --bundle --out fresh")
         try sender.run("report \(earlier) --bundle --out again")
         try sender.run("report runs/clips --bundle --out again")

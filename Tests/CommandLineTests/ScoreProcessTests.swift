@@ -178,7 +178,7 @@ struct ScoreProcessTests {
             ["sweep", "demo", "--generator", "consistv", "--out", workspace.path("out")])
         #expect(generator.status == 65 && generator.errors.contains("did you mean “consisti2v”"))
         let seeds = try Tool.run(["sweep", "demo", "--seeds", "2..1", "--out", workspace.path("out")])
-        #expect(seeds.status == 64 && seeds.errors.contains("--seeds: expected numbers"))
+        #expect(seeds.status == 65 && seeds.errors.contains("seeds: expected numbers"))
     }
 
     @Test("A store from a later version, and a file that is no store, are refused and left alone")

@@ -97,9 +97,6 @@ extension Store {
                 DELETE FROM derived_seed WHERE sample_name NOT IN (SELECT name FROM sample);
                 DELETE FROM generator WHERE id NOT IN (SELECT generator FROM variant UNION SELECT generator FROM video);
                 DELETE FROM suite WHERE id NOT IN (SELECT suite FROM run);
-                DELETE FROM crash;
-                DELETE FROM file_note WHERE content_sha256 NOT IN (SELECT sha256 FROM video WHERE sha256 NOTNULL);
-                DELETE FROM inspection WHERE sha256 NOT IN (SELECT sha256 FROM video WHERE sha256 NOTNULL);
                 """)
         try keepPrograms(in: database)
     }

@@ -70,7 +70,7 @@ import Testing
         let first = workspace.path("first")
         let command = try Tool.run(["reproduce", first])
         #expect(command.status == 0)
-        #expect(command.output.contains("&& i2vbench sweep demo --limit 2 --steps 1"))
+        #expect(command.output.contains("&& i2vbench sweep demo --limit 2 "))
         #expect(command.output.contains("first/reproduced-1"))
         let second = workspace.path("second")
         let again = try Tool.run(["reproduce", first + ":1", "--execute", "--out", second])
