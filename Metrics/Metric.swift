@@ -127,9 +127,6 @@ extension MetricDescriptor {
         }
     }
 
-    /// Whether values depend on the reference videos, of sets or clip by clip.
-    package var comparesWithReal: Bool { inputs.contains(.referenceSet) || inputs.contains(.realClip) }
-
     /// Whether the metric works on single images, so that it also applies to a set of images.
     package var takesImages: Bool {
         !features.isEmpty && features.allSatisfy(ExtractorRegistration.inceptionKeys.contains)

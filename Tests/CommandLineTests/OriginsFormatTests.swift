@@ -1,5 +1,6 @@
 import Foundation
 import SharedCases
+import Store
 import TestSupport
 import Testing
 
@@ -9,6 +10,7 @@ import Testing
 /// - `a-run`: `run clips --ablate`.
 /// - `a-grid`: `grid folder clips` with two values each of τ and D₀, and `--baseline`.
 /// - `runs/folder`: `run clips --systems Rival`, after `import`.
+/// - `a-limit`: `run demo --limit 2`, whose samples a limit no longer selects.
 /// - `runs/clips-ablation`, and the link `runs/folder-ablation`: `ablate folder clips --rows full,scond`.
 @Suite("Stores in the format 19-origins", .slow) struct OriginsFormatTests {
     private let project: Project
@@ -22,7 +24,9 @@ import Testing
     }
 
     /// The videos' bytes depend on the encoder of the machine, so the numbers are not compared with the stored ones.
-    @Test(arguments: [("a-run", 8), ("a-grid", 10), ("runs/folder", 4), ("runs/folder-ablation", 4)])
+    @Test(arguments: [
+        ("a-run", 8), ("a-grid", 10), ("runs/folder", 4), ("runs/folder-ablation", 4), ("a-limit", 4),
+    ])
     func everyExperimentCanBeReproduced(results: String, videos: Int) throws {
         struct Check: Decodable {
             struct Difference: Decodable { var found: Double? }
@@ -33,6 +37,20 @@ import Testing
         let check = try JSONDecoder().decode(Check.self, from: Data(result.output.utf8))
         #expect(check.values == videos)
         #expect(check.differences.allSatisfy { $0.found != nil })
+    }
+
+    /// The rival's videos have CRF 23, and the generated ones CRF 10.
+    @Test func storedVideosAreCheckedForTheirCompression() throws {
+        #expect(try project.run(line: "report runs/folder --table main").output.contains("compression"))
+    }
+
+    @Test(.withReports, arguments: ["a-run", "runs/clips-ablation"])
+    func exportedScoresNameTheirTestSetAsSQLDoes(results: String) throws {
+        try project.run(line: "report \(results) --formats csv --out exported")
+        let rows = try project.text("exported/scores.csv").split(whereSeparator: \.isNewline).dropFirst()
+        let store = try Store(path: project.path("\(results)/store.sqlite"), access: .readOnly)
+        let named = try store.rows("SELECT suite FROM runs").map { $0.replacing("\"", with: "") }
+        #expect(Set(rows.map { String($0.prefix { $0 != "," }) }) == Set(named))
     }
 
     @Test(arguments: [

@@ -93,17 +93,8 @@ package struct WrittenReport: Decodable {
     package var provenance: ReportContent.Provenance
     package var pictures: [ReportContent.Picture]
     package var metrics: [Row]
-    private var published: Published?
 
     package struct Row: Decodable { package var id: String }
-
-    private struct Published: Decodable {
-        struct Table: Decodable { var id: String }
-        var tables: [Table]
-    }
-
-    /// Ids of the tables of papers that it shows.
-    package var publishedTables: [String]? { published?.tables.map(\.id) }
 
     /// - Returns: nil where there is no such file.
     package static func read(in folder: URL) -> WrittenReport? {

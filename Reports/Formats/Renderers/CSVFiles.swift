@@ -36,7 +36,8 @@ package struct CSVRenderer: Sendable {
             let system = content.systems[systems[score.video.system] ?? 0]
             let metric = content.metrics[metrics[score.metric] ?? 0]
             return [
-                content.suite.exportedName, content.suite.version, system.id, score.video.sample,
+                content.suite.nameInPlan ?? content.suite.id, content.suite.version, system.id,
+                score.video.sample,
                 score.video.category,
                 score.video.seed.map(String.init) ?? "", metric.id, "\(metric.version)",
                 score.status.rawValue,

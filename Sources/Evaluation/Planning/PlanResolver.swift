@@ -25,6 +25,8 @@ public struct PlanResolver: Sendable {
     package var folder: ResultFolder?
     /// Whether random weights take the place of the generators' official ones, which are still to be downloaded.
     package var hasStandInGenerators = false
+    /// The ids that an experiment has selected with its limit, while it is being reproduced.
+    package var recordedSamples: (@Sendable () throws -> [String])?
 
     /// - Parameters:
     ///   - programs: those of the user's that have been asked already what they are.

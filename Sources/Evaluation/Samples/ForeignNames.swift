@@ -1,4 +1,4 @@
-/// What diffusers and the configuration files of ConsistI2V call our settings. Only suggestions use these names.
+/// What diffusers and the configuration files of ConsistI2V call our settings, and what people call our commands. Only suggestions use these names.
 package enum ForeignNames {
     private static let names: KeyValuePairs<String, [String]> = [
         "text-guidance": [
@@ -23,6 +23,7 @@ package enum ForeignNames {
         "negative-prompt": ["n_prompt", "n_prompts", "neg_prompt"],
         "generator-weights": ["pretrained_model_path", "pretrained_model_name_or_path", "unet_path"],
         "seeds": ["num_videos_per_prompt"],
+        "sweep": ["run", "grid"],
     ]
 
     /// Our name for a foreign one, as `known` spells it; nil if there is none.

@@ -203,7 +203,8 @@ private struct Job {
             printToStandardError(try command(of: part))
             var arguments = try arguments(of: part)
             if arguments[0] != "import-scores" {
-                arguments.insert(contentsOf: ["--original-store", part.storePath], at: 1)
+                arguments.insert(
+                    contentsOf: ["--original-store", part.storePath, "--original-run", "\(part.run)"], at: 1)
             }
             let status = try Self.launch(arguments, in: part.directory)
             if status == 0 || status == ExitStatus.partial.rawValue { continue }

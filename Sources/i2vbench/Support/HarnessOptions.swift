@@ -125,11 +125,15 @@ struct WorkOptions: ParsableArguments {
     @Option(help: .private)
     var originalStore: String?
 
+    /// For `reproduce`: the run in that database whose samples a limit selects.
+    @Option(help: .private)
+    var originalRun: Int64?
+
     /// A command without the options that hold for one call only. A recorded `--keep-videos` would accept later edits too.
     static func repeatable(_ command: [String]) -> [String] {
         var options = ShellWords(Array(command.prefix { $0 != "--" }))
         let operands = command.dropFirst(options.words.count)
-        options.remove("--original-store")
+        for option in ["--original-store", "--original-run"] { options.remove(option) }
         for flag in ["--keep-videos", "--no-report"] {
             options.remove(flag: flag, keepingValuesOf: "--reference")
         }
@@ -144,6 +148,7 @@ struct WorkOptions: ParsableArguments {
         context.keepsVideos = edits.keepVideos
         context.writesReports = !reports.noReport
         context.originalStore = originalStore
+        context.originalRun = originalRun
     }
 
     /// Runs `body` with a console and Ctrl-C. Returns nil if this process had something else to do: a dry run, a check of the

@@ -19,6 +19,13 @@ extension ReportContent {
         /// What its plan or its folder calls it, such as `outdoor`, whereas `id` is `folder` for every custom test set.
         package var name: String?
 
+        /// What the column `suite` of the SQL views calls it; nil for its id.
+        package var nameInPlan: String?
+
+        private enum CodingKeys: String, CodingKey {
+            case id, version, title, categories, protocolSettings, reading, ablationNote, samplesHash, name
+        }
+
         /// For the column `test_set` of exported rows.
         package var exportedName: String { name ?? id }
 

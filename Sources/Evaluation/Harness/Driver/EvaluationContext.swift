@@ -41,6 +41,8 @@ package struct EvaluationContext: Sendable {
     package var otherStores: [String] = []
     /// The database of the experiment that the command repeats. It identifies the code of scripts, but supplies no videos.
     package var originalStore: String?
+    /// The run in it whose samples a limit selects.
+    package var originalRun: Int64?
     var programs = ExternalPrograms()
     var survey = NeighbourSurvey()
 
@@ -85,6 +87,11 @@ package struct EvaluationContext: Sendable {
         resolver.programSources = .init(stores: stores, declaresEdits: keepsVideos)
         resolver.programSources.acceptsOtherPaths = !otherStores.isEmpty || originalStore != nil
         resolver.programSources.neighbours = { [self] in survey.programRecords(in: neighbours) }
+        if let originalStore, let originalRun {
+            resolver.recordedSamples = {
+                try Store(path: originalStore, access: .readOnly).samples(run: originalRun).map(\.id)
+            }
+        }
         resolver.folder = store == nil ? folder : nil
         return resolver
     }

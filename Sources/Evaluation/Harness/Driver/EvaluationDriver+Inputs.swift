@@ -28,6 +28,7 @@ extension EvaluationDriver {
         let configuration = requests[0].configuration
         var driver = self
         driver.context.originalStore = store.path
+        driver.context.originalRun = run
         let resolved = try context.withSettings(compute, isScoring: false) {
             try driver.plans(observer, Interruption())[0]
         }

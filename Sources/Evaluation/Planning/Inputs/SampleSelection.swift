@@ -126,7 +126,11 @@ extension PlanResolver {
                 found: "\(skip)", advice: "No sample is left; add new ones to confirm a result.")
         }
         if configuration.limit != nil || skip > 0 {
-            places = Self.part(of: places, skip: skip, limit: configuration.limit ?? places.count)
+            if let recorded = try recordedSamples.map({ Set(try $0()) }) {
+                places.removeAll { !recorded.contains($0.sample.id) }
+            } else {
+                places = Self.part(of: places, skip: skip, limit: configuration.limit ?? places.count)
+            }
         }
         guard !places.isEmpty else {
             throw RunnerError.noSamples(

@@ -102,8 +102,7 @@ extension RunnerError: UserFacingError {
         case .otherSamples(let system, let suite, let expected, let found):
             return
                 "the model “\(system)” was imported for different samples of “\(suite)” (test set hash "
-                + "\(found.prefix(12))…, here \(expected.prefix(12))…); import it again with the same "
-                + "`i2vbench import --data`."
+                + "\(found.prefix(12))…, here \(expected.prefix(12))…); import it again."
         case .noSystems(let suite):
             return
                 "nothing to score on “\(suite)”: there is no model."

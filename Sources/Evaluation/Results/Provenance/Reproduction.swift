@@ -46,6 +46,11 @@ package struct Reproduction: Sendable {
         if record.codeVersion != codeVersion {
             notices.append(
                 "the experiment was made with version \(record.codeVersion), this is \(codeVersion)")
+            if [plan.command, plan.invocation.planText].contains(where: {
+                $0?.contains(#/--limit|--skip|limit:|skip:/#) == true
+            }) {
+                notices.append("its limit may select other samples today; --execute takes the recorded ones")
+            }
         }
         let before = try? CanonicalJSON.value(MachineDescription.self, record.machine)
         if let before, before.processor != machine.processor {

@@ -59,6 +59,21 @@ extension StoredRun {
         return cuts.isEmpty ? files : SHA256.hex(of: ([files] + cuts).joined(separator: "\n").utf8)
     }
 
+    /// Videos may have been scored before rate factors were recorded. A model writes all its videos alike, so one file tells.
+    func readRateFactors() -> [Int: Double] {
+        var factors: [Int: Double] = [:]
+        for videos in units.filter({ $0.file != nil }).grouped(by: \.system) {
+            let first = videos[0]
+            guard let file = first.file, findings(of: first)?.rateFactor == nil,
+                plan.compression(ofSystem: first.system, file: file.path, rateFactor: nil)
+                    == PixelStorage.compressed.rawValue
+            else { continue }
+            let path = store.absolute(file.path)
+            if (try? FileHash.of(path)) == file.sha256 { factors[first.system] = RateFactor.of(path) }
+        }
+        return factors
+    }
+
     /// The number, size, bars, rate and compression of the frames that metrics read.
     private func format(of unit: RunUnit, crop: FrameCrop?) -> ScoreBasis {
         guard let file = unit.file else { return ScoreBasis() }
@@ -68,7 +83,8 @@ extension StoredRun {
         let height = window?.height ?? file.height
         var basis = ScoreBasis([.size: "\(width)×\(height)", .length: "\(file.frames)"])
         basis.values[.compression] = plan.compression(
-            ofSystem: unit.system, file: file.path, rateFactor: findings(of: unit)?.rateFactor)
+            ofSystem: unit.system, file: file.path,
+            rateFactor: findings(of: unit)?.rateFactor ?? rateFactors[unit.system])
         basis.values[.bars] = percentOfBars(in: unit, amongPixels: width * height).map(String.init)
         if !videosWithAssumedRate.contains(unit.video) {
             basis.values[.rate] = ScoreBasis.text(ofRate: file.framesPerSecond)

@@ -65,6 +65,7 @@ extension StoredRun {
             reading: plan.suite.reading, ablationNote: plan.suite.ablationNote,
             samplesHash: samplesHash)
         suite.name = plan.suiteName
+        suite.nameInPlan = plan.invocation.reportFolder
         return suite
     }
 

@@ -47,6 +47,8 @@ package struct StoredRun {
     let pictureFindings: [String: PictureFindings]
     /// The SHA-256 of the files in which anything was looked for.
     let inspectedFiles: Set<String>
+    /// By the position of the system: the rate factor of videos whose findings have none.
+    private(set) var rateFactors: [Int: Double] = [:]
 
     /// nil unless a metric that it shows has read clips of the samples' own videos.
     private(set) var referenceClips: ClipTable?
@@ -110,6 +112,7 @@ package struct StoredRun {
             }
         }
         videosWithAssumedRate = Set(units.filter(hasAssumedRate).map(\.video))
+        rateFactors = readRateFactors()
         try findReferenceClips()
     }
 
