@@ -24,7 +24,7 @@ struct Benchmark: ParsableCommand {
     @Option(help: "Device for networks: cpu, cuda or cuda:N. Kernels are timed on the processor only.")
     var device = "cpu"
 
-    @Option(help: "Precision: fp32, bf16 for linear layers, or fp16 for generators on a GPU.")
+    @Option(help: "Precision: fp32, int16 on a CPU, or fp16 for generators on a GPU.")
     var precision = Precision.float32
 
     @Option(help: "Seconds to spend on each case.")

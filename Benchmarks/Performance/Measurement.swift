@@ -197,7 +197,8 @@ struct Worker {
             case "run": try Self.time(forward)
             case "sum": print(output.count, Self.magnitude(output))
             case "floor": print(work.operations / MachinePeak.measured().allThreads / 1e9)
-            default: throw ValidationError("--worker: expected run, sum or floor, found “\(line)”")
+            case "values": print(output.withElements { Data(buffer: $0) }.base64EncodedString())
+            default: throw ValidationError("--worker: expected run, sum, values or floor, found “\(line)”")
             }
             fflush(nil)
         }

@@ -17,7 +17,7 @@ enum { STACK_BYTES = 128 << 10 };
 enum { MARGIN = 3 };
 
 /* The ends of arenas. Operands are placed right before them, so that an access past an operand crashes. */
-static float *inputs_end, *weights_end, *scratch_end, *expected_end, *found_end;
+static float *inputs_end, *weights_end, *scratch_end, *strip_end, *expected_end, *found_end;
 
 static float *arena_end(float scale) {
     const size_t bytes = ARENA_FLOATS * sizeof(float);
@@ -114,10 +114,35 @@ static void check_winograd(size_t tiles) {
     require_same_bits("Winograd convolution", tiles, channels, columns, count);
 }
 
+static void multiply_in_int16(int tier, int instructions, size_t rows, size_t depth, size_t columns, float *c) {
+    const ck_kernels *kernels = tier == CK_AVX512 ? &ck_avx512 : &ck_avx2;
+    const size_t record = ck_int16_record(ck_int16_part(depth)), size = ck_int16_parts(depth) * rows * record;
+    const ck_int16_rows a = {(uint32_t *)blank(scratch_end, size), record, rows * record};
+    uint32_t *strip = (uint32_t *)blank(strip_end, ck_int16_strip_size(depth));
+    kernels->round_rows(inputs_end - rows * depth, depth, rows, depth, a);
+    for (size_t panel = 0; panel < panel_count(columns); panel++) {
+        kernels->round_panel(weights_end - (panel + 1) * depth * CK_PANEL, depth, panel * CK_PANEL, strip);
+    }
+    kernels->multiply_strip(&(ck_int16_strip){
+        .instructions = instructions, .rows = rows, .depth = depth, .columns = columns,
+        .a = a, .weights = strip, .c = c, .c_stride = CK_INT16_STRIP}, 0);
+}
+
+static void check_int16(size_t rows) {
+    const size_t depth = size_up_to(one_in(2) ? 1500 : 100), columns = between(1, CK_INT16_STRIP);
+    const size_t count = rows * CK_INT16_STRIP;
+    multiply_in_int16(CK_AVX2, CK_INT16_AVX2, rows, depth, columns, blank(expected_end, count));
+    for (int instructions = CK_INT16_AVX512; instructions <= CK_INT16_PAIRED; instructions++) {
+        multiply_in_int16(CK_AVX512, instructions, rows, depth, columns, blank(found_end, count));
+        require_same_bits(instructions == CK_INT16_PAIRED ? "paired int16 product" : "int16 product", rows, depth, columns, count);
+    }
+}
+
 static void *check_all(void *unused) {
     for (size_t i = 0; i < CASES; i++) {
         const size_t rows = 1 + i % CK_BLOCK_ROWS;
         check_product(rows);
+        check_int16(rows);
         check_attention(rows);
         check_winograd(rows);
     }
@@ -129,6 +154,7 @@ int main(void) {
     inputs_end = arena_end(2);
     weights_end = arena_end(0.2f);
     scratch_end = arena_end(0);
+    strip_end = arena_end(0);
     expected_end = arena_end(0);
     found_end = arena_end(0);
 
@@ -144,6 +170,6 @@ int main(void) {
         return 1;
     }
     pthread_join(thread, 0);
-    printf("AVX-512 and AVX2 give the same bits for %d shapes each of products, attention and Winograd convolutions\n", CASES);
+    printf("AVX-512 and AVX2 give the same bits for %d shapes each of products in fp32 and int16, attention and Winograd convolutions\n", CASES);
     return 0;
 }

@@ -14,9 +14,11 @@ fi
 scratch="$(mktemp -d)"
 trap 'rm -rf "$scratch"' EXIT
 
-# The templates use generic vectors. Only the target and the masked loads and stores tie them to AVX-512.
-sed --regexp-extended 's/,avx512[a-z]+//g; /define CK_MASKS/d; /immintrin/d' "$kernels/avx512.c" >"$scratch/avx512.c"
+# The templates use generic vectors. Only the target, the masked loads and stores, and VNNI's assembly tie them to AVX-512.
+for source in "$kernels"/avx512*.c; do
+    sed --regexp-extended 's/,avx512[a-z]+//g; /define (CK_MASKS|INT16_VNNI)/d; /immintrin/d' "$source" >"$scratch/${source##*/}"
+done
 
 clang -O1 -Wall -Werror -I "$kernels" -I "$kernels/include" -pthread -o "$scratch/products" \
-    "$here/products.c" "$scratch/avx512.c" "$kernels"/{avx2,pack,shapes,stem}.c -lm
+    "$here/products.c" "$scratch"/avx512*.c "$kernels"/{avx2,dispatch,pack,portable,shapes,stem}.c -lm
 "$scratch/products"

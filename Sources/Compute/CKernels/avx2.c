@@ -9,12 +9,14 @@
 #define CK_FMA 1
 #define CK_REGISTERS 16
 #define CK_TABLE ck_avx2
+#define INT16_TABLE ck_avx2_tiles
+#define INT16_ROWS 6
+#define INT16_GROUPS 1
 #define TILE_ROWS 6
 #define TILE_VECTORS 2
 #define TILE_LANES 8
 #define TILE_DEPTH 128
-#define TILE_ELEMENT float
-#define TILE_SPREAD(x) ((tile_weights){(x), (x), (x), (x), (x), (x), (x), (x)})
+#define TILE_SPREAD(x) ((tile_vector){(x), (x), (x), (x), (x), (x), (x), (x)})
 #define TILE_MULTIPLY_ADD(x, w, sum) __builtin_elementwise_fma(x, w, sum)
 
 #include "templates/tier.h"

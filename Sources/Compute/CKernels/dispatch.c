@@ -2,6 +2,8 @@
 #include "kernels.h"
 
 #if defined(__x86_64__)
+#include <cpuid.h>
+
 int ck_best_tier(void) {
     __builtin_cpu_init();
     if (__builtin_cpu_supports("avx512f") && __builtin_cpu_supports("avx512vl") &&
@@ -11,9 +13,20 @@ int ck_best_tier(void) {
     return __builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma") ? CK_AVX2 : CK_PORTABLE;
 }
 
-int ck_has_bf16(void) {
-    __builtin_cpu_init();
-    return ck_best_tier() == CK_AVX512 && __builtin_cpu_supports("avx512bf16");
+int ck_has_vnni(void) { return ck_best_tier() == CK_AVX512 && __builtin_cpu_supports("avx512vnni"); }
+
+int ck_prefers_paired(void) {
+    enum { ZEN_5 = 0x1a };
+    unsigned version, unused;
+    if (!ck_has_vnni() || !__builtin_cpu_is("amd") || !__get_cpuid(1, &version, &unused, &unused, &unused)) return 0;
+    const unsigned family = (version >> 8 & 0xf) + (version >> 20 & 0xff);
+    return family >= ZEN_5;
+}
+
+const ck_int16_tiles *ck_tiles_of(int instructions) {
+    static const ck_int16_tiles *const all[] = {
+        &ck_portable_tiles, &ck_avx2_tiles, &ck_avx512_tiles, &ck_vnni_tiles, &ck_paired_tiles};
+    return all[instructions];
 }
 
 static const ck_kernels *kernels(int tier) {
@@ -22,7 +35,14 @@ static const ck_kernels *kernels(int tier) {
 #else
 int ck_best_tier(void) { return CK_PORTABLE; }
 
-int ck_has_bf16(void) { return 0; }
+int ck_has_vnni(void) { return 0; }
+
+int ck_prefers_paired(void) { return 0; }
+
+const ck_int16_tiles *ck_tiles_of(int instructions) {
+    (void)instructions;
+    return &ck_portable_tiles;
+}
 
 static const ck_kernels *kernels(int tier) {
     (void)tier;
@@ -31,6 +51,22 @@ static const ck_kernels *kernels(int tier) {
 #endif
 
 void ck_gemm(int tier, const ck_product *product) { kernels(tier)->gemm(product); }
+
+void ck_round_rows(int tier, const float *x, size_t x_stride, size_t rows, size_t depth, ck_int16_rows to) {
+    kernels(tier)->round_rows(x, x_stride, rows, depth, to);
+}
+
+void ck_round_panel(int tier, const float *panel, size_t depth, size_t column, uint32_t *strip) {
+    kernels(tier)->round_panel(panel, depth, column, strip);
+}
+
+void ck_restore_panel(int tier, const uint32_t *strip, size_t depth, size_t column, float *panel) {
+    kernels(tier)->restore_panel(strip, depth, column, panel);
+}
+
+void ck_multiply_strip(int tier, const ck_int16_strip *strip, const ck_product *result) {
+    kernels(tier)->multiply_strip(strip, result);
+}
 
 void ck_gather(int tier, const ck_window *window, const float *images, size_t first, size_t rows, float *a,
                size_t a_stride) {
@@ -48,6 +84,11 @@ void ck_winograd_weights(int tier, const ck_winograd *shape, const float *panel,
 
 void ck_winograd_output(int tier, const ck_winograd *shape, const ck_winograd_block *block) {
     kernels(tier)->winograd_output(shape, block);
+}
+
+void ck_winograd_results(int tier, const ck_winograd *shape, const ck_winograd_block *block, size_t tile,
+                         const float *m, size_t plane) {
+    kernels(tier)->winograd_results(shape, block, tile, m, plane);
 }
 
 void ck_winograd_frames_output(int tier, const ck_winograd *shape, const ck_winograd_frames *block) {

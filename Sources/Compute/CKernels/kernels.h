@@ -6,10 +6,15 @@
 
 typedef struct {
     void (*gemm)(const ck_product *);
+    void (*round_rows)(const float *, size_t, size_t, size_t, ck_int16_rows);
+    void (*round_panel)(const float *, size_t, size_t, uint32_t *);
+    void (*restore_panel)(const uint32_t *, size_t, size_t, float *);
+    void (*multiply_strip)(const ck_int16_strip *, const ck_product *);
     void (*gather)(const ck_window *, const float *, size_t, size_t, float *, size_t);
     void (*winograd_input)(const ck_winograd *, const float *, size_t, size_t, float *, size_t, size_t);
     void (*winograd_weights)(const ck_winograd *, const float *, float *, size_t);
     void (*winograd_output)(const ck_winograd *, const ck_winograd_block *);
+    void (*winograd_results)(const ck_winograd *, const ck_winograd_block *, size_t, const float *, size_t);
     void (*winograd_frames_output)(const ck_winograd *, const ck_winograd_frames *);
     void (*pool)(const ck_volume *, const float *, size_t, size_t, int, float *, size_t);
     void (*depthwise)(const ck_volume *, const float *, const float *, const float *, const float *, size_t, size_t,
@@ -53,5 +58,28 @@ typedef struct {
 } ck_kernels;
 
 extern const ck_kernels ck_portable, ck_avx2, ck_avx512;
+
+/* c (+)= one part of the rows at a, times that of the groups of columns at w. */
+typedef struct {
+    const uint32_t *a, *w;
+    size_t a_stride, steps;
+    float *c;
+    size_t c_stride;
+    int accumulate;
+    /* Memory to prefetch meanwhile: `pace` bytes for every step and group. It need not exist. */
+    uintptr_t ahead;
+    size_t pace;
+} ck_int16_tile;
+
+/* The tiles of one of ck_int16_instructions: the largest, and the functions [rows - 1][groups - 1]. */
+enum { CK_MOST_TILE_ROWS = 6, CK_MOST_TILE_GROUPS = 4 };
+typedef struct {
+    size_t rows, groups;
+    void (*multiply[CK_MOST_TILE_ROWS * CK_MOST_TILE_GROUPS])(const ck_int16_tile *);
+} ck_int16_tiles;
+
+extern const ck_int16_tiles ck_portable_tiles, ck_avx2_tiles, ck_avx512_tiles, ck_vnni_tiles, ck_paired_tiles;
+
+const ck_int16_tiles *ck_tiles_of(int instructions);
 
 #endif

@@ -33,7 +33,7 @@ void ck_pack_weights(const float *weight, size_t n, size_t channels, size_t taps
                      size_t last, float *panels) {
     const size_t depth = channels * taps;
     for (size_t panel = first; panel < last; panel++) {
-        float *to = panels + panel * depth * CK_PANEL;
+        float *to = panels + (panel - first) * depth * CK_PANEL;
         if (taps == 1 && weight_row(panel, CK_PANEL - 1, n, gated) < n) {
             pack_whole_panel(weight, n, channels, gated, panel, to);
             continue;
@@ -66,27 +66,6 @@ void ck_unpack_weights(const float *panels, size_t n, size_t channels, size_t ta
                 for (size_t tap = 0; tap < taps; tap++) {
                     weight[row * depth + c * taps + tap] = from[(tap * channels + c) * CK_PANEL + lane];
                 }
-            }
-        }
-    }
-}
-
-/* Round to nearest, ties to even; not-a-number stays one. */
-static uint16_t bf16(float value) {
-    uint32_t bits;
-    memcpy(&bits, &value, sizeof bits);
-    if ((bits & 0x7fffffff) > 0x7f800000) return (uint16_t)(bits >> 16 | 0x40);
-    return (uint16_t)((bits + 0x7fff + (bits >> 16 & 1)) >> 16);
-}
-
-void ck_panels_to_bf16(const float *panels, size_t count, size_t depth, uint16_t *pairs) {
-    const size_t half = (depth + 1) / 2;
-    for (size_t panel = 0; panel < count; panel++) {
-        const float *from = panels + panel * depth * CK_PANEL;
-        uint16_t *to = pairs + panel * half * CK_PANEL * 2;
-        for (size_t k = 0; k < half * 2; k++) {
-            for (size_t lane = 0; lane < CK_PANEL; lane++) {
-                to[(k / 2 * CK_PANEL + lane) * 2 + k % 2] = k < depth ? bf16(from[k * CK_PANEL + lane]) : 0;
             }
         }
     }

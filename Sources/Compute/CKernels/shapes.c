@@ -14,7 +14,8 @@ size_t ck_winograd_plane(size_t rows, size_t stride) { return rows * stride + 16
 
 size_t ck_attention_scratch(size_t size) {
     const size_t padded = (size + CK_PANEL - 1) / CK_PANEL * CK_PANEL;
-    return CK_BLOCK_ROWS * (ck_row_stride(size) + 272 + padded + 3);
+    const size_t rounded = ck_int16_parts(size) * ck_int16_record(ck_int16_part(size)) + ck_int16_record(CK_KEY_BLOCK);
+    return CK_BLOCK_ROWS * (ck_row_stride(size) + ck_row_stride(CK_KEY_BLOCK) + padded + 3 + rounded);
 }
 
 size_t ck_temporal_scratch(size_t key_count, size_t size) { return (key_count + size) * 16 + 2 * key_count * size; }

@@ -164,6 +164,28 @@ package enum KernelTable {
             + Activation.allCases.map { .activation($0, 3, 20011) }
     }
 
+    /// The operations that have products in int16, with further cases at the edges of its steps, parts, strips and blocks.
+    @_optimize(none) package static var smallInt16: [KernelCase] {
+        let depths = [1, 31, 32, 33, 319, 320, 321, 641, 2900]
+        let edges: [KernelCase] = [
+            .linear(601, 96, 130, residual: true), .linear(35, 700, 2 * 70, gated: true),
+            .convolution([2, 9, 8, 330], to: 70, activation: .silu, residual: true),
+            .convolution([9, 17, 18, 32], to: 33),
+            .convolution([2, 4, 4, 75], to: 40, residual: true),
+            .convolution([2, 16, 37, 321], to: 64, 3, 1),
+            .convolution([2, 5, 101, 16], to: 48, stride: 2),
+            .convolution([3, 5, 6, 70], to: 33, 1, residual: true),
+            .volume([2, 5, 9, 8, 330], to: 70, kernel: .all(3), activation: .relu),
+            .volume([2, 31, 8, 7, 32], to: 33, kernel: .all(3)),
+            .volume([2, 3, 5, 6, 70], to: 33, kernel: .all(1)),
+            .multiHead(batch: 2, heads: 2, queries: 230, keys: [500, 13], size: 64),
+        ]
+        let usual = (small + smallVolumes + smallMotion).filter { item in
+            ["linear", "conv", "attention"].contains { item.name.hasPrefix($0) }
+        }
+        return depths.map { .linear(19, $0, 50) } + edges + usual
+    }
+
     @_optimize(none) static var products: [KernelCase] {
         [
             .linear(16384, 320, 320), .linear(4096, 640, 640), .linear(1024, 1280, 1280),

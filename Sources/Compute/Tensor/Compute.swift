@@ -7,7 +7,7 @@ import Synchronization
 package struct Compute: Sendable, Hashable {
     /// Maximum number of worker threads for one operation.
     package var threads: Int
-    /// Precision of the matrix products in linear layers. Everything else always uses Float32.
+    /// Precision of the products in linear layers, convolutions and attention. On the CPU, everything else uses Float32.
     package var precision: Precision
     /// Whether 3×3 convolutions may use Winograd's algorithm. Its rounding error is about 3.5 times that of reordering
     /// sums.
@@ -18,6 +18,10 @@ package struct Compute: Sendable, Hashable {
     package var device: Device
     /// Whether a GPU may round the factors of Float32 products to TF32. Set only while a network runs that tolerates it.
     package var usesTF32 = false
+    /// Whether layers keep only their int16 weights once they have run in int16. Set only while a generator's network runs.
+    package var releasesFloatWeights = false
+    /// Replaces the fastest instructions of the tier, to test the others.
+    package var forcedInt16Instructions: Int16Instructions?
 
     package init(
         threads: Int = ProcessInfo.processInfo.activeProcessorCount, precision: Precision = .float32,
@@ -34,7 +38,7 @@ package struct Compute: Sendable, Hashable {
 
     /// Returns these settings if this machine supports them. Opens the device.
     ///
-    /// - Throws: `ComputeError` if the device or the processor does not support the precision, or the device's error.
+    /// - Throws: `ComputeError` if the device does not support the precision, or the device's error.
     package func checked() throws -> Compute {
         try checkPrecision()
         try device.runner?.open()
@@ -54,16 +58,16 @@ package struct Compute: Sendable, Hashable {
 
     /// Leaves the device closed: plans for another machine's are made here, too.
     ///
-    /// - Throws: `ComputeError` if the device or the processor does not support the precision.
+    /// - Throws: `ComputeError` if the device does not support the precision.
     package func checkPrecision() throws {
         let isKnown =
             switch precision {
             case .float32: true
             case .float16: device != .cpu
-            case .bfloat16: device == .cpu && KernelTier.hasBFloat16 && tier == .avx512
+            case .int16: device == .cpu
             }
         guard isKnown else {
-            throw ComputeError.precisionUnavailable(precision, device: device.name, bestTier: .best)
+            throw ComputeError.precisionUnavailable(precision, device: device.name)
         }
     }
 }
@@ -73,8 +77,8 @@ package enum Precision: String, Sendable, Codable, CaseIterable {
     case float32 = "fp32"
     /// Only on devices.
     case float16 = "fp16"
-    /// Only on processors with AVX512_BF16.
-    case bfloat16 = "bf16"
+    /// Only on the processor: factors are scaled and rounded to 16-bit integers, whose products are summed exactly.
+    case int16
 }
 
 /// Instruction sets that kernels are written for.
@@ -85,9 +89,6 @@ package enum KernelTier: Int32, Sendable, CaseIterable, Comparable {
 
     /// The fastest tier of this processor.
     package static let best = KernelTier(rawValue: ck_best_tier()) ?? .portable
-
-    /// Whether this processor has bfloat16 dot products (only with `.avx512`).
-    package static let hasBFloat16 = ck_has_bf16() != 0
 
     /// Environment variable that selects a tier, to compare processors or to get identical results on different ones.
     package static let variable = "I2VBENCH_KERNELS"
@@ -107,6 +108,38 @@ package enum KernelTier: Int32, Sendable, CaseIterable, Comparable {
     package static let standard = (try? chosen(ProcessInfo.processInfo.environment)) ?? .best
 
     package static func < (left: KernelTier, right: KernelTier) -> Bool { left.rawValue < right.rawValue }
+}
+
+/// What products in int16 are computed with. Integer sums are exact, so the choice changes no result.
+package enum Int16Instructions: Int32, Sendable, CaseIterable {
+    case portable, avx2, avx512, vnni
+    /// VNNI with fewer products and more additions.
+    case paired
+
+    /// Those that this processor has for a tier.
+    package static func available(for tier: KernelTier) -> [Int16Instructions] {
+        switch tier {
+        case .portable: [.portable]
+        case .avx2: [.avx2]
+        case .avx512: ck_has_vnni() != 0 ? [.avx512, .vnni, .paired] : [.avx512]
+        }
+    }
+
+    package static func fastest(for tier: KernelTier) -> Int16Instructions {
+        switch tier {
+        case .portable: .portable
+        case .avx2: .avx2
+        case .avx512: fastestWithAVX512
+        }
+    }
+
+    /// The processor is asked only once, because that is slow in a virtual machine.
+    private static let fastestWithAVX512: Int16Instructions =
+        ck_prefers_paired() != 0 ? .paired : ck_has_vnni() != 0 ? .vnni : .avx512
+
+    static var current: Int16Instructions {
+        Compute.current.forcedInt16Instructions ?? fastest(for: Compute.current.tier)
+    }
 }
 
 /// Runs tasks on `Compute.current.threads` threads.
@@ -179,17 +212,14 @@ private final class TaskCounter: Sendable {
 
 /// A compute setting that this machine does not support.
 package enum ComputeError: UserFacingError, Hashable {
-    case precisionUnavailable(Precision, device: String, bestTier: KernelTier)
+    case precisionUnavailable(Precision, device: String)
     case kernels(found: String, known: [String])
 
     package var description: String {
         switch self {
-        case .precisionUnavailable(.bfloat16, "cpu", let bestTier):
-            "precision bf16 needs a processor with AVX512_BF16; this one has kernels up to \(bestTier) without it. "
-                + "Use precision fp32."
-        case .precisionUnavailable(let precision, let device, _):
+        case .precisionUnavailable(let precision, let device):
             "precision \(precision.rawValue) is not available on \(device). Use precision "
-                + (device == "cpu" ? "fp32, or a GPU with --device cuda." : "fp16 or fp32.")
+                + (device == "cpu" ? "fp32 or int16, or a GPU with --device cuda." : "fp16 or fp32.")
         case .kernels(let found, let known):
             "\(KernelTier.variable): expected kernels that this processor has (\(known.joined(separator: ", "))), found "
                 + "“\(found)”."

@@ -277,7 +277,7 @@ extension PlanOption {
         PlanOption(
             "precision", .choice(Precision.allCases.map(\.rawValue)), .arithmetic,
             help:
-                "Numeric precision. bf16 needs a CPU with AVX512_BF16. fp16 needs a GPU, where it is the default for "
+                "Numeric precision. int16 needs a CPU. fp16 needs a GPU, where it is the default for "
                 + "generating. Metrics on a GPU use fp32, or TF32 where that is harmless; fp32 turns TF32 off."
         ) { value, run in run.compute.precision = Precision(rawValue: value.text) ?? run.compute.precision },
         PlanOption(

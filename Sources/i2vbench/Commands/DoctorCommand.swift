@@ -104,7 +104,8 @@ private struct Diagnosis {
         }
         return [
             "version": I2VBenchVersion.text, "machine": machine, "kernels": "\(KernelTier.standard)",
-            "has_bfloat16": KernelTier.hasBFloat16, "gpu": gpu, "libraries": SystemLibrary.all,
+            "int16_instructions": "\(Int16Instructions.fastest(for: .standard))", "gpu": gpu,
+            "libraries": SystemLibrary.all,
             "caches": caches, "weights": weights, "self_test": selfTest, "device_check": deviceCheck,
             "store": store, "library_checks": libraryChecks,
         ]
@@ -113,7 +114,7 @@ private struct Diagnosis {
     var text: String {
         var lines = [
             "i2vbench   \(I2VBenchVersion.text)", "machine    \(machine)",
-            "kernels    \(KernelTier.standard)\(KernelTier.hasBFloat16 ? ", bfloat16 dot products" : "")",
+            "kernels    \(KernelTier.standard); for int16: \(Int16Instructions.fastest(for: .standard))",
             "GPU        \(gpu.name ?? "none (\(gpu.reason ?? "unknown reason"))")", "", "libraries",
         ]
         lines += SystemLibrary.all.map {

@@ -47,7 +47,7 @@ struct SweepPlanTests {
             protocol: native
             negative_prompt:\u{a0}blur
             lossless: TRUE
-            precision: bf16
+            precision: int16
             exact: true
             """)
         #expect(plan.name == "table-6" && plan.suites.map(\.name) == ["demo", "own"])
@@ -73,7 +73,7 @@ struct SweepPlanTests {
         let second = plan.configurations()[1]
         #expect(second.limit == 3 && second.systems == own.systems && second.seeds == run.seeds)
         #expect(
-            plan.compute(threads: 1) == Compute(threads: 1, precision: .bfloat16, allowsWinograd: false))
+            plan.compute(threads: 1) == Compute(threads: 1, precision: .int16, allowsWinograd: false))
     }
 
     @Test("Tabs are named where YAML refuses them")

@@ -1,5 +1,5 @@
 /*
- * Numeric kernels. Everything is Float32, row-major, channels last. Callers own all memory, including scratch;
+ * Numeric kernels. Inputs and results are Float32, row-major, channels last. Callers own all memory, including scratch;
  * nothing here allocates, keeps state or starts threads, so callers cut the work and call from any thread.
  * No result depends on how rows were cut into calls: an element is always the same chain of operations.
  *
@@ -23,9 +23,6 @@ enum { CK_PANEL = 32, CK_BLOCK_ROWS = 112 };
 
 /* The highest tier of this processor. */
 int ck_best_tier(void);
-
-/* Nonzero when bfloat16 dot products exist (AVX512_BF16). */
-int ck_has_bf16(void);
 
 /* Pointwise functions; the numbering of Swift's `Activation`. */
 enum ck_activation {
@@ -60,15 +57,14 @@ typedef struct {
  * Rows of a product: a [rows, depth] with row stride a_stride (ck_row_stride avoids cache conflicts), panels
  * [ceil(N / 32)][depth][32], y [rows, columns] with row stride y_stride. Panels first ..< last are computed;
  * `columns` counts the valid columns of the whole result. rows <= CK_BLOCK_ROWS.
- * In bfloat16 an element of a and of panels is a pair of neighbours along the depth.
  */
 typedef struct {
     size_t rows, depth;
-    const void *a;
+    const float *a;
     size_t a_stride;
     /* A row of a lies in `runs` pieces of equal length, a_run apart. */
     size_t runs, a_run;
-    const void *panels;
+    const float *panels;
     size_t columns, first_panel, last_panel;
     float *y;
     size_t y_stride;
@@ -76,7 +72,6 @@ typedef struct {
 } ck_product;
 
 void ck_gemm(int tier, const ck_product *product);
-void ck_gemm_bf16(const ck_product *product);
 
 /*
  * The same product for CK_AVX2 and a depth that is a multiple of CK_INTERLEAVED_STEP, with a in the layout of interleaved.h.
@@ -92,23 +87,86 @@ size_t ck_row_stride(size_t depth);
 /*
  * Packs rows of weight [n, channels, taps] into panels first ..< last of [ceil(n / 32)][taps * channels][32],
  * depth ordered tap first, missing rows zero. Gated: 16 rows of the first half, then their 16 of the second.
+ * `panels` points to panel `first`.
  */
 void ck_pack_weights(const float *weight, size_t n, size_t channels, size_t taps, int gated, size_t first,
                      size_t last, float *panels);
 
-/* The inverse of ck_pack_weights. */
+/* The inverse of ck_pack_weights; `panels` points to panel 0. */
 void ck_unpack_weights(const float *panels, size_t n, size_t channels, size_t taps, int gated, size_t first,
                        size_t last, float *weight);
-
-/* Panels [count][depth][32] to bfloat16 pairs [count][ceil(depth / 2)][32][2], round to nearest even. */
-void ck_panels_to_bf16(const float *panels, size_t count, size_t depth, uint16_t *pairs);
 
 /* Rows of x to a block of row stride a_stride. */
 void ck_copy_rows(const float *x, size_t x_stride, size_t rows, size_t depth, float *a, size_t a_stride);
 
-/* The same in bfloat16 pairs; a_stride counts pairs. Only with ck_has_bf16(). */
-void ck_copy_rows_bf16(const float *x, size_t x_stride, size_t rows, size_t depth, uint16_t *a,
-                       size_t a_stride);
+/* ---- Products in int16 (int16_rounding.h, int16_strip.h, int16_tile.h) ----------------------------------- */
+
+/*
+ * The depth of a row, or of a column of weights, is cut into parts of at most 320 values. Each part is scaled by its own
+ * length and rounded to int16, so that no sum of products can leave int32. The sums of the parts are added in Float32.
+ * A part that has an infinity or a NaN makes all its sums NaN.
+ *
+ * A rounded part is a record of 32-bit words: its scale, a correction for the paired tile, and 16 words for every step of 32
+ * values. Word i of a step has the values i and 16 + i; the last step is filled with zeros. The records of 16 columns form a
+ * group [word][16], and a strip has 64 columns as [part][group].
+ *
+ * The length of parts and their scaling define the results of the precision `int16`. Stored videos and features depend on them.
+ */
+enum { CK_INT16_STEP = 32, CK_INT16_LONGEST_PART = 320, CK_INT16_HEADER = 2, CK_INT16_STRIP = 64 };
+
+static inline size_t ck_int16_parts(size_t depth) { return (depth + CK_INT16_LONGEST_PART - 1) / CK_INT16_LONGEST_PART; }
+
+/* Values in every part but the last, which may have fewer. depth is above 0. */
+static inline size_t ck_int16_part(size_t depth) {
+    const size_t steps = (depth + CK_INT16_STEP - 1) / CK_INT16_STEP, parts = ck_int16_parts(depth);
+    return (steps + parts - 1) / parts * CK_INT16_STEP;
+}
+
+/* Words of the record of a part with this many values. */
+static inline size_t ck_int16_record(size_t values) {
+    return CK_INT16_HEADER + (values + CK_INT16_STEP - 1) / CK_INT16_STEP * (CK_INT16_STEP / 2);
+}
+
+/* Words of a strip. */
+static inline size_t ck_int16_strip_size(size_t depth) {
+    return CK_INT16_STRIP * (ck_int16_record(depth) + (ck_int16_parts(depth) - 1) * CK_INT16_HEADER);
+}
+
+/* What the tiles multiply with. All give the same sums. The first three are those of the tiers; the others need VNNI. */
+enum ck_int16_instructions { CK_INT16_PORTABLE = 0, CK_INT16_AVX2, CK_INT16_AVX512, CK_INT16_VNNI, CK_INT16_PAIRED };
+
+/* Nonzero if the processor has AVX-512 with VNNI, and if the paired tile is known to be faster on it. */
+int ck_has_vnni(void);
+int ck_prefers_paired(void);
+
+/* Rounded rows: a record is at records + row * row_stride + part * part_stride. */
+typedef struct {
+    uint32_t *records;
+    size_t row_stride, part_stride;
+} ck_int16_rows;
+
+void ck_round_rows(int tier, const float *x, size_t x_stride, size_t rows, size_t depth, ck_int16_rows to);
+
+/* A panel [depth][32] to the columns of a strip from `column` (0 or 32) on, and the values that those stand for. */
+void ck_round_panel(int tier, const float *panel, size_t depth, size_t column, uint32_t *strip);
+void ck_restore_panel(int tier, const uint32_t *strip, size_t depth, size_t column, float *panel);
+
+/* c [rows][columns] = (accumulate ? c : 0) + a * the first columns of a strip. c is written in whole vectors. rows > 0. */
+typedef struct {
+    int instructions;
+    size_t rows, depth, columns;
+    ck_int16_rows a;
+    const uint32_t *weights;
+    float *c;
+    size_t c_stride;
+    int accumulate;
+} ck_int16_strip;
+
+/*
+ * With a result, c is only scratch, and the sums go through the result's epilogue to its y. The result names the strip's
+ * panels; its factors are not read.
+ */
+void ck_multiply_strip(int tier, const ck_int16_strip *strip, const ck_product *result);
 
 /* ---- Convolution and pooling (gather.c, volume.c, winograd.h, pool.h) ------------------------------------------------------------------ */
 
@@ -209,6 +267,13 @@ typedef struct {
 void ck_winograd_output(int tier, const ck_winograd *shape, const ck_winograd_block *block);
 
 /*
+ * Only the output transform, of one tile's products m [positions][panels * 32], whose positions are `plane` floats apart. The
+ * block gives the panels, the epilogue and y.
+ */
+void ck_winograd_results(int tier, const ck_winograd *shape, const ck_winograd_block *block, size_t tile,
+                         const float *m, size_t plane);
+
+/*
  * The same with three taps along time as well, one frame of zeros at each end: the transformed frames before, at and
  * after an output frame are multiplied by their tap's weights and summed before the output transform. `shape` is that
  * of one frame; images are the frames of all videos. Output frames first_frame ..< last_frame of `video`, tiles
@@ -295,11 +360,20 @@ void ck_pack_keys(int tier, const float *keys, size_t stride, size_t count, size
 void ck_pack_values(const float *values, size_t stride, size_t count, size_t size, size_t position,
                     size_t total, float *panels);
 
+/* Keys are visited in blocks of this many. */
+enum { CK_KEY_BLOCK = 256 };
+
 /* Softmax attention of one head for up to CK_BLOCK_ROWS queries. */
 typedef struct {
     const float *queries;
     size_t query_stride, rows, size;
     const float *keys, *values; /* packed as above; lanes of keys past `total` must be finite */
+    /*
+     * For products in int16, or null: the keys as strips of depth `size`, and the values of every CK_KEY_BLOCK keys as
+     * strips of that depth, [block][strip]. Then `keys` and `values` are not read.
+     */
+    const uint32_t *rounded_keys, *rounded_values;
+    int instructions;
     size_t total;
     size_t first_query; /* of this block, for the causal mask */
     int causal;         /* hide keys after the query */

@@ -38,10 +38,10 @@ CK_INLINE void interleaved_tile(size_t depth, const float *a, const float *panel
         __builtin_prefetch((const void *)ahead, 0, 2);
 #pragma clang loop unroll(full)
         for (int step = 0; step < STEP; step++, panel += CK_PANEL) {
-            const tile_weights left = *(const tile_panel *)panel, right = *(const tile_panel *)(panel + TILE_LANES);
+            const tile_vector left = *(const tile_memory *)panel, right = *(const tile_memory *)(panel + TILE_LANES);
 #pragma clang loop unroll(full)
             for (int row = 0; row < TILE_ROWS; row++) {
-                const tile_weights x = TILE_SPREAD(a[row * STEP + step]);
+                const tile_vector x = TILE_SPREAD(a[row * STEP + step]);
                 sums[row][0] = TILE_MULTIPLY_ADD(x, left, sums[row][0]);
                 sums[row][1] = TILE_MULTIPLY_ADD(x, right, sums[row][1]);
             }

@@ -4,8 +4,8 @@
  * TILE_VECTORS vectors of TILE_LANES lanes, or of one vector where no more columns are asked for. Every sum runs over
  * the depth in ascending order, whatever the tile.
  *
- * The including file defines TILE_ROWS, TILE_VECTORS, TILE_LANES, the element of a and of panels TILE_ELEMENT,
- * TILE_SPREAD (one element of a in every lane) and TILE_MULTIPLY_ADD. Where registers are few, it also defines
+ * The including file defines TILE_ROWS, TILE_VECTORS, TILE_LANES, TILE_SPREAD (one element of a in every lane)
+ * and TILE_MULTIPLY_ADD. Where registers are few, it also defines
  * TILE_DEPTH: all rows then use that much of a panel, which stays in the nearest cache, before the next is fetched.
  */
 #ifdef TILE_DEPTH
@@ -18,12 +18,10 @@ enum { TILE_UNROLL = 1, ROWS_PER_POINTER = TILE_ROWS, PREFETCHED_LINES = 0 };
 
 typedef float tile_vector __attribute__((vector_size(TILE_LANES * 4)));
 typedef float tile_memory __attribute__((vector_size(TILE_LANES * 4), aligned(4), may_alias));
-typedef TILE_ELEMENT tile_weights __attribute__((vector_size(TILE_LANES * 4)));
-typedef TILE_ELEMENT tile_panel __attribute__((vector_size(TILE_LANES * 4), aligned(4), may_alias));
 
 /* c [rows][32] = (accumulate ? c : 0) + a [rows][depth] * panel [depth][32]; rows and vectors are constants at each use. */
-CK_INLINE void tile(const int rows, const int vectors, size_t depth, const TILE_ELEMENT *a, size_t a_stride,
-                    const TILE_ELEMENT *panel, float *c, size_t c_stride, int accumulate) {
+CK_INLINE void tile(const int rows, const int vectors, size_t depth, const float *a, size_t a_stride,
+                    const float *panel, float *c, size_t c_stride, int accumulate) {
     tile_vector sums[TILE_ROWS][TILE_VECTORS];
 #pragma clang loop unroll(full)
     for (int row = 0; row < rows; row++) {
@@ -33,7 +31,7 @@ CK_INLINE void tile(const int rows, const int vectors, size_t depth, const TILE_
                                       : (tile_vector){0};
         }
     }
-    const TILE_ELEMENT *lower = a;
+    const float *lower = a;
     if (rows > ROWS_PER_POINTER) {
         lower += ROWS_PER_POINTER * a_stride;
         /* Keeps the compiler from deriving it from `a` again in every step. */
@@ -41,14 +39,14 @@ CK_INLINE void tile(const int rows, const int vectors, size_t depth, const TILE_
     }
 #pragma clang loop unroll_count(TILE_UNROLL)
     for (size_t k = 0; k < depth; k++) {
-        tile_weights w[TILE_VECTORS];
+        tile_vector w[TILE_VECTORS];
 #pragma clang loop unroll(full)
-        for (int v = 0; v < vectors; v++) w[v] = *(const tile_panel *)(panel + v * TILE_LANES);
+        for (int v = 0; v < vectors; v++) w[v] = *(const tile_memory *)(panel + v * TILE_LANES);
         panel += CK_PANEL;
 #pragma clang loop unroll(full)
         for (int row = 0; row < rows; row++) {
-            const TILE_ELEMENT *first = row < ROWS_PER_POINTER ? a : lower;
-            const tile_weights x = TILE_SPREAD(first[row % ROWS_PER_POINTER * a_stride]);
+            const float *first = row < ROWS_PER_POINTER ? a : lower;
+            const tile_vector x = TILE_SPREAD(first[row % ROWS_PER_POINTER * a_stride]);
 #pragma clang loop unroll(full)
             for (int v = 0; v < vectors; v++) sums[row][v] = TILE_MULTIPLY_ADD(x, w[v], sums[row][v]);
         }
@@ -66,13 +64,13 @@ CK_INLINE void tile(const int rows, const int vectors, size_t depth, const TILE_
 
 /* The tile of `rows` rows, as a function of its own so that each gets its own register allocation. */
 #define TILE_FUNCTION(name, rows, vectors)                                                                   \
-    static __attribute__((noinline)) void name##_##rows(size_t depth, const TILE_ELEMENT *a,                 \
-                                                        size_t a_stride, const TILE_ELEMENT *panel,          \
+    static __attribute__((noinline)) void name##_##rows(size_t depth, const float *a,                        \
+                                                        size_t a_stride, const float *panel,                 \
                                                         float *c, size_t c_stride, int accumulate) {         \
         tile(rows, vectors, depth, a, a_stride, panel, c, c_stride, accumulate);                             \
     }
 
-typedef void (*tile_function)(size_t, const TILE_ELEMENT *, size_t, const TILE_ELEMENT *, float *, size_t, int);
+typedef void (*tile_function)(size_t, const float *, size_t, const float *, float *, size_t, int);
 
 #if TILE_ROWS > 6
 #define TILE_FUNCTIONS(name, vectors)                                                                        \
@@ -109,8 +107,8 @@ CK_INLINE size_t panel_columns(size_t columns, size_t panel) {
 }
 
 /* Any number of rows against the first `columns` columns of one panel, in whole vectors. */
-static void multiply_block(size_t rows, size_t depth, const TILE_ELEMENT *a, size_t a_stride,
-                           const TILE_ELEMENT *panel, size_t columns, float *c, size_t c_stride, int accumulate) {
+static void multiply_block(size_t rows, size_t depth, const float *a, size_t a_stride,
+                           const float *panel, size_t columns, float *c, size_t c_stride, int accumulate) {
     size_t start = 0;
     do {
         const size_t some = depth - start < TILE_DEPTH ? depth - start : TILE_DEPTH;

@@ -21,6 +21,12 @@ typedef double d8 __attribute__((ext_vector_type(8)));
 typedef double d8u __attribute__((ext_vector_type(8), aligned(8), may_alias));
 
 enum { LANES = 16 };
+/* Bytes of a cache line, and the last argument of __builtin_prefetch. */
+enum { CACHE_LINE = 64, INTO_L2 = 2, INTO_L1 = 3 };
+
+#define UNROLLED _Pragma("clang loop unroll(full)")
+
+CK_INLINE size_t fewer(size_t a, size_t b) { return a < b ? a : b; }
 
 CK_INLINE v16 load(const float *p) { return *(const v16u *)p; }
 CK_INLINE void store(float *p, v16 x) { *(v16u *)p = x; }

@@ -15,8 +15,6 @@ enum { POINTER_ROWS = 3 };
 enum { L1_DEPTH = 96, STEPS_AHEAD = 6 };
 /* Up to this depth, a single panel gains less from the unrolled loop than it takes to set it up. */
 enum { SHALLOW_DEPTH = 16 };
-/* Bytes of a cache line, and the last argument of __builtin_prefetch. */
-enum { CACHE_LINE = 64, INTO_L2 = 2, INTO_L1 = 3 };
 _Static_assert(TILE_LANES == LANES && TILE_VECTORS * LANES == CK_PANEL, "a tile spans whole panels");
 
 /* How far the next strip has been prefetched, and the bytes by which every round moves on. */
@@ -24,10 +22,6 @@ typedef struct {
     uintptr_t address;
     size_t pace;
 } prefetcher;
-
-#define UNROLLED _Pragma("clang loop unroll(full)")
-
-CK_INLINE size_t fewer(size_t a, size_t b) { return a < b ? a : b; }
 
 /* One step along the depth: sums [rows][vectors] += a column of a * a row of the panels. Advances the pointers `a`. */
 CK_INLINE void wide_step(const int rows, const int vectors, const int is_deep, const float **a, size_t a_stride,

@@ -61,7 +61,8 @@ package func selfAttention(
 /// Multi-head attention: `softmax(q kᵀ · scale + bias) v` over the keys of all segments joined.
 ///
 /// If all keys are hidden from a query, its result is zero. Memory use is O(T · D), because the score matrix is never
-/// stored.
+/// stored. With `Precision.int16`, both products are taken in int16, unless keys can be hidden: a hidden key would change
+/// the rounding of the others.
 ///
 /// Shapes: queries `[B, T, D]`, result `[B, T, D]`; heads are contiguous column blocks.
 /// - Parameter scale: factor on the scores; 1/√(D/heads) when nil.
@@ -92,6 +93,7 @@ package func attention(
     let job = AttentionJob(
         tier: Compute.current.tier.rawValue, queries: queries, segments: segments, heads: heads, size: size,
         scale: scale ?? 1 / Float(size).squareRoot(), causal: causal, bias: bias,
+        int16: Compute.current.precision == .int16 && !causal && bias?.canHideKeys != true ? .current : nil,
         result: Tensor([queries.tensor.shape[0], queries.count, width]))
     job.run()
     return job.result
@@ -108,14 +110,23 @@ private struct AttentionJob: @unchecked Sendable {
     let scale: Float
     let causal: Bool
     let bias: AttentionBias?
+    /// Nil for products in Float32.
+    let int16: Int16Instructions?
     let result: Tensor
 
     private var batch: Int { queries.tensor.shape[0] }
     private var queryCount: Int { queries.count }
     private var keyCount: Int { segments.reduce(0) { $0 + $1.keys.count } }
     private var blockCount: Int { (queryCount + 111) / 112 }
-    private var keySize: Int { (keyCount + 31) / 32 * 32 * size }
-    private var valueSize: Int { (size + 31) / 32 * 32 * keyCount }
+    /// The panels of a head's keys and values.
+    private var keyPanels: Int { (keyCount + 31) / 32 }
+    private var valuePanels: Int { (size + 31) / 32 }
+    private var keyBlocks: Int { (keyCount + CK_KEY_BLOCK - 1) / CK_KEY_BLOCK }
+    private var keySize: Int {
+        int16 == nil ? keyPanels * 32 * size : (keyPanels + 1) / 2 * ck_int16_strip_size(size)
+    }
+    private var valueSize: Int { int16 == nil ? valuePanels * 32 * keyCount : keyBlocks * roundedBlockSize }
+    private var roundedBlockSize: Int { (valuePanels + 1) / 2 * ck_int16_strip_size(CK_KEY_BLOCK) }
 
     func run() {
         let (keySize, valueSize, blocks) = (keySize, valueSize, blockCount)
@@ -141,6 +152,34 @@ private struct AttentionJob: @unchecked Sendable {
     }
 
     private func pack(
+        _ task: Int, _ keys: UnsafeMutablePointer<Float>, _ values: UnsafeMutablePointer<Float>
+    ) {
+        guard int16 != nil else { return packPanels(task, keys, values) }
+        let total = keyCount
+        let plainKeys = Tensor([keyPanels, size * 32])
+        let plainValues = Tensor([valuePanels, total * 32])
+        // The last panel has lanes without a key, and what the memory held before could be slow to compute with.
+        (plainKeys.pointer + (keyPanels - 1) * size * 32).update(repeating: 0, count: size * 32)
+        packPanels(task, plainKeys.pointer, plainValues.pointer)
+        for panel in 0..<keyPanels {
+            let strip = keys.words + panel / 2 * ck_int16_strip_size(size)
+            ck_round_panel(tier, plainKeys.pointer + panel * size * 32, size, panel % 2 * 32, strip)
+        }
+        for block in 0..<keyBlocks {
+            let first = block * CK_KEY_BLOCK
+            for panel in 0..<valuePanels {
+                let strip =
+                    values.words + block * roundedBlockSize + panel / 2 * ck_int16_strip_size(CK_KEY_BLOCK)
+                ck_round_panel(
+                    tier, plainValues.pointer + (panel * total + first) * 32,
+                    min(CK_KEY_BLOCK, total - first),
+                    panel % 2 * 32, strip)
+            }
+        }
+        withExtendedLifetime((plainKeys, plainValues)) {}
+    }
+
+    private func packPanels(
         _ task: Int, _ keys: UnsafeMutablePointer<Float>, _ values: UnsafeMutablePointer<Float>
     ) {
         let (entry, head, total) = (task / heads, task % heads, keyCount)
@@ -170,6 +209,11 @@ private struct AttentionJob: @unchecked Sendable {
             queries.head(head, size: size, entry: entry) + first * queries.tensor.width)
         (job.query_stride, job.rows, job.size) = (queries.tensor.width, min(112, queryCount - first), size)
         (job.keys, job.values, job.total) = (UnsafePointer(keys), UnsafePointer(values), keyCount)
+        if let int16 {
+            job.rounded_keys = UnsafePointer(keys.words)
+            job.rounded_values = UnsafePointer(values.words)
+            job.instructions = int16.rawValue
+        }
         (job.first_query, job.causal, job.scale) = (first, causal ? 1 : 0, scale)
         bias?.point(&job, entry: entry, head: head, heads: heads, query: first)
         job.y = result.pointer + (entry * queryCount + first) * width + head * size
@@ -212,6 +256,11 @@ package struct AttentionBias: Sendable {
             rows.rank == 3 && columns.rank == 3 && rows.shape[..<2] == columns.shape[..<2],
             "bias of rows \(rows.shape) and columns \(columns.shape)")
         form = .grid(rows: rows, columns: columns)
+    }
+
+    /// Tables serve as masks, too.
+    fileprivate var canHideKeys: Bool {
+        if case .table = form { true } else { false }
     }
 
     /// `[B or 1, heads or 1, T, K]` as a graph's attention takes it.

@@ -97,9 +97,16 @@ package final class Convolution2D: @unchecked Sendable {
             "residual \(residual!.shape) onto \(result.shape)")
         let (height, width) = (x.shape[1], x.shape[2])
         let (outputHeight, outputWidth) = (result.shape[1], result.shape[2])
-        if let tiles = winogradTiles(height, width, outputHeight, outputWidth),
-            Winograd.applies(to: tiles.shape)
-        {
+        let isInt16 = weights.convolvesInInt16
+        let tiles = winogradTiles(height, width, outputHeight, outputWidth)
+        if let tiles, isInt16, Int16Winograd.applies(to: tiles.shape) {
+            Int16Winograd(
+                tiles.shape, images: x.shape[0] * tiles.parts, weights: weights, x: x, result: result,
+                column: column, epilogue: weights.epilogue(activation, residual?.pointer, outer: outer)
+            ).run()
+            return withExtendedLifetime((x, result, residual)) {}
+        }
+        if let tiles, !isInt16, Winograd.applies(to: tiles.shape) {
             Winograd(
                 tiles.shape, images: x.shape[0] * tiles.parts, weights: weights,
                 keepsTransform: keepsTransform, x: x, result: result, column: column,
@@ -107,7 +114,7 @@ package final class Convolution2D: @unchecked Sendable {
             ).run()
             return withExtendedLifetime((x, result, residual)) {}
         }
-        if kernel.height * kernel.width > 1, outputWidth >= Self.longLine {
+        if !isInt16, kernel.height * kernel.width > 1, outputWidth >= Self.longLine {
             let target = Target(
                 base: Elements(result.pointer + column), pixel: result.width,
                 line: outputWidth * result.width, image: outputHeight * outputWidth * result.width)
@@ -121,10 +128,16 @@ package final class Convolution2D: @unchecked Sendable {
             kernel_width: kernel.width, stride: stride, top: padding.top, left: padding.left,
             output_height: outputHeight, output_width: outputWidth)
         let (xs, tier) = (Elements(x.pointer), Compute.current.tier.rawValue)
-        MatrixProduct(weights: weights, rows: result.rows) { first, count, block, blockStride in
+        let windows = MatrixRows.produced { first, count, block, blockStride in
             var window = window
             ck_gather(tier, &window, xs.base, first, count, block, blockStride)
-        }.run(into: result, column: column, activation: activation, residual: residual, outer: outer)
+        }
+        let isPointwise = kernel == (1, 1) && stride == 1 && padding == .all(0)
+        MatrixProduct(
+            isPointwise ? .inMemory(xs) : windows, weights, into: result, column: column,
+            activation: activation,
+            residual: residual, outer: outer
+        ).run(inInt16: isInt16)
         withExtendedLifetime(x) {}
     }
 }

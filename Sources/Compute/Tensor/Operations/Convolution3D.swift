@@ -144,21 +144,36 @@ package final class Convolution3D: @unchecked Sendable {
     ) {
         defer { withExtendedLifetime((x, result)) {} }
         let epilogue = weights.epilogue(activation, nil)
+        if WinogradFrames.applies(to: geometry), weights.convolvesInInt16 {
+            return Int16Winograd(
+                WinogradFrames.shape(geometry), images: x.shape[0], frames: geometry.frames, weights: weights,
+                x: x,
+                result: result, column: column, epilogue: epilogue
+            ).run()
+        }
         if WinogradFrames.applies(to: geometry) {
             return WinogradFrames(
                 geometry, weights: weights, x: x, result: result, column: column, epilogue: epilogue
             ).run()
         }
+        // Its products are too shallow to gain from int16.
         if StemConvolution.applies(to: geometry) {
             return StemConvolution(
                 geometry, weights: weights, x: x, result: result, column: column, epilogue: epilogue
             ).run()
         }
         let xs = Elements(x.pointer)
-        MatrixProduct(weights: weights, rows: result.rows) { first, count, block, blockStride in
+        let windows = MatrixRows.produced { first, count, block, blockStride in
             var geometry = geometry
             ck_gather_volume(&geometry, xs.base, first, count, block, blockStride)
-        }.run(into: result, column: column, activation: activation, residual: nil)
+        }
+        let isPointwise =
+            window == VolumeWindow(kernel: .all(1), padding: .same) || window == VolumeWindow(kernel: .all(1))
+        MatrixProduct(
+            isPointwise ? .inMemory(xs) : windows, weights, into: result, column: column,
+            activation: activation
+        )
+        .run(inInt16: weights.convolvesInInt16)
     }
 }
 

@@ -68,10 +68,14 @@ package struct CorrelationPyramid: Sendable {
     }
 
     private static func maps(_ queries: Tensor, _ targets: [Tensor], pair: Int) -> Tensor {
-        let rows = Tensor.stacked(targets.map { $0[pair..<pair + 1].reshaped([-1, queries.width, 1, 1]) })
-        // A convolution with one tap, not a linear layer, whose products may be asked for in less precision.
-        return Convolution2D(weight: rows, bias: nil, padding: .all(0))(queries[pair..<pair + 1])
-            .reshaped([-1, rows.shape[0]])
+        let rows = Tensor.stacked(targets.map { $0[pair..<pair + 1].reshaped([-1, queries.width]) })
+        // Large images compute the same products where they are wanted, in Float32 whatever the precision.
+        var compute = Compute.current
+        compute.precision = .float32
+        return Compute.$current.withValue(compute) {
+            Linear(weight: rows, bias: nil)(queries[pair..<pair + 1])
+        }
+        .reshaped([-1, rows.shape[0]])
     }
 
     /// Correlation maps of all queries at one level, `[B, H, W, ⌊H/2^l⌋, ⌊W/2^l⌋]`.

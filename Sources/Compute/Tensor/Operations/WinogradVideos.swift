@@ -40,7 +40,8 @@ struct WinogradFrames: @unchecked Sendable {
             && tiles * volume.frames >= minimumTiles
     }
 
-    private static func shape(_ volume: ck_volume) -> ck_winograd {
+    /// That of one frame.
+    static func shape(_ volume: ck_volume) -> ck_winograd {
         ck_winograd(
             height: volume.height, width: volume.width, channels: volume.channels, top: volume.top,
             left: volume.left, output_height: volume.output_height, output_width: volume.output_width,

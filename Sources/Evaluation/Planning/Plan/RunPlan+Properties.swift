@@ -44,7 +44,7 @@ extension RunPlan {
         set { hashed.encoding = newValue }
     }
 
-    /// The arithmetic of the networks, which affects the last digits: `fp32`, `bf16`, `fp32-exact` or, on a GPU,
+    /// The arithmetic of the networks, which affects the last digits: `fp32`, `int16`, `fp32-exact` or, on a GPU,
     /// `fp16-cuda`.
     package var arithmetic: String {
         get { hashed.arithmetic }

@@ -72,7 +72,7 @@ package struct WeightChecker {
 
     /// The tolerances are those of Float32 and Float16.
     private func verdictOfDifference(_ answer: KnownAnswer) -> WeightCheck.Verdict {
-        answer.hasPassed && Compute.current.precision != .bfloat16 ? .failed : .warning
+        answer.hasPassed && Compute.current.precision != .int16 ? .failed : .warning
     }
 
     /// The networks of metrics are checked without TF32, for which the tolerances are too narrow.
