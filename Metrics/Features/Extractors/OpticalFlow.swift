@@ -171,7 +171,9 @@ private final class FlowGraphs: Sendable {
     ///
     /// A real pair may have no true flow. For black frames, noise or a cut, TF32's rounding alone changed the results by up to 36 %.
     func checkDevice(_ network: RAFT, like frame: RGBImage) throws {
-        guard let checker = Compute.current.device.checker as? any AnyObject & DeviceChecking else { return }
+        guard DeviceGraph.isActive,
+            let checker = Compute.current.device.checker as? any AnyObject & DeviceChecking
+        else { return }
         try lastChecker.withLock { last in
             guard last.checker !== checker else { return }
             let pair = FlowSequence(network, self) { _ in }

@@ -18,6 +18,8 @@ package struct Compute: Sendable, Hashable {
     package var device: Device
     /// Whether a GPU may round the factors of Float32 products to TF32. Set only while a network runs that tolerates it.
     package var usesTF32 = false
+    /// Whether full-size generators compute in int16 although `precision` is fp32, as they do on a CPU by default.
+    package var generatesInInt16 = false
     /// Whether layers keep only their int16 weights once they have run in int16. Set only while a generator's network runs.
     package var releasesFloatWeights = false
     /// Replaces the fastest instructions of the tier, to test the others.
@@ -43,6 +45,19 @@ package struct Compute: Sendable, Hashable {
         try checkPrecision()
         try device.runner?.open()
         return self
+    }
+
+    /// Sets the precision that the user has asked for, or for nil the default of the device. That never depends on the kind of CPU.
+    package mutating func choosePrecision(_ asked: Precision?) {
+        precision = asked ?? device.generatorPrecision
+        generatesInInt16 = asked == nil && device == .cpu && allowsWinograd
+    }
+
+    /// The settings that a generator runs with.
+    package func generating(isFullSize: Bool) -> Compute {
+        var compute = self
+        if isFullSize, generatesInInt16, device == .cpu { compute.precision = .int16 }
+        return compute
     }
 
     /// Whether networks that tolerate TF32 use it: on a GPU, unless the user has asked for fp32 or exact results.

@@ -184,9 +184,11 @@ public struct VideoGeneration {
         guard let painter else { return nil }
         observer.begin(.firstFrame, total: painter.steps, done: 0)
         defer { observer.end(.firstFrame) }
-        let image = try painter(prompt: prompt, negativePrompt: negativePrompt, seed: seed) { done, _ in
-            observer.advance(.firstFrame, done: done)
-            try interruption.check()
+        let image = try generator.abilities.generating {
+            try painter(prompt: prompt, negativePrompt: negativePrompt, seed: seed) { done, _ in
+                observer.advance(.firstFrame, done: done)
+                try interruption.check()
+            }
         }
         if let firstFrameFile { try PNGWriter.write(image, to: firstFrameFile) }
         return image

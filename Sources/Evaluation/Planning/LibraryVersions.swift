@@ -91,7 +91,7 @@ extension ResolvedPlan {
     /// The checks of earlier runs with the same weights and device, whose results may be reused without running a network.
     package func deviceChecks(in store: Store) throws -> [DeviceComparison] {
         let device = Compute.current.device
-        guard device != .cpu else { return [] }
+        guard device != .cpu || plan.arithmetic.hasPrefix(Precision.int16.rawValue) else { return [] }
         func networks(of plan: RunPlan) -> [NetworkWeights] { plan.metrics.flatMap { $0.components ?? [] } }
         let ofMetrics = networks(of: plan)
         let ofModels = sources.filter(\.isBundledModel).flatMap { $0.system.generator?.weights ?? [] }

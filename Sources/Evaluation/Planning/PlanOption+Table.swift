@@ -277,12 +277,13 @@ extension PlanOption {
         PlanOption(
             "precision", .choice(Precision.allCases.map(\.rawValue)), .arithmetic,
             help:
-                "Numeric precision. int16 needs a CPU. fp16 needs a GPU, where it is the default for "
-                + "generating. Metrics on a GPU use fp32, or TF32 where that is harmless; fp32 turns TF32 off."
+                "Numeric precision. Full-size models generate in int16 on a CPU and in fp16 on a GPU. Metrics use fp32, "
+                + "or on a GPU TF32 where that is harmless. int16 also applies to metrics; fp32 applies to everything."
         ) { value, run in run.compute.precision = Precision(rawValue: value.text) ?? run.compute.precision },
         PlanOption(
             "exact", .flag, .arithmetic,
-            help: "Compute 3×3 convolutions without Winograd's algorithm, and use no TF32 on a GPU."
+            help:
+                "Compute 3×3 convolutions without Winograd's algorithm, and use neither int16 nor TF32 by default."
         ) { _, run in run.compute.allowsWinograd = false },
     ]
 }

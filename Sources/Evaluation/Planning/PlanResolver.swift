@@ -95,7 +95,7 @@ public struct PlanResolver: Sendable {
         var columns = try sources.selection.metrics.map { try Self.column($0, features) }
         clips.pairs?.mark(&columns)
         var plan = RunPlan(
-            configuration, suite, sources.samples, systems.map(\.system), columns, weights: sources.weights)
+            configuration, suite, sources.samples, systems, columns, weights: sources.weights)
         if suite.settings != sources.suite.protocolSettings {
             plan.prescribed = sources.suite.protocolSettings
         }

@@ -37,6 +37,8 @@ package struct PlannedSystem: Sendable {
     /// What the first frames of its finished videos have shown to be wrong.
     var wrongStarts: WrongStarts?
 
+    package var isFullSize: Bool { abilities?.isFullSize == true }
+
     package init(_ system: System, _ producer: Producer, cost: GenerationCost? = nil) {
         (self.system, self.producer, self.cost) = (system, producer, cost)
     }

@@ -1,9 +1,11 @@
 import Files
 import Generators
 import Store
+import Tensor
 import Workers
 
-/// Says before the first video why the stored results of custom models and metrics are reused, or are not.
+/// Says before the first video why the stored results of custom models and metrics are reused, or are not, and which videos
+/// are stored only in another precision.
 package struct ReuseDecision {
     package struct Work {
         package var plan: ResolvedPlan
@@ -30,17 +32,23 @@ package struct ReuseDecision {
 
     private var variants: [Variant] = []
     private let keepsVideos: Bool
+    /// Videos that the command generates in int16 by default, although they are stored in fp32.
+    private var storedInFloat32 = 0
 
     /// - Parameter paths: the databases whose videos the command would use. One that cannot be read is named elsewhere.
     /// - Throws: `WorkerError.rejected` if videos disprove `--keep-videos`, and others would be generated in spite of it.
     package init(_ work: [Work], stores paths: [String], keepsVideos: Bool) throws {
         self.keepsVideos = keepsVideos
         let hasModels = work.flatMap(\.plan.sources).contains { $0.custom?.code.hasResults == true }
-        let stores = hasModels ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
+        let inInt16 = work.filter { $0.plan.plan.hashed.chosenMetricArithmetic != nil }
+        let stores =
+            hasModels || !inInt16.isEmpty
+            ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
         defer { for store in stores { try? store.close() } }
         for suite in work {
             variants += try suite.plan.programs.map { try Self.variant($0, of: suite, stores) }
         }
+        storedInFloat32 = try inInt16.reduce(0) { $0 + (try Self.countStoredOnlyInFloat32($1, stores)) }
         if let objection = variants.filter(\.lacksVideos).compactMap(\.code.decision.objection).first {
             throw WorkerError.rejected(
                 path: "--keep-videos", reason: "\(objection). Undo the edit, or run without this flag.")
@@ -54,7 +62,32 @@ package struct ReuseDecision {
         var variant = Variant(program: program)
         let plan = work.plan.plan
         guard let system = plan.systems.first(where: { $0.id == program.user }) else { return variant }
-        let generator = try system.generatorHash(arithmetic: plan.arithmetic)
+        for video in try videos(of: system, in: plan.arithmetic, work, stores) {
+            if !video.isStored { variant.lacksVideos = true }
+            guard video.isInShard else { continue }
+            if video.isStored { variant.stored += 1 } else { variant.missing += 1 }
+        }
+        return variant
+    }
+
+    private static func countStoredOnlyInFloat32(_ work: Work, _ stores: [Store]) throws -> Int {
+        let plan = work.plan.plan
+        var count = 0
+        for system in plan.systems where system.kind == .generated && system.arithmetic == nil {
+            let wanted = try videos(of: system, in: plan.arithmetic, work, stores)
+            let inFloat32 = try videos(of: system, in: Precision.float32.rawValue, work, stores)
+            count += zip(wanted, inFloat32).count { $0.isInShard && !$0.isStored && $1.isStored }
+        }
+        return count
+    }
+
+    /// One for each sample and seed of the whole plan.
+    private static func videos(of system: System, in arithmetic: String, _ work: Work, _ stores: [Store])
+        throws
+        -> [(isStored: Bool, isInShard: Bool)]
+    {
+        let plan = work.plan.plan
+        let generator = try system.generatorHash(arithmetic: arithmetic)
         var stored: Set<GenerationKey> = []
         for store in stores {
             for (key, videos) in try store.videos(generatedBy: generator)
@@ -65,17 +98,14 @@ package struct ReuseDecision {
         let ofShard = work.shard.map { videos in
             Dictionary(grouping: videos.filter { plan.systems[$0.system].id == system.id }, by: \.sample)
         }
-        for sample in work.plan.members {
-            for seed in system.seeds.map(\.stored) {
+        return work.plan.members.flatMap { sample in
+            system.seeds.map(\.stored).map { seed in
                 let key = GenerationKey(
                     generator: generator, sample: sample, seed: seed, encoding: plan.encoding)
-                let isStored = stored.contains(key)
-                if !isStored { variant.lacksVideos = true }
-                if let ofShard, !ofShard[sample.id, default: []].map(\.seed).contains(seed) { continue }
-                if isStored { variant.stored += 1 } else { variant.missing += 1 }
+                let isInShard = ofShard?[sample.id, default: []].map(\.seed).contains(seed) ?? true
+                return (stored.contains(key), isInShard)
             }
         }
-        return variant
     }
 
     package var warnings: [String] {
@@ -92,6 +122,12 @@ package struct ReuseDecision {
             let objection = variants.compactMap(\.code.decision.objection).first
             warnings.append(
                 "--keep-videos has no effect: \(objection ?? "it covers only edits since the last results in this folder")"
+            )
+        }
+        if storedInFloat32 > 0 {
+            warnings.append(
+                "\(CountText.text(storedInFloat32, "stored video")) in fp32 will be generated again in int16, the default for "
+                    + "full-size models on a CPU; to keep using what is stored, stop and add --precision fp32"
             )
         }
         return warnings

@@ -24,9 +24,10 @@ extension WeightSource {
     /// another architecture, such as more layers or adapters, and ignoring it would give wrong numbers.
     package var acceptsUnusedTensors: Bool { (self as? CheckpointWeights)?.standsForPublishedFile ?? false }
 
-    /// Hashing can take seconds, and only the checks of a device need it.
+    /// Hashing can take seconds, and only the checks of a device and of int16 need it.
     package func network(named name: String) -> LoadedNetwork {
-        LoadedNetwork(name: name, weights: Compute.current.device == .cpu ? nil : identity.sha256)
+        let isChecked = Compute.current.device != .cpu || Compute.current.precision == .int16
+        return LoadedNetwork(name: name, weights: isChecked ? identity.sha256 : nil)
     }
 }
 

@@ -24,6 +24,8 @@ package struct GeneratorAbilities: Sendable {
     package var trainedOptions = GeneratorOptionValues()
     /// Whether it is the included model that only moves the camera.
     package var isSmallModel = false
+    /// Whether its networks are ours and have full size, so that a CPU runs them in int16 by default.
+    package var isFullSize = false
     /// The same networks with the options of another setup, whose weights are not looked at; nil if there are none to share.
     package var withOptions: (@Sendable (GeneratorSetup) throws -> any VideoGenerator)?
     /// A video that guides the layout; nil if there is none.
@@ -56,6 +58,7 @@ extension GeneratorAbilities {
     /// Adds what all latent diffusion models have in common.
     mutating func describe(_ model: DiffusionModel<some DiffusionUNet>) {
         cutsPrompts = true
+        isFullSize = model.isLarge
         warnings = model.warnings
         checkNetworks = { try model.checkNetworks() }
     }
@@ -241,5 +244,15 @@ extension StreamingGenerator {
         var video = try generate(request, output: nil, progress: progress) { frames.append($0) }
         video.frames = frames
         return video
+    }
+}
+
+extension GeneratorAbilities {
+    /// The settings of the current task, as this generator's networks use them.
+    package var compute: Compute { Compute.current.generating(isFullSize: isFullSize) }
+
+    /// Runs the generator's networks in their precision.
+    package func generating<Value>(_ body: () throws -> Value) rethrows -> Value {
+        try Compute.$current.withValue(compute, operation: body)
     }
 }

@@ -217,9 +217,13 @@ struct TextToVideoGenerator<Base: BundledGenerator>: BundledGenerator {
             "Give this sample a prompt, or start from its image.")
         let begin = ContinuousClock.now
         var completed = request
-        completed.firstFrame = try images(
-            prompt: request.prompt, negativePrompt: request.negativePrompt, seed: request.seed
-        ) { done, _ in try progress(done, progressSteps) }
+        // A video has one precision, which its own model decides.
+        completed.firstFrame = try base.abilities.generating {
+            try images(prompt: request.prompt, negativePrompt: request.negativePrompt, seed: request.seed) {
+                done, _ in
+                try progress(done, progressSteps)
+            }
+        }
         return Start(request: completed, seconds: (.now - begin) / .seconds(1))
     }
 

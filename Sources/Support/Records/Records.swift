@@ -174,10 +174,12 @@ public struct System: Sendable, Codable, Hashable {
     package var isGuessedBaseline: Bool?
     /// Whether it is the included model that only moves the camera; nil for no.
     package var isSmallModel: Bool?
+    /// What its videos are generated in, where it is no full-size model among others that are; nil for the plan's arithmetic.
+    package var arithmetic: String?
 
     private enum CodingKeys: String, CodingKey {
         case id, title, generator, toggles, seeds, weights, gridPoint, protocols, isReal, contents, folder,
-            settings, model, isControl, isBaseline, isGuessedBaseline, isSmallModel
+            settings, model, isControl, isBaseline, isGuessedBaseline, isSmallModel, arithmetic
     }
 
     /// Videos in their original size, length and frame rate.
@@ -237,7 +239,7 @@ extension System {
         // name, under which most of their videos are stored.
         guard kind == .generated else { return try Self.identity(of: generator, arithmetic: "none") }
         let isCustom = generator?.id == GeneratorIdentity.customID
-        return try Self.identity(of: generator, arithmetic: isCustom ? "fp32" : arithmetic)
+        return try Self.identity(of: generator, arithmetic: isCustom ? "fp32" : self.arithmetic ?? arithmetic)
     }
 
     package static func identity(of generator: GeneratorIdentity?, arithmetic: String) throws -> String {

@@ -120,7 +120,7 @@ struct GenerateCommand: ExampleCommand {
         let cost = generation.generator.cost
         messages.note("\(cost.frames) frames of \(format.width)×\(format.height), \(generation.weightsLabel)")
         for warning in try generation.warnings { messages.note("warning: \(warning)") }
-        let seconds = try PlanEstimate.seconds(of: cost)
+        let seconds = try generation.generator.abilities.generating { try PlanEstimate.seconds(of: cost) }
         if seconds > PlanText.longWork {
             messages.note("generating takes about \(ProgressReporter.duration(seconds)) on this machine")
         }
@@ -185,7 +185,8 @@ struct GenerateCommand: ExampleCommand {
         let record: JSONObject = [
             "output": output, "generator": generator, "seed": seed, "prompt": prompt ?? "",
             "negative_prompt": negativePrompt, "settings": generation.generator.settings,
-            "weights": generation.weights, "arithmetic": Compute.current.arithmeticLabel, "seconds": seconds,
+            "weights": generation.weights,
+            "arithmetic": generation.generator.abilities.compute.arithmeticLabel, "seconds": seconds,
             "peak_memory": ProcessMemory.peak,
         ]
         print(try CanonicalJSON.text(record, .readable))

@@ -33,7 +33,7 @@ struct ComputeOptionsFor<Devices: DeviceArgument>: ParsableArguments {
         var compute = arithmetic.given.configuration.compute
         compute.threads = workers.count
         compute.device = device.first
-        if !hasPrecision { compute.precision = device.first.generatorPrecision }
+        compute.choosePrecision(hasPrecision ? compute.precision : nil)
         return compute
     }
 }

@@ -17,7 +17,9 @@ struct SweepPlanTests {
         let run = plan.run
         #expect(run.generators.map(\.id) == ["consisti2v"] && run.seeds == [0] && run.ablations == nil)
         #expect(run.metrics == nil && run.weights == nil && run.encoding == .standard)
-        #expect(plan.compute(threads: 3) == Compute(threads: 3))
+        #expect(plan.compute(threads: 3).generating(isFullSize: true).precision == .int16)
+        #expect(plan.compute(threads: 3).scoring.arithmeticLabel == "fp32")
+        #expect(plan.compute(threads: 3).threads == 3)
     }
 
     @Test("Every field is taken, and paths are relative to the plan")

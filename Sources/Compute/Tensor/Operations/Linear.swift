@@ -26,7 +26,8 @@ package final class Linear: @unchecked Sendable {
     /// The bias `[N]`, if there is one.
     package var bias: Tensor? { weights.plain.bias }
 
-    package func callAsFunction(_ x: Tensor, activation: Activation = .none, residual: Tensor? = nil) -> Tensor
+    package func callAsFunction(_ x: Tensor, activation: Activation = .none, residual: Tensor? = nil)
+        -> Tensor
     {
         precondition(x.width == inputWidth, "linear of width \(inputWidth) given \(x.shape)")
         if let graph = x.graph { return graph.linear(x, weights, activation, residual) }

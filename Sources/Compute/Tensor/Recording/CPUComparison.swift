@@ -47,19 +47,19 @@ package struct ComparedGraph: Sendable, Hashable {
     package var network: LoadedNetwork
     /// Tells the graphs of a network, and their variants, apart. It is the same in every process of one program version.
     package var part: String
-    /// `fp32`, `tf32` or `fp16`.
+    /// `fp32`, `tf32`, `fp16` or, on the CPU, `int16`.
     package var arithmetic: String
 }
 
 /// Decides which results of a device are compared with the CPU's, and what a difference means.
 package protocol DeviceChecking: Sendable {
-    /// Called after every forward pass, before its results are used.
+    /// Called for every forward pass, before its results are used.
     ///
     /// - Parameter compare: computes the pass on the CPU.
     func check(_ graph: ComparedGraph, compare: () throws -> CPUComparison.Result) throws
 }
 
-/// How a forward pass on a device is repeated with the CPU's kernels, in Float32.
+/// How a forward pass on a device, or in int16, is repeated with the CPU's kernels, in Float32.
 package struct CPUComparison {
     package struct Result: Sendable {
         /// The root mean square of the errors over that of the CPU's values, for the output where that is largest. Infinite if
@@ -114,16 +114,32 @@ package struct CPUComparison {
     func result(of outputs: [Tensor], for given: [Tensor], _ body: ([Tensor]) throws -> [Tensor]) throws
         -> Result
     {
+        defer { MemoryPool.shared.trim() }
+        let expected = try inFloat32 { try body(inputs(given).map { try $0.onHost() }) }
+        return result(
+            of: try zip(outputs, expected).map { found, expected in
+                Pair(device: try found[firstEntry..<firstEntry + expected.shape[0]].onHost(), cpu: expected)
+            })
+    }
+
+    /// Computes the compared entries in Float32 first, because the pass in int16 may release those weights.
+    func resultOfInt16(for given: [Tensor], _ body: ([Tensor]) throws -> [Tensor]) throws -> Result {
+        let compared = inputs(given)
+        let expected = try inFloat32 { try body(compared) }
+        MemoryPool.shared.trim()
+        return result(of: zip(try body(compared), expected).map { Pair(device: $0, cpu: $1) })
+    }
+
+    private func inFloat32(_ pass: () throws -> [Tensor]) rethrows -> [Tensor] {
         var cpu = Compute.current
         cpu.device = .cpu
         cpu.precision = .float32
-        defer { MemoryPool.shared.trim() }
-        let expected = try Compute.$current.withValue(cpu) { try body(inputs(given).map { try $0.onHost() }) }
-        let all = try zip(outputs, expected).map { found, expected in
-            Pair(device: try found[firstEntry..<firstEntry + expected.shape[0]].onHost(), cpu: expected)
-        }
+        return try Compute.$current.withValue(cpu, operation: pass)
+    }
+
+    private func result(of outputs: [Pair]) -> Result {
         var result = Result(limit: limit)
-        for pair in pairs(all) where pair.cpu.count > 0 { result.add(pair) }
+        for pair in pairs(outputs) where pair.cpu.count > 0 { result.add(pair) }
         return result
     }
 }

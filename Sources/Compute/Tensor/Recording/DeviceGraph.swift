@@ -18,7 +18,7 @@ public struct Device: Sendable, Hashable {
 
     public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 
-    /// The precision of generators unless another one is chosen.
+    /// The precision of generators unless another one is chosen; but see `Compute.generatesInInt16`.
     package var generatorPrecision: Precision { self == .cpu ? .float32 : .float16 }
 }
 
@@ -80,6 +80,9 @@ package final class DeviceGraph: Sendable {
     /// The latest one last.
     private let prepared = Mutex<[(key: Key, graph: any PreparedGraph)]>([])
 
+    /// Whether the layers have run in int16, so that they have no Float32 weights any more.
+    private let isRounded = Atomic(false)
+
     private struct Holder {
         weak var owner: DeviceGraph?
     }
@@ -133,7 +136,10 @@ package final class DeviceGraph: Sendable {
     ) throws -> [Tensor] {
         let compute = Compute.current
         guard Self.isActive, let runner = compute.device.runner else {
-            return try body(inputs.map(\.widened))
+            guard followsPrecision, compute.precision == .int16, !Self.isRecording else {
+                return try body(inputs.map(\.widened))
+            }
+            return try forwardInInt16(inputs.map(\.widened), comparison, body)
         }
         let inputs = runner is any ByteGraphRunner ? inputs : inputs.map(\.widened)
         let key = Key(
@@ -150,10 +156,33 @@ package final class DeviceGraph: Sendable {
         return outputs
     }
 
+    /// A pass of a generator's network, whose layers then keep only their int16 weights. So the check comes first, and one
+    /// check covers all variants.
+    private func forwardInInt16(
+        _ inputs: [Tensor], _ comparison: CPUComparison, _ body: ([Tensor]) throws -> [Tensor]
+    ) throws -> [Tensor] {
+        var compute = Compute.current
+        compute.releasesFloatWeights = true
+        let graph = ComparedGraph(
+            network: network ?? Self.unnamed, part: "\(part) \(compute.allowsWinograd)",
+            arithmetic: compute.precision.rawValue)
+        return try Compute.$current.withValue(compute) {
+            try compute.device.checker?.check(graph) {
+                guard !isRounded.exchange(true, ordering: .relaxed) else {
+                    return CPUComparison.Result(isConclusive: false)
+                }
+                return try comparison.resultOfInt16(for: comparison.probe?(inputs) ?? inputs, body)
+            }
+            isRounded.store(true, ordering: .relaxed)
+            return try body(inputs)
+        }
+    }
+
+    private static let unnamed = LoadedNetwork(name: "a network", weights: nil)
+
     private func compared(_ key: Key, variant: some Hashable) -> ComparedGraph {
-        let unnamed = LoadedNetwork(name: "a network", weights: nil)
-        return ComparedGraph(
-            network: network ?? unnamed, part: "\(part) \(variant)",
+        ComparedGraph(
+            network: network ?? Self.unnamed, part: "\(part) \(variant)",
             arithmetic: key.usesTF32 ? "tf32" : key.precision.rawValue)
     }
 

@@ -1,13 +1,13 @@
 import Foundation
 
-/// How far the results of a network on a device were from those of the CPU, for the same input and weights.
+/// How far the results of a network on a device were from those of the CPU in fp32, for the same input and weights.
 package struct DeviceComparison: Sendable, Hashable, Codable {
     package var network: String
     /// SHA-256 of its weights.
     package var weights: String?
-    /// `cuda` or `onnx-cpu`.
+    /// `cuda`, `onnx-cpu` or `cpu`.
     package var device: String
-    /// `fp32`, `tf32` or `fp16`.
+    /// `fp32`, `tf32`, `fp16` or `int16`.
     package var arithmetic: String
     /// Relative to the size of the CPU's values; nil if the user has skipped the comparison.
     package var difference: Double?
@@ -20,10 +20,18 @@ package struct DeviceComparison: Sendable, Hashable, Codable {
         self.difference = difference
     }
 
-    /// Sources/Compute/Accelerator/README.md has the measurements behind these limits.
-    package var exceedsRounding: Bool { difference ?? 0 > (arithmetic == "fp32" ? 0.002 : 0.02) }
+    /// Sources/Compute/Accelerator/README.md has the measurements behind these limits, and the performance page those of int16.
+    private var limits: (rounding: Double, gross: Double) {
+        switch arithmetic {
+        case "fp32": (0.002, 0.05)
+        case "int16": (0.01, 0.02)
+        default: (0.02, 0.2)
+        }
+    }
 
-    package var isGross: Bool { difference ?? 0 > (arithmetic == "fp32" ? 0.05 : 0.2) }
+    package var exceedsRounding: Bool { difference ?? 0 > limits.rounding }
+
+    package var isGross: Bool { difference ?? 0 > limits.gross }
 
     /// A percentage with two significant digits.
     package var differenceText: String {
@@ -45,15 +53,16 @@ extension [DeviceComparison] {
 
     private var largest: DeviceComparison? { self.max { $0.difference ?? 0 < $1.difference ?? 0 } }
 
-    /// Empty if no network ran on a device.
+    /// Empty if no network ran on a device, and no generator in int16.
     package var summary: String {
         let compared = filter { $0.difference != nil }
         let skipped = filter { $0.difference == nil }
         let doubtful = filter(\.exceedsRounding)
         var parts: [String] = []
         if let largest = compared.largest {
+            let reference = largest.device == "cpu" ? "fp32" : "the CPU"
             parts.append(
-                "the largest difference from the CPU is \(largest.differenceText) (\(largest.network), \(largest.arithmetic))"
+                "the largest difference from \(reference) is \(largest.differenceText) (\(largest.network), \(largest.arithmetic))"
             )
         }
         if !doubtful.isEmpty { parts.append("more than the usual rounding for \(doubtful.names)") }

@@ -67,7 +67,8 @@ extension SweepPlan {
 
     package func compute(threads: Int) -> Compute {
         var compute = run.compute
-        (compute.threads, compute.precision) = (threads, precision ?? compute.device.generatorPrecision)
+        compute.threads = threads
+        compute.choosePrecision(precision)
         return compute
     }
 

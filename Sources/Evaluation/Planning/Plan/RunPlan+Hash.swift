@@ -20,13 +20,15 @@ extension RunPlan.Hashed {
         var frames: PlannedFrames?
         var stopping: [String]?
         var networkArithmetic: String?
+        var metricArithmetic: String?
         var cuts: String?
         var imageWindows: [ImageWindow?]?
         var sortsSets: Bool?
 
         private enum CodingKeys: String, CodingKey {
             case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
-                reference, inputs, frames, stopping, networkArithmetic, cuts, imageWindows, sortsSets
+                reference, inputs, frames, stopping, networkArithmetic, metricArithmetic, cuts, imageWindows,
+                sortsSets
         }
     }
 
@@ -44,6 +46,7 @@ extension RunPlan.Hashed {
         essence.frames = frames
         essence.stopping = stoppingConditions
         essence.networkArithmetic = networkArithmetic
+        essence.metricArithmetic = chosenMetricArithmetic
         essence.cuts = usedCuts?.id
         essence.imageWindows = imageWindows
 

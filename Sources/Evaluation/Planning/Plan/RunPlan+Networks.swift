@@ -2,9 +2,13 @@ import Analysis
 import Checkpoints
 import Hashing
 import Store
+import Tensor
 
 extension RunPlan.Hashed {
     var scoringArithmetic: String { metricArithmetic ?? arithmetic }
+
+    /// That of the metrics, where `arithmetic` does not imply it: videos in int16 can be scored in fp32 or in int16.
+    var chosenMetricArithmetic: String? { arithmetic == Precision.int16.rawValue ? metricArithmetic : nil }
 
     /// Fills in what follows from the other fields: the seeds and weights of each system, and the identity of each metric.
     mutating func complete() {
@@ -57,9 +61,16 @@ extension RunPlan {
             && !differsInArithmetic
     }
 
+    /// What all generated variants compute in, if the full-size models have been removed from the plan; otherwise nil.
+    package var arithmeticOfSmallModels: String? {
+        let generated = systems.filter { $0.kind == .generated }
+        return generated.allSatisfy { $0.arithmetic != nil } ? generated.first?.arithmetic : nil
+    }
+
     /// `arithmetic`, with the networks that use another one.
     package var arithmeticText: String {
-        guard let exceptions = hashed.networkArithmetic else { return arithmetic }
+        let ofMetrics = hashed.chosenMetricArithmetic.map { "metrics in \($0)" }
+        guard let exceptions = hashed.networkArithmetic ?? ofMetrics else { return arithmetic }
         return "\(arithmetic) (\(exceptions))"
     }
 }

@@ -1,6 +1,7 @@
 import Analysis
 import Benchmarks
 import Metrics
+import Tensor
 @_exported import Records
 
 /// Everything that the store keeps about a run before its first video, as plain values.
@@ -145,9 +146,18 @@ public struct RunPlan: Sendable, Hashable, Codable {
     }
 
     init(
-        _ configuration: RunConfiguration, _ suite: SuiteReference, _ samples: [Sample], _ systems: [System],
+        _ configuration: RunConfiguration, _ suite: SuiteReference, _ samples: [Sample],
+        _ planned: [PlannedSystem],
         _ metrics: [MetricInfo], weights: String
     ) {
+        let hasFullSizeModel = planned.contains(where: \.isFullSize)
+        let generating = configuration.compute.generating(isFullSize: hasFullSizeModel).arithmeticLabel
+        let systems = planned.map { source in
+            var system = source.system
+            let own = configuration.compute.generating(isFullSize: source.isFullSize).arithmeticLabel
+            if system.kind == .generated, own != generating { system.arithmetic = own }
+            return system
+        }
         let areMade = systems.contains { $0.kind != .imported }
         let scoring = configuration.compute.scoring.arithmeticLabel
         let metrics = metrics.map { metric in
@@ -159,7 +169,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             suite: suite, selection: samples.map(\.id), systems: systems,
             seeds: areMade ? configuration.seeds : [0],
             metrics: metrics, weights: weights, encoding: areMade ? configuration.encoding.label : "as found",
-            arithmetic: areMade ? configuration.compute.arithmeticLabel : scoring, scoringArithmetic: scoring,
+            arithmetic: areMade ? generating : scoring, scoringArithmetic: scoring,
             promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
             directory: configuration.directory)
 

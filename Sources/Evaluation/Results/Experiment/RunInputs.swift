@@ -60,6 +60,13 @@ package struct RunInputs {
                 inputs.plan.seeds = part.plan.seeds
                 inputs.plan.encoding = part.plan.encoding
                 inputs.plan.arithmetic = part.plan.arithmetic
+            } else if let own = inputs.plan.arithmeticOfSmallModels {
+                inputs.plan.arithmetic = own
+                inputs.plan.systems = inputs.plan.systems.map { system in
+                    var system = system
+                    system.arithmetic = nil
+                    return system
+                }
             }
         }
         let metrics = Set(part.plan.metrics.map(\.id))

@@ -89,8 +89,12 @@ extension StoredRun {
         }
         let scoring = plan.scoringArithmetic + (plan.hashed.networkArithmetic.map { " (\($0))" } ?? "")
         if plan.arithmetic != plan.scoringArithmetic {
+            let others = plan.systems.compactMap { system in
+                system.arithmetic.map { "\(system.title) in \($0)" }
+            }
+            let exceptions = others.isEmpty ? "" : " (\(others.joined(separator: ", ")))"
             found.append(
-                "Videos were generated in \(plan.arithmetic), metrics computed in \(scoring).")
+                "Videos were generated in \(plan.arithmetic)\(exceptions), metrics computed in \(scoring).")
         } else if plan.arithmetic != "fp32" {
             found.append("Networks ran in \(scoring) instead of fp32.")
         }

@@ -224,8 +224,9 @@ extension PlanEstimate {
         guard resolved.plan.systems[system].kind == .generated else {
             return writing + Double(count) * realClipSeconds
         }
+        let compute = Compute.current.generating(isFullSize: resolved.sources[system].isFullSize)
         return try resolved.sources[system].cost.map {
-            try machine.seconds(for: Double(count) * operations(of: $0), Compute.current) + writing
+            try machine.seconds(for: Double(count) * operations(of: $0), compute) + writing
         }
     }
 

@@ -29,7 +29,7 @@ package enum CheckChoice: String {
 }
 
 /// Compares each network's first results on a device with those of the CPU, and every single operation in the precisions that the
-/// networks use. The cache remembers what has passed.
+/// networks use. On the CPU, it compares generators in int16 with fp32. The cache remembers what has passed.
 package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
     /// Lends the observer, which takes calls from one thread at a time.
     package typealias Tell = ((any RunObserver) -> Void) -> Void
@@ -67,7 +67,8 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
         _ body: () throws -> Value
     ) throws -> Value {
         var compute = Compute.current
-        guard compute.device != .cpu else { return try body() }
+        let mayUseInt16 = compute.generating(isFullSize: true).precision == .int16
+        guard compute.device != .cpu || mayUseInt16 else { return try body() }
         compute.device.checker = DeviceChecker(
             compute, cache: cache, isSkipped: try CheckChoice() == .never, tell, record)
         return try Compute.$current.withValue(compute, operation: body)
@@ -108,21 +109,25 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
                 isSettled = result.isConclusive
                 if isSettled { remember(result.difference, of: graph) }
             }
-            if !isSkipped, !state.soundArithmetics.contains(graph.arithmetic) {
+            if !isSkipped, device != .cpu, !state.soundArithmetics.contains(graph.arithmetic) {
                 state.failure = checkOperations(in: graph.arithmetic)
                 if let failure = state.failure { throw failure }
                 state.soundArithmetics.insert(graph.arithmetic)
             }
             if comparison.exceedsRounding, state.warned.insert(comparison.network).inserted {
+                let option = device == .cpu ? "--precision fp32" : "--device cpu"
                 note(
-                    "warning: on \(device.name), \(comparison.network) differs from the CPU by \(comparison.differenceText), "
-                        + "more than rounding in \(comparison.arithmetic) usually does; compare a few scores with --device cpu"
+                    "warning: on \(device.name), \(comparison.network) differs from \(reference) by \(comparison.differenceText), "
+                        + "more than rounding in \(comparison.arithmetic) usually does; compare a few scores with \(option)"
                 )
             }
             try record(comparison)
             if isSettled { state.settled.insert(graph) }
         }
     }
+
+    /// What results are compared with.
+    private var reference: String { device == .cpu ? "fp32" : "the CPU" }
 
     private func note(_ text: String) { tell { $0.note(text) } }
 
@@ -138,7 +143,7 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
             format: "%.1e, in %.1f s", result.difference, (ContinuousClock.now - start) / .seconds(1))
         tell {
             $0.detail(
-                "compared \(graph.network.name) (\(graph.arithmetic)) with the CPU: relative difference \(figures)"
+                "compared \(graph.network.name) (\(graph.arithmetic)) with \(reference): relative difference \(figures)"
             )
         }
         return result
@@ -175,7 +180,7 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
             try PartialFile.write(Data(text.utf8), to: path)
         } catch {
             note(
-                "note: \(path.parentFolder) cannot be written, so \(subject) will be compared with the CPU again"
+                "note: \(path.parentFolder) cannot be written, so \(subject) will be compared with \(reference) again"
             )
         }
     }
@@ -234,7 +239,18 @@ private struct WrongDevice: UserFacingError {
     let exitCode: Int32 = 1
     let endsRun = true
 
-    var description: String {
+    var description: String { device == Device.cpu.name ? ofInt16 : ofDevice }
+
+    private var ofInt16: String {
+        let finding =
+            comparison.difference == .infinity
+            ? "some of its results are not finite numbers"
+            : "its results differ from fp32 by \(comparison.differenceText)"
+        return "int16 is too coarse for \(comparison.network): \(finding). They were not stored. "
+            + "Use --precision fp32 (in a plan: “precision: fp32”)."
+    }
+
+    private var ofDevice: String {
         let finding =
             comparison.difference == .infinity
             ? "some of its results are not finite numbers, unlike the CPU's"

@@ -33,7 +33,8 @@ struct StoredVideos {
         if let files = resolved.sources[system].custom?.optionFiles,
             let generator = plan.systems[system].generator
         {
-            let earlier = try files.earlierHash(of: generator, arithmetic: plan.arithmetic)
+            let arithmetic = plan.systems[system].arithmetic ?? plan.arithmetic
+            let earlier = try files.earlierHash(of: generator, arithmetic: arithmetic)
             if earlier != hash { sources.append(try source(earlier, earliest: files.earliestValidVideo)) }
         }
         if plan.systems[system].kind == .reference {

@@ -160,6 +160,13 @@ extension ConsistI2VGenerator {
         _ request: GenerationRequest, output: String?, progress: (Int, Int) throws -> Void,
         frame: (RGBImage) throws -> Void
     ) throws -> GeneratedVideo {
+        try abilities.generating { try stream(request, output: output, progress: progress, frame: frame) }
+    }
+
+    private func stream(
+        _ request: GenerationRequest, output: String?, progress: (Int, Int) throws -> Void,
+        frame: (RGBImage) throws -> Void
+    ) throws -> GeneratedVideo {
         try abilities.check(Compute.current.precision)
         try firstFrameCheck?(request.firstFrame.width, request.firstFrame.height)
         let folder = try chunkFolder(request, output: output)
@@ -195,6 +202,12 @@ extension ConsistI2VGenerator {
     package func discardParts(of output: String) throws { try ChunkFolder.removeAll(of: output) }
 
     package func generate(_ requests: [GenerationRequest], progress: (Int, Int) throws -> Void) throws
+        -> [GeneratedVideo]
+    {
+        try abilities.generating { try videos(requests, progress: progress) }
+    }
+
+    private func videos(_ requests: [GenerationRequest], progress: (Int, Int) throws -> Void) throws
         -> [GeneratedVideo]
     {
         try abilities.check(Compute.current.precision)
@@ -242,7 +255,7 @@ extension ConsistI2VGenerator {
             var seed: UInt64
             var arithmetic: String
         }
-        let (image, compute) = (request.firstFrame, Compute.current)
+        let (image, compute) = (request.firstFrame, abilities.compute)
         return SHA256.hex(
             of: try CanonicalJSON.encoder().encode(
                 Essence(

@@ -124,7 +124,7 @@ package final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
         }
     }
 
-    /// Whether keeping everything loaded would cost memory that matters.
+    /// Whether it is a full-size model, for which time and the memory of idle networks matter.
     var isLarge: Bool {
         configuration.unet.blockOutChannels.reduce(0, +) + configuration.textEncoder.hiddenSize > 1024
     }
@@ -416,12 +416,17 @@ final class LazyPart<Value: Sendable>: @unchecked Sendable {
     private let lock = NSLock()
     private let load: @Sendable () throws -> Value
     private var value: Value?
+    /// A network that runs in int16 gives up its Float32 weights, so another precision needs a new one.
+    private var isForInt16 = false
 
     init(_ load: @escaping @Sendable () throws -> Value) { self.load = load }
 
     /// The value; several threads asking at once wait for one load.
     func get() throws -> Value {
-        try lock.withLock {
+        let wantsInt16 = Compute.current.precision == .int16
+        return try lock.withLock {
+            if isForInt16, !wantsInt16 { value = nil }
+            isForInt16 = wantsInt16
             if let value { return value }
             let made = try load()
             value = made

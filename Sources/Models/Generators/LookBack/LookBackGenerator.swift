@@ -148,6 +148,12 @@ package struct LookBackGenerator: BundledGenerator {
     package func generate(_ request: GenerationRequest, progress: (Int, Int) throws -> Void) throws
         -> GeneratedVideo
     {
+        try abilities.generating { try video(request, progress: progress) }
+    }
+
+    private func video(_ request: GenerationRequest, progress: (Int, Int) throws -> Void) throws
+        -> GeneratedVideo
+    {
         var (clock, random) = (StageClock(), TorchNormalSource(seed: request.seed))
         _ = try model.autoencoder()
         clock.finish("load")

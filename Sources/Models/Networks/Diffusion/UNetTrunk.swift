@@ -170,7 +170,10 @@ struct UNetTrunk: Sendable {
         let all = inputs + [pass.text.prompts, pass.activatedEmbedding]
         return try graph(all, variant: variant, comparison: comparison(of: pass, addedEmbedding)) { given in
             var pass = pass
-            if isOnDevice { pass.text = prepare(text: given[text]) }
+            // A check brings its own prompts.
+            if isOnDevice || given[text].pointer != pass.text.prompts.pointer {
+                pass.text = prepare(text: given[text])
+            }
             pass.activatedEmbedding = given[embedding]
             return [result(forward(images(given), pass))]
         }[0]

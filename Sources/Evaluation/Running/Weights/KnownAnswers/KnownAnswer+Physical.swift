@@ -263,8 +263,6 @@ extension KnownAnswer {
         let misled = try predict(wrong)
         var single = Compute.current
         single.precision = .float32
-        // Layers that have run in int16 have dropped their Float32 weights.
-        if Compute.current.precision == .int16 { model.release() }
         let isExact = Compute.current.precision == .float32
         let exact = try isExact ? predicted : Compute.$current.withValue(single) { try predict(right) }
         let error = meanSquaredError(predicted, noise)
