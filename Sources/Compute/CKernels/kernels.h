@@ -59,6 +59,9 @@ typedef struct {
 
 extern const ck_kernels ck_portable, ck_avx2, ck_avx512;
 
+/* With two, eight tiles suffice to fetch a part of the weights. */
+enum { CK_TILE_PREFETCHES = 2 };
+
 /* c (+)= one part of the rows at a, times that of the groups of columns at w. */
 typedef struct {
     const uint32_t *a, *w;
@@ -66,7 +69,7 @@ typedef struct {
     float *c;
     size_t c_stride;
     int accumulate;
-    /* Memory to prefetch meanwhile: `pace` bytes for every step and group. It need not exist. */
+    /* Memory to prefetch meanwhile, CK_TILE_PREFETCHES times `pace` bytes for every step and group. It need not exist. */
     uintptr_t ahead;
     size_t pace;
 } ck_int16_tile;

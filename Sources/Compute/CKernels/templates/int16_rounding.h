@@ -81,10 +81,13 @@ CK_INLINE void round_row_part(const int is_whole, const float *x, size_t x_strid
     float factors[LANES], scales[LANES];
     store(factors, splat(1.0f) / unit);
 
+    /* Only the first pass waits for memory, so the other two fetch the rows that come next. They need not exist. */
+    const float *next = x + LANES * x_stride;
     v16 squares[LANES];
     for (size_t row = 0; row < LANES; row++) {
         v16 low = {0}, high = {0};
         for (size_t k = 0; row < rows && k < count; k += CK_INT16_STEP) {
+            __builtin_prefetch(next + row * x_stride + k, 0, INTO_L2);
             low = add_square(low, VALUES(row, k) * factors[row]);
             high = add_square(high, VALUES(row, k + LANES) * factors[row]);
         }
@@ -100,6 +103,7 @@ CK_INLINE void round_row_part(const int is_whole, const float *x, size_t x_strid
     for (size_t row = 0; row < LANES; row++) {
         words sum = {0};
         for (size_t k = 0; row < rows && k < count; k += CK_INT16_STEP) {
+            __builtin_prefetch(next + row * x_stride + k + LANES, 0, INTO_L2);
             const words step = rounded_words(VALUES(row, k), VALUES(row, k + LANES), splat(factors[row]));
             store_words(records + row * record_stride + FIRST_WORD + k / 2, step);
             sum += dot_words(step, step.s1032547698badcfe);

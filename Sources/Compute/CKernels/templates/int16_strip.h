@@ -35,7 +35,8 @@ static void multiply_strip(const ck_int16_strip *strip, const ck_product *result
     const size_t sums_stride = result && part >= strip->depth ? 0 : strip->c_stride;
     const uint32_t *a = strip->a.records, *w = strip->weights;
     /* What follows in memory is the next part, or the next strip. Every tile prefetches its share of that. */
-    ck_int16_tile tile = {.a_stride = strip->a.row_stride, .c_stride = strip->c_stride, .pace = fewer(CACHE_LINE, CACHE_LINE * LANES / count + 2)};
+    const size_t step_bytes = LANES * CACHE_LINE, pace = fewer(CACHE_LINE, step_bytes / (CK_TILE_PREFETCHES * count) + 1);
+    ck_int16_tile tile = {.a_stride = strip->a.row_stride, .c_stride = strip->c_stride, .pace = pace};
     for (size_t start = 0; start < strip->depth; start += part, a += strip->a.part_stride) {
         const size_t values = fewer(strip->depth - start, part), record = ck_int16_record(values);
         const int finishes = result && start + part >= strip->depth;
@@ -52,7 +53,7 @@ static void multiply_strip(const ck_int16_strip *strip, const ck_product *result
                 tile.w = w + group * LANES * record;
                 tile.c = sums + group * LANES;
                 tiles->multiply[(height - 1) * CK_MOST_TILE_GROUPS + width - 1](&tile);
-                tile.ahead += tile.steps * width * tile.pace;
+                tile.ahead += tile.steps * width * CK_TILE_PREFETCHES * pace;
             }
             if (finishes) finish_tile(result, sums, strip->c_stride, row, height);
         }

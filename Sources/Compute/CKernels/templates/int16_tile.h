@@ -108,7 +108,9 @@ CK_INLINE void int16_tile(const int rows, const int groups, const ck_int16_tile 
         UNROLLED for (int row = 0; row < rows; row++, next_rows += CACHE_LINE) {
             __builtin_prefetch((const void *)next_rows, 0, INTO_L1);
         }
-        UNROLLED for (int g = 0; g < groups; g++, ahead += tile->pace) __builtin_prefetch((const void *)ahead, 0, INTO_L2);
+        UNROLLED for (int i = 0; i < CK_TILE_PREFETCHES * groups; i++, ahead += tile->pace) {
+            __builtin_prefetch((const void *)ahead, 0, INTO_L2);
+        }
         multiply_step(rows, groups, &s);
         UNROLLED for (int row = 0; row < rows; row++) s.rows[row] += LANES;
         UNROLLED for (int g = 0; g < groups; g++) s.groups[g] += LANES * LANES;

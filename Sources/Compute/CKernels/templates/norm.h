@@ -8,31 +8,41 @@ CK_INLINE double sum_wide(d8 x) {
     return ((x[0] + x[4]) + (x[2] + x[6])) + ((x[1] + x[5]) + (x[3] + x[7]));
 }
 
-/* Sums and squares of `vectors` times eight channels, which stay in registers. */
+/* Adds to the sums and squares of `vectors` times eight channels, which stay in registers. */
 CK_INLINE void sum_channels(const float *x, size_t pixels, size_t channels, const int vectors, double *sums,
                             double *squares) {
-    d8 sum[2] = {0}, square[2] = {0};
+    d8 sum[4], square[4];
+    UNROLLED for (int v = 0; v < vectors; v++) {
+        sum[v] = *(const d8u *)(sums + 8 * v);
+        square[v] = *(const d8u *)(squares + 8 * v);
+    }
     for (size_t pixel = 0; pixel < pixels; pixel++, x += channels) {
-#pragma clang loop unroll(full)
-        for (int v = 0; v < vectors; v++) {
+        UNROLLED for (int v = 0; v < vectors; v++) {
+            if (v % 2 == 0) __builtin_prefetch(x + pixels * channels + 8 * v, 0, INTO_L2);
             const d8 value = widened(x + 8 * v);
             sum[v] += value;
             square[v] += value * value;
         }
     }
-    for (int v = 0; v < vectors; v++) {
+    UNROLLED for (int v = 0; v < vectors; v++) {
         *(d8u *)(sums + 8 * v) = sum[v];
         *(d8u *)(squares + 8 * v) = square[v];
     }
 }
 
 static void channel_sums(const float *x, size_t pixels, size_t channels, double *sums) {
+    /* A few pixels at a time, so that memory is read nearly in order. Every sum still runs over the pixels in theirs. */
+    enum { PIXELS = 16, VECTORS = CK_REGISTERS / 8 };
     double *squares = sums + channels;
-    size_t c = 0;
-    for (; c + 16 <= channels; c += 16) sum_channels(x + c, pixels, channels, 2, sums + c, squares + c);
-    for (; c + 8 <= channels; c += 8) sum_channels(x + c, pixels, channels, 1, sums + c, squares + c);
-    for (; c < channels; c++) {
-        sums[c] = squares[c] = 0;
+    memset(sums, 0, 2 * channels * sizeof(double));
+    for (size_t first = 0; first < pixels; first += PIXELS) {
+        const float *from = x + first * channels;
+        const size_t count = fewer(pixels - first, PIXELS);
+        size_t c = 0;
+        for (; c + 8 * VECTORS <= channels; c += 8 * VECTORS) sum_channels(from + c, count, channels, VECTORS, sums + c, squares + c);
+        for (; c + 8 <= channels; c += 8) sum_channels(from + c, count, channels, 1, sums + c, squares + c);
+    }
+    for (size_t c = channels / 8 * 8; c < channels; c++) {
         for (size_t pixel = 0; pixel < pixels; pixel++) {
             const double value = x[pixel * channels + c];
             sums[c] += value;
@@ -96,26 +106,43 @@ static void scale_shift_add(const float *x, size_t rows, size_t channels, const 
     }
 }
 
-/* Mean and variance in double, the variance about the mean. */
-static void layer_norm(const float *x, size_t rows, size_t width, double epsilon, const float *weight,
-                       const float *bias, float *y) {
-    for (size_t row = 0; row < rows; row++) {
+/* Rows that are normalised together, so that the additions of one do not wait for each other. */
+enum { NORM_ROWS = 4 };
+
+/* Mean and variance in double, the variance about the mean. rows is a constant at each use. */
+CK_INLINE void normalize_rows(const float *x, const int rows, size_t width, double epsilon, const float *weight,
+                              const float *bias, float *y) {
+    const size_t whole = width / 8 * 8;
+    d8 sums[NORM_ROWS] = {0}, squares[NORM_ROWS] = {0};
+    double means[NORM_ROWS], scales[NORM_ROWS];
+    for (size_t i = 0; i < whole; i += 8) {
+        UNROLLED for (int row = 0; row < rows; row++) sums[row] += widened(x + row * width + i);
+    }
+    UNROLLED for (int row = 0; row < rows; row++) {
+        double rest = 0;
+        for (size_t i = whole; i < width; i++) rest += x[row * width + i];
+        means[row] = (sum_wide(sums[row]) + rest) / (double)width;
+    }
+    for (size_t i = 0; i < whole; i += 8) {
+        UNROLLED for (int row = 0; row < rows; row++) {
+            /* The next rows; they need not exist. */
+            __builtin_prefetch(x + (rows + row) * width + i, 0, INTO_L2);
+            const d8 difference = widened(x + row * width + i) - means[row];
+            squares[row] += difference * difference;
+        }
+    }
+    UNROLLED for (int row = 0; row < rows; row++) {
+        const float *p = x + row * width;
+        double rest = 0;
+        for (size_t i = whole; i < width; i++) rest += (p[i] - means[row]) * (p[i] - means[row]);
+        scales[row] = 1 / __builtin_sqrt((sum_wide(squares[row]) + rest) / (double)width + epsilon);
+    }
+    for (int row = 0; row < rows; row++) {
         const float *p = x + row * width;
         float *to = y + row * width;
-        const size_t whole = width / 8 * 8;
-        d8 sums = {0}, squares = {0};
-        double rest = 0;
-        for (size_t i = 0; i < whole; i += 8) sums += widened(p + i);
-        for (size_t i = whole; i < width; i++) rest += p[i];
-        const double mean = (sum_wide(sums) + rest) / (double)width;
-        rest = 0;
+        const double mean = means[row], scale = scales[row];
         for (size_t i = 0; i < whole; i += 8) {
-            const d8 difference = widened(p + i) - mean;
-            squares += difference * difference;
-        }
-        for (size_t i = whole; i < width; i++) rest += (p[i] - mean) * (p[i] - mean);
-        const double scale = 1 / __builtin_sqrt((sum_wide(squares) + rest) / (double)width + epsilon);
-        for (size_t i = 0; i < whole; i += 8) {
+            __builtin_prefetch(to + rows * width + i, 1, INTO_L2);
             const v8 normal = __builtin_convertvector((widened(p + i) - mean) * scale, v8);
             *(v8u *)(to + i) = normal * *(const v8u *)(weight + i) + *(const v8u *)(bias + i);
         }
@@ -123,4 +150,13 @@ static void layer_norm(const float *x, size_t rows, size_t width, double epsilon
             to[i] = (float)((p[i] - mean) * scale) * weight[i] + bias[i];
         }
     }
+}
+
+static void layer_norm(const float *x, size_t rows, size_t width, double epsilon, const float *weight,
+                       const float *bias, float *y) {
+    size_t row = 0;
+    for (; row + NORM_ROWS <= rows; row += NORM_ROWS) {
+        normalize_rows(x + row * width, NORM_ROWS, width, epsilon, weight, bias, y + row * width);
+    }
+    for (; row < rows; row++) normalize_rows(x + row * width, 1, width, epsilon, weight, bias, y + row * width);
 }

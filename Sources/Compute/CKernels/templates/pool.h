@@ -2,6 +2,8 @@
 /* Largest value and mean under a window. */
 #include "functions.h"
 
+enum { POOLED_VECTORS = CK_REGISTERS / 8 };
+
 /* The taps of a window that lie inside along one axis: begin ..< end, counted from the axis's start. */
 typedef struct {
     size_t begin, end;
@@ -13,30 +15,50 @@ CK_INLINE pool_range pool_taps(size_t output, size_t stride, size_t before, size
     return (pool_range){start < 0 ? 0 : (size_t)start, end > (ptrdiff_t)extent ? extent : (size_t)end};
 }
 
-CK_INLINE void pool_pixel(const ck_volume *s, const float *video, pool_range t, pool_range y, pool_range x,
-                          const int average, float *to) {
-    const size_t line = s->width * s->channels, frame = s->height * line;
-    const float count = (float)((t.end - t.begin) * (y.end - y.begin) * (x.end - x.begin));
-    for (size_t c = 0; c < s->channels; c += LANES) {
-        const size_t part = s->channels - c < LANES ? s->channels - c : LANES;
-        v16 value = average ? splat(0.0f) : splat(-__builtin_inff());
-        for (size_t i = t.begin; i < t.end; i++) {
-            for (size_t j = y.begin; j < y.end; j++) {
-                const float *from = video + i * frame + j * line + x.begin * s->channels + c;
-                for (size_t k = x.begin; k < x.end; k++, from += s->channels) {
-                    const v16 next = part == LANES ? load(from) : load_part(from, part);
+/* The window of one output pixel. */
+typedef struct {
+    const ck_volume *shape;
+    const float *video;
+    pool_range t, y, x;
+} pool_window;
+
+/* `vectors` vectors of channels from c on, each of `part` lanes. Several at once do not wait for each other. */
+CK_INLINE void pool_channels(const pool_window *w, size_t c, const int vectors, size_t part, const int average, float *to) {
+    const size_t channels = w->shape->channels, line = w->shape->width * channels, frame = w->shape->height * line;
+    v16 values[POOLED_VECTORS];
+    UNROLLED for (int v = 0; v < vectors; v++) values[v] = average ? splat(0.0f) : splat(-__builtin_inff());
+    for (size_t i = w->t.begin; i < w->t.end; i++) {
+        for (size_t j = w->y.begin; j < w->y.end; j++) {
+            const float *from = w->video + i * frame + j * line + w->x.begin * channels + c;
+#pragma clang loop unroll(disable)
+            for (size_t k = w->x.begin; k < w->x.end; k++, from += channels) {
+                UNROLLED for (int v = 0; v < vectors; v++) {
+                    const v16 next = part == LANES ? load(from + v * LANES) : load_part(from, part);
                     /* Not-a-number stays: it is never larger, so it is asked for by itself. */
-                    value = average ? value + next : ((next > value) | (next != next)) ? next : value;
+                    values[v] = average ? values[v] + next : next != next ? next : larger(next, values[v]);
                 }
             }
         }
-        if (average) value = value / splat(count);
+    }
+    const float count = (float)((w->t.end - w->t.begin) * (w->y.end - w->y.begin) * (w->x.end - w->x.begin));
+    UNROLLED for (int v = 0; v < vectors; v++) {
+        const v16 value = average ? values[v] / splat(count) : values[v];
         if (part == LANES) {
-            store(to + c, value);
+            store(to + c + v * LANES, value);
         } else {
             store_part(to + c, value, part);
         }
     }
+}
+
+CK_INLINE void pool_pixel(const pool_window *w, const int average, float *to) {
+    const size_t channels = w->shape->channels;
+    size_t c = 0;
+    for (; c + POOLED_VECTORS * LANES <= channels; c += POOLED_VECTORS * LANES) {
+        pool_channels(w, c, POOLED_VECTORS, LANES, average, to);
+    }
+    for (; c + LANES <= channels; c += LANES) pool_channels(w, c, 1, LANES, average, to);
+    if (c < channels) pool_channels(w, c, 1, channels - c, average, to);
 }
 
 static void pool(const ck_volume *s, const float *videos, size_t first, size_t rows, int average, float *y,
@@ -50,10 +72,11 @@ static void pool(const ck_volume *s, const float *videos, size_t first, size_t r
                                          s->kernel_height, s->height);
         const pool_range column =
             pool_taps(pixel % s->output_width, s->stride_width, s->left, s->kernel_width, s->width);
+        const pool_window window = {s, video, t, row, column};
         if (average) {
-            pool_pixel(s, video, t, row, column, 1, y + i * y_stride);
+            pool_pixel(&window, 1, y + i * y_stride);
         } else {
-            pool_pixel(s, video, t, row, column, 0, y + i * y_stride);
+            pool_pixel(&window, 0, y + i * y_stride);
         }
     }
 }

@@ -76,7 +76,8 @@ CK_INLINE float sum_lanes(v16 x) {
     return ((a[0] + a[4]) + (a[2] + a[6])) + ((a[1] + a[5]) + (a[3] + a[7]));
 }
 CK_INLINE float largest_lane(v16 x) {
-    float highest = x[0];
-    for (int lane = 1; lane < LANES; lane++) highest = x[lane] > highest ? x[lane] : highest;
-    return highest;
+    x = larger(x, x.s89abcdef01234567);
+    x = larger(x, x.s45670123cdef89ab);
+    x = larger(x, x.s23016745ab89efcd);
+    return larger(x, x.s1032547698badcfe)[0];
 }

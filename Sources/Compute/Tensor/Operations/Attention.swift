@@ -249,7 +249,7 @@ package struct AttentionBias: Sendable {
     /// Terms for keys that are the pixels of an image, in row-major order:
     /// `rows[query, key / W] + columns[query, key % W]`.
     ///
-    /// This gives decomposed relative positions without a T × H·W table.
+    /// This gives decomposed relative positions without a T × H·W table. The terms are finite.
     /// Shapes: rows `[B, T, heads · H]`, columns `[B, T, heads · W]`; heads are contiguous column blocks.
     package init(rows: Tensor, columns: Tensor) {
         precondition(
