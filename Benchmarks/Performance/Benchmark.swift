@@ -13,7 +13,7 @@ struct Benchmark: ParsableCommand {
         discussion: """
             Rates count the operations of the definition (direct convolution, all arithmetic that is asked for), so \
             that Winograd's convolutions can pass the machine's peak. Times are medians.
-            """, subcommands: [Calibration.self, TF32Simulation.self])
+            """, subcommands: [Calibration.self, TF32Simulation.self, Int16Effects.self])
 
     @Option(help: "Only cases whose name or shape contains this text.")
     var filter: String?

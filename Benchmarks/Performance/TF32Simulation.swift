@@ -1,9 +1,6 @@
 import Accelerator
 import ArgumentParser
 import Foundation
-import I2VBenchKit
-import Reports
-import Statistics
 import Tensor
 
 /// Measures what decides the list in `TensorCores`.
@@ -12,62 +9,15 @@ struct TF32Simulation: ParsableCommand {
         commandName: "tf32",
         abstract: "Score videos in fp32 and with TF32's rounding, on the CPU. Needs ONNX Runtime.")
 
-    @Argument(help: "A folder or manifest of videos.")
-    var videos: String
-
-    @Option(help: "Metrics, separated by commas.")
-    var metrics: String
-
-    @Option(help: "Reference videos, as for `i2vbench score`.")
-    var reference: [String] = []
-
-    @Option(help: "Trained weights, as for `i2vbench score`.")
-    var weights: String?
+    @OptionGroup var effects: RoundingEffects
 
     func run() throws {
         let runner = try Device(named: "onnx-cpu").runner.map(RoundingRunner.init)
-        let exact = try results(on: .cpu)
-        // Under this name, the networks that use TF32 on a GPU get its limits in the device checks.
-        let rounded = try results(on: Device(name: "cuda-simulated", runner: runner))
-        for check in rounded.provenance.deviceChecks ?? [] where check.difference != nil {
-            print("\(check.network) differs from the CPU by \(check.differenceText)")
+        try effects.printTable { compute in
+            // Under this name, the networks that use TF32 on a GPU get its limits in the device checks.
+            compute.device = Device(name: "cuda-simulated", runner: runner)
+            compute.precision = compute.device.generatorPrecision
         }
-        print("| metric | values | largest change | % of the margin |\n|---|--:|--:|--:|")
-        for metric in exact.metrics {
-            let before = Self.values(of: metric, in: exact)
-            let after = Self.values(of: metric, in: rounded)
-            guard !before.isEmpty, before.count == after.count else {
-                throw ValidationError(
-                    "\(metric.id) has \(before.count) values in fp32 and \(after.count) in TF32")
-            }
-            let changes = zip(before, after).map { abs($1 - $0) }
-            let shares = zip(changes, before).map { change, value in
-                change / metric.automaticMargin.width(baseline: value)
-            }
-            let figures = String(format: "%.2g | %.2f", changes.reduce(0, max), 100 * shares.reduce(0, max))
-            print("| `\(metric.id)` | \(before.count) | \(figures) |")
-        }
-    }
-
-    /// Of every video or set, in the units of the tables.
-    private static func values(of metric: MetricInfo, in content: ReportContent) -> [Double] {
-        let ofVideos = content.scores.filter { $0.metric == metric.id }.compactMap(\.value)
-        let ofSets = content.setValues.filter { $0.metric == metric.id }.compactMap(\.value)
-        return (ofVideos + ofSets).map { $0 * metric.scale }
-    }
-
-    private func results(on device: Device) throws -> ReportContent {
-        let folder = FileManager.default.temporaryDirectory.appendingPathComponent(
-            "tf32-\(UUID().uuidString)")
-        defer { try? FileManager.default.removeItem(at: folder) }
-        var evaluation = try Evaluation(
-            videos: videos, reference: reference, weights: weights,
-            folder: folder.appendingPathComponent("results").path)
-        evaluation.configuration.metrics = metrics.split(separator: ",").map(String.init)
-        evaluation.configuration.compute.device = device
-        evaluation.configuration.compute.precision = device.generatorPrecision
-        evaluation.isOffline = true
-        return try evaluation.run().report.content
     }
 }
 

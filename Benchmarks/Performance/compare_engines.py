@@ -3,9 +3,13 @@
 
     pip install -r Benchmarks/Performance/requirements-engines.txt
     swift build -c release --product i2vbench-benchmark
-    python3 Benchmarks/Performance/compare_engines.py [--cases clip_image,dino] [--rounds 3]
+    python3 Benchmarks/Performance/compare_engines.py [--cases clip_image,dino] [--rounds 3] [--precision int16]
 
-Every engine computes in float32 on one thread and is timed by CPU time, so the machine need not be idle. After one call
+PyTorch and ONNX Runtime compute in float32 by default. OpenVINO's default is bfloat16 on CPUs that have it, so it runs
+both ways. Brackets hold the relative RMS error: against PyTorch for the other engines, and against its own fp32 for
+i2vbench in int16.
+
+Every engine computes on one thread and is timed by CPU time, so the machine need not be idle. After one call
 to warm up, the engines take turns; for networks that fill the memory, one engine after the other takes turns with
 i2vbench. Each ratio is the median of the rounds' ratios, and above 1 if i2vbench is faster.
 ONNX Runtime and OpenVINO run an ONNX export of the PyTorch network. Work that is no single graph, such as beam search
@@ -13,6 +17,7 @@ or statistics, is compared with PyTorch and the other libraries of torch_referen
 """
 
 import argparse
+import base64
 import ctypes
 import gc
 import math
@@ -24,6 +29,7 @@ import time
 import warnings
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -41,8 +47,9 @@ Call = Callable[[], Any]
 OURS = "i2vbench"
 PYTORCH = "PyTorch"
 ONNX_RUNTIME = "ONNX Runtime"
-OPENVINO = "OpenVINO"
-ENGINES = [PYTORCH, ONNX_RUNTIME, OPENVINO]
+OPENVINO = "OpenVINO fp32"
+OPENVINO_DEFAULT = "OpenVINO default"
+ENGINES = [PYTORCH, ONNX_RUNTIME, OPENVINO, OPENVINO_DEFAULT]
 # The names that torch_reference gives to its own PyTorch code. Other names are those of libraries.
 PYTORCH_WAYS = {"", "no repeats", "one upsampling"}
 # This way repeats work, so it is never the fastest.
@@ -50,6 +57,7 @@ SLOW_WAY = "as released"
 LIBRARY_NAMES = {"cv2": "OpenCV", "av": "PyAV", "scipy": "SciPy"}
 # Largest relative difference between the sums of two outputs' magnitudes.
 TOLERANCE = 1e-4
+BFLOAT16_TOLERANCE = 2e-2
 
 
 class DifferentOutputError(Exception):
@@ -63,6 +71,7 @@ class Timings:
     seconds: dict[str, list[float]] = field(default_factory=dict)
     # An engine's time over that of i2vbench in the same round.
     ratios: dict[str, list[float]] = field(default_factory=dict)
+    errors: dict[str, float] = field(default_factory=dict)
 
     def add_round(self, seconds: dict[str, float]) -> None:
         for engine, value in seconds.items():
@@ -74,7 +83,8 @@ class Timings:
         if engine not in self.seconds:
             return "–"
         value = 1000 * statistics.median(self.seconds[engine])
-        return f"{value:.0f}" if value >= 10 else f"{value:.1f}"
+        error = f" ({self.errors[engine]:.0e})" if engine in self.errors else ""
+        return (f"{value:.0f}" if value >= 10 else f"{value:.1f}") + error
 
     def cells(self) -> list[str]:
         fastest = min(self.ratios, key=lambda engine: statistics.median(self.ratios[engine]))
@@ -101,17 +111,27 @@ def load_onnx_runtime(model: Path, inputs: list[Any]) -> Call:
     return lambda: session.run(None, feed)[0]
 
 
-def load_openvino(model: Path, inputs: list[Any]) -> Call:
-    # Without the hint, OpenVINO computes in bfloat16 on CPUs that support it.
-    settings = {"INFERENCE_PRECISION_HINT": "f32", "INFERENCE_NUM_THREADS": 1, "ENABLE_CPU_PINNING": False}
+def load_openvino(model: Path, inputs: list[Any], *, in_float32: bool) -> Call:
+    settings: dict[str, Any] = {"INFERENCE_NUM_THREADS": 1, "ENABLE_CPU_PINNING": False}
+    if in_float32:
+        settings["INFERENCE_PRECISION_HINT"] = "f32"
     compiled = openvino.Core().compile_model(str(model), "CPU", settings)
     return lambda: compiled(inputs)[0]
 
 
-LOADERS = {ONNX_RUNTIME: load_onnx_runtime, OPENVINO: load_openvino}
+LOADERS: dict[str, Callable[[Path, list[Any]], Call]] = {
+    ONNX_RUNTIME: load_onnx_runtime,
+    OPENVINO: partial(load_openvino, in_float32=True),
+    OPENVINO_DEFAULT: partial(load_openvino, in_float32=False),
+}
 
 
-def baselines(case: Case, engines: list[str], folder: Path) -> Iterator[dict[str, Call]]:
+def relative_error(found: Any, expected: Any) -> float:
+    exact = np.asarray(expected, np.float64).ravel()
+    return float(np.linalg.norm(np.asarray(found, np.float64).ravel() - exact) / np.linalg.norm(exact))
+
+
+def baselines(case: Case, engines: list[str], folder: Path, timings: Timings) -> Iterator[dict[str, Call]]:
     """The calls of each chosen engine, which is loaded when its turn comes. Other libraries count as part of PyTorch."""
     ways = {way: call for way, call in case.prepare().items() if way != SLOW_WAY}
     if PYTORCH in engines:
@@ -126,17 +146,22 @@ def baselines(case: Case, engines: list[str], folder: Path) -> Iterator[dict[str
         warnings.simplefilter("ignore")
         forwards[-1].export(model)
     inputs = [tensor.numpy() for tensor in forwards[-1].inputs]
+    expected = forwards[-1]().numpy()
     del ways, forwards
     for engine, load in loaders.items():
         gc.collect()
-        yield {engine: load(model, inputs)}
+        calls = {engine: load(model, inputs)}
+        timings.errors[engine] = relative_error(calls[engine](), expected)
+        yield calls
 
 
-def require_same_output(engine: str, output: Any, ours: Worker) -> None:
-    count, total = ours.total("")
+def require_same_output(engine: str, output: Any, exact: Any) -> None:
+    """Compares sums, because i2vbench keeps the channels last."""
+    count, total = exact.size, float(np.abs(exact).sum())
+    tolerance = BFLOAT16_TOLERANCE if engine == OPENVINO_DEFAULT else TOLERANCE
     values = np.asarray(output, np.float64)
     found = float(np.abs(values).sum())
-    if values.size != count or not math.isclose(found, total, rel_tol=TOLERANCE):
+    if values.size != count or not math.isclose(found, total, rel_tol=tolerance):
         raise DifferentOutputError(
             f"{engine} gives {values.size} outputs of total {found:.6g}, but {OURS} gives {count} of total {total:.6g}"
         )
@@ -154,8 +179,6 @@ def cpu_seconds(call: Call) -> float:
 
 
 def take_turns(case: Case, calls: dict[str, Call], ours: Worker, rounds: int, timings: Timings) -> None:
-    for engine, call in calls.items():
-        require_same_output(engine, call(), ours)
     for number in range(1, rounds + 1):
         seconds = {OURS: ours.run("")[1]} | {engine: cpu_seconds(call) for engine, call in calls.items()}
         timings.add_round(seconds)
@@ -163,16 +186,31 @@ def take_turns(case: Case, calls: dict[str, Call], ours: Worker, rounds: int, ti
         print(f"{case.name} round {number}/{rounds}: {times}", file=sys.stderr)
 
 
-def measure(case: Case, engines: list[str], program: Path, rounds: int) -> Timings | None:
+def start(program: Path, case: Case, precision: str) -> Worker:
+    return Worker(Candidate(OURS, [str(program), "--threads", "1", "--precision", precision], is_ours=True), case.name)
+
+
+def output_of(ours: Worker) -> Any:
+    return np.frombuffer(base64.b64decode(ours.ask("values")), np.float32).astype(np.float64)
+
+
+def measure(case: Case, engines: list[str], program: Path, precision: str, rounds: int) -> Timings | None:
     """Returns None if none of the engines can run the case."""
     timings = Timings()
-    ours = Worker(Candidate(OURS, [str(program), "--threads", "1"], is_ours=True), case.name)
+    ours = start(program, case, "fp32")
+    exact = output_of(ours)
+    if precision != "fp32":
+        ours.close()  # type: ignore[no-untyped-call]
+        ours = start(program, case, precision)
+        timings.errors[OURS] = relative_error(output_of(ours), exact)
     try:
         with tempfile.TemporaryDirectory() as folder:
-            groups = baselines(case, engines, Path(folder))
+            groups = baselines(case, engines, Path(folder), timings)
             if not case.large:
                 groups = iter([{engine: call for calls in groups for engine, call in calls.items()}])
             for calls in filter(None, groups):
+                for engine in calls:
+                    require_same_output(engine, calls[engine](), exact)
                 take_turns(case, calls, ours, rounds, timings)
                 # Frees the engine's memory before the next one is loaded.
                 calls.clear()
@@ -187,6 +225,7 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--cases", default=",".join(usual), help="names, separated by commas (default: all)")
     parser.add_argument("--engines", default=",".join(ENGINES), help="separated by commas (default: %(default)s)")
+    parser.add_argument("--precision", choices=["fp32", "int16"], default="fp32", help="of i2vbench")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--ours", type=Path, default=ROOT / ".build/release/i2vbench-benchmark")
     options = parser.parse_args()
@@ -219,7 +258,7 @@ def main() -> int:
     failed = False
     for name in options.cases:
         try:
-            timings = measure(cases[name], options.engines, options.ours, options.rounds)
+            timings = measure(cases[name], options.engines, options.ours, options.precision, options.rounds)
         except (DifferentOutputError, RuntimeError) as error:
             print(f"{name} failed: {error}", file=sys.stderr)
             failed = True

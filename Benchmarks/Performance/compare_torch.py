@@ -3,7 +3,7 @@
 
     pip install -r Benchmarks/Performance/requirements.txt
     swift build -c release --product i2vbench-benchmark
-    python3 Benchmarks/Performance/compare_torch.py [--cases clip_image,unet] [--rounds 3] [--precision bf16]
+    python3 Benchmarks/Performance/compare_torch.py [--cases clip_image,unet] [--rounds 3] [--precision int16]
     python3 Benchmarks/Performance/compare_torch.py --device cuda --precision fp16 --cases unet,vae_decode
     python3 Benchmarks/Performance/compare_torch.py --check Tests/Parity    # torch networks against golden outputs
 
@@ -52,7 +52,8 @@ def worker(name: str, precision: str, device: str):
     synthetic.TYPE = torch.float16 if precision == "fp16" else torch.float32
     is_gpu = synthetic.DEVICE != "cpu"
     case = next(case for case in CASES if case.name == name)
-    with torch.inference_mode(), torch.autocast("cpu", torch.bfloat16, enabled=precision == "bf16"):
+    # bfloat16 is what PyTorch has of 16 bits on a CPU.
+    with torch.inference_mode(), torch.autocast("cpu", torch.bfloat16, enabled=precision == "int16"):
         ways = case.prepare()
         if is_gpu:
             ways |= {f"{way} compiled".strip(): torch.compile(call) for way, call in ways.items()}
@@ -227,10 +228,10 @@ def candidates(options):
     peers = [Candidate("torch", python)] + ([Candidate("torch tuned", python, TUNED)] if is_cpu else [])
     ours = [options.ours, *place]
     label = "i2vbench"
-    if options.precision == "bf16":
-        peers.append(Candidate("torch tuned bf16", [*python, "--precision", "bf16"], TUNED))
-        ours += ["--precision", "bf16"]
-        label = "i2vbench bf16"
+    if options.precision == "int16":
+        peers.append(Candidate("torch tuned bf16", [*python, "--precision", "int16"], TUNED))
+        ours += ["--precision", "int16"]
+        label = "i2vbench int16"
     if options.peers:
         peers = [peer for peer in peers if peer.label in options.peers.split(",")]
     if options.torch_only:
@@ -246,7 +247,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--cases", help="names, separated by commas (all)")
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--precision", choices=["fp32", "bf16", "fp16"], default="fp32")
+    parser.add_argument("--precision", choices=["fp32", "int16", "fp16"], default="fp32")
     parser.add_argument("--device", default="cpu", help="cpu, cuda or cuda:N")
     parser.add_argument("--ours", default=str(ROOT / ".build/release/i2vbench-benchmark"))
     parser.add_argument("--torch-only", action="store_true")
@@ -254,8 +255,8 @@ def main():
     parser.add_argument("--check", metavar="FOLDER", type=Path, help="compare torch with golden outputs")
     parser.add_argument("--worker", metavar="CASE", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if options.precision == ("fp16" if options.device == "cpu" else "bf16"):
-        parser.error("fp16 needs a GPU (--device cuda), bf16 the processor")
+    if options.precision == ("fp16" if options.device == "cpu" else "int16"):
+        parser.error("fp16 needs a GPU (--device cuda), int16 the processor")
     if options.worker:
         return worker(options.worker, options.precision, options.device)
 
