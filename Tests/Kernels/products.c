@@ -134,7 +134,8 @@ static void check_int16(size_t rows) {
     multiply_in_int16(CK_AVX2, CK_INT16_AVX2, rows, depth, columns, blank(expected_end, count));
     for (int instructions = CK_INT16_AVX512; instructions <= CK_INT16_PAIRED; instructions++) {
         multiply_in_int16(CK_AVX512, instructions, rows, depth, columns, blank(found_end, count));
-        require_same_bits(instructions == CK_INT16_PAIRED ? "paired int16 product" : "int16 product", rows, depth, columns, count);
+        const char *kernel = instructions == CK_INT16_PAIRED ? "paired int16 product" : "int16 product";
+        require_same_bits(kernel, rows, depth, columns, count);
     }
 }
 
@@ -170,6 +171,7 @@ int main(void) {
         return 1;
     }
     pthread_join(thread, 0);
-    printf("AVX-512 and AVX2 give the same bits for %d shapes each of products in fp32 and int16, attention and Winograd convolutions\n", CASES);
+    printf("AVX-512 and AVX2 give the same bits for %d shapes each of products in fp32 and int16, attention and Winograd convolutions\n",
+           CASES);
     return 0;
 }

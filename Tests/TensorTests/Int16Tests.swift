@@ -164,10 +164,10 @@ import Testing
         func results(releasing: Bool, sides: [Int]) -> [Int: [Float]] {
             var compute = Compute(precision: .int16)
             compute.releasesFloatWeights = releasing
-            let layer = Convolution2D(weight: .noise([40, 48, 3, 3], key: 1), bias: nil, padding: .all(1))
+            let layer = Convolution2D(weight: .noise([40, 1024, 3, 3], key: 1), bias: nil, padding: .all(1))
             return Compute.$current.withValue(compute) {
                 Dictionary(
-                    uniqueKeysWithValues: sides.map { ($0, layer(.noise([1, $0, $0, 48], key: 2)).values) })
+                    uniqueKeysWithValues: sides.map { ($0, layer(.noise([1, $0, $0, 1024], key: 2)).values) })
             }
         }
         #expect(results(releasing: true, sides: [4, 8]) == results(releasing: false, sides: [8, 4]))

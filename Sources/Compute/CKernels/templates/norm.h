@@ -39,7 +39,9 @@ static void channel_sums(const float *x, size_t pixels, size_t channels, double 
         const float *from = x + first * channels;
         const size_t count = fewer(pixels - first, PIXELS);
         size_t c = 0;
-        for (; c + 8 * VECTORS <= channels; c += 8 * VECTORS) sum_channels(from + c, count, channels, VECTORS, sums + c, squares + c);
+        for (; c + 8 * VECTORS <= channels; c += 8 * VECTORS) {
+            sum_channels(from + c, count, channels, VECTORS, sums + c, squares + c);
+        }
         for (; c + 8 <= channels; c += 8) sum_channels(from + c, count, channels, 1, sums + c, squares + c);
     }
     for (size_t c = channels / 8 * 8; c < channels; c++) {

@@ -22,10 +22,12 @@ struct Int16Winograd: BlockedProduct, @unchecked Sendable {
     private let yStride: Int
     private let epilogue: ck_epilogue
 
-    /// An image of a single tile has too little work for weights that are four times as large.
+    /// Wide layers convolve tiny images directly. They have too little work to pay for transformed weights, which are two to four
+    /// times as large. In the U-Net, that is the deepest level.
     static func applies(to shape: ck_winograd) -> Bool {
         var shape = shape
-        return Winograd.applies(to: shape) && (shape.line_taps > 0 || ck_winograd_tiles(&shape) > 1)
+        let isTiny = ck_winograd_tiles(&shape) <= (shape.line_taps > 0 ? 64 : 1)
+        return Winograd.applies(to: shape) && !(isTiny && shape.channels >= 1024)
     }
 
     /// - Parameters:

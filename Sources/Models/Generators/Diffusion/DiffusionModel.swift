@@ -131,7 +131,11 @@ package final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
 
     package func autoencoder() throws -> StableDiffusionAutoencoder { try autoencoderPart.get() }
 
-    package func unet() throws -> UNet { try unetPart.get() }
+    package func unet() throws -> UNet {
+        // In int16, the autoencoder's convolutions hold more than twice their Float32 size, and it is idle while the U-Net works.
+        if isLarge, Compute.current.precision == .int16 { autoencoderPart.release() }
+        return try unetPart.get()
+    }
 
     /// Loads the user's own networks, one at a time, to find tensors that do not fit their configuration.
     ///
