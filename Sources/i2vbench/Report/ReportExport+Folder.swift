@@ -7,7 +7,10 @@ import Store
 // Whole reports and bundles.
 extension ReportExport {
     func writeFolder(formats: Set<ReportFormat>) throws {
-        let bundle = options.bundle ? out.map { BundleWriter(results, to: URL(fileURLWithPath: $0)) } : nil
+        var bundle: BundleWriter?
+        if options.bundle, let out {
+            bundle = BundleWriter(results, to: URL(fileURLWithPath: out), hasSubfolders: try isBySuite())
+        }
         try bundle?.checkFolder()
         // The statistics are computed from cached features, which a bundle does not have.
         let hasFeatures = results.allSatisfy { ResultsBundle(of: $0.store) == nil }

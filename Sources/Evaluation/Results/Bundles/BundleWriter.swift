@@ -13,10 +13,13 @@ package struct BundleWriter {
 
     private let results: [ExperimentResults]
     private let folder: URL
+    /// Whether each test set's report is in a subfolder. The folder cannot tell, because it may have those of an earlier bundle.
+    private let hasSubfolders: Bool
 
-    package init(_ results: [ExperimentResults], to folder: URL) {
+    package init(_ results: [ExperimentResults], to folder: URL, hasSubfolders: Bool) {
         self.results = results
         self.folder = folder
+        self.hasSubfolders = hasSubfolders
     }
 
     /// False if the folder is that of the results themselves.
@@ -54,7 +57,7 @@ package struct BundleWriter {
             databases: places,
             inputs: try results.flatMap(\.runs).flatMap { try inputs(of: $0, paths) }.uniqued())
         let bundle = ResultsBundle(folder: folder, contents: contents)
-        if let earlier = ResultsBundle(at: folder) { try remove(earlier, keeping: bundle, note: note) }
+        if let earlier = ResultsBundle(at: folder) { try remove(earlier, note: note) }
 
         try ReportFolder.update(folder, replacing: [], note: note) { files in
             for (results, place) in zip(results, places) {
@@ -76,9 +79,7 @@ package struct BundleWriter {
 
     /// Removes what an earlier bundle in the same folder has of other experiments. Copies of the present videos stay, because their
     /// originals may be gone.
-    private func remove(
-        _ earlier: ResultsBundle, keeping bundle: ResultsBundle, note: @escaping (String) -> Void
-    ) throws {
+    private func remove(_ earlier: ResultsBundle, note: @escaping (String) -> Void) throws {
         for place in earlier.contents.databases where !places.contains(place) && !place.contains("..") {
             let path = folder.appendingPathComponent(place).path
             unlink("\(path)/\(Self.databaseName)")
@@ -91,7 +92,10 @@ package struct BundleWriter {
         for home in [folder] + subfolders {
             let record = ExportRecord(in: home.path)
             guard record.hasReport, !record.isOfResults else { continue }
-            let runs = results.flatMap(\.runs).filter { bundle.home(ofTestSet: $0.name).path == home.path }
+            let runs = results.flatMap(\.runs).filter { run in
+                let place = hasSubfolders ? ExperimentResults.folder(ofSuite: run.name, in: folder) : folder
+                return place.path == home.path
+            }
             try removeMedia(in: home, otherThanThatOf: runs)
             guard runs.isEmpty, home != folder else { continue }
             try ReportFolder.update(home, replacing: Set(ReportFolder.Group.allCases), note: note) { _ in }
