@@ -128,6 +128,20 @@ struct PrecisionTests {
         #expect(try videoHashes().count == 2)
     }
 
+    @Test func anExperimentFromWhenFloat32WasTheDefaultIsReproducedInIt() throws {
+        try writeModel()
+        try run("--precision fp32")
+        try DatabaseQueue(path: project.path("out/store.sqlite")).write { database in
+            try database.execute(
+                sql: """
+                    UPDATE run SET code_version = '0.7.0 (703767c131)', plan = replace(plan, '"--precision","fp32",', '');
+                    UPDATE recorded_suite SET run_plan = (SELECT plan FROM run)
+                    """)
+        }
+        try #require(!latestRun().decodedPlan().invocation.words.contains("--precision"))
+        try project.run(line: "reproduce out --execute")
+    }
+
     @Test func aPassedCheckIsRememberedAndChangesNoPixel() throws {
         // Tests share a cache, so these weights must be unlike those of the others.
         try writeModel { name, tensor in if name == "conv_out.bias" { tensor.pointer[0] = 0.25 } }

@@ -14,6 +14,7 @@ package struct Reproduction: Sendable {
     /// Reads the run with the settings of its experiment.
     package let store: Store
     private let project: ProjectFolder?
+    private let isOfOtherVersion: Bool
     /// Reasons why numbers may differ, such as another program version or machine.
     package private(set) var notices: [String]
     /// The only metrics and the only system to repeat; nil for all.
@@ -43,7 +44,8 @@ package struct Reproduction: Sendable {
         if plan.invocation.reportFolder != nil, plan.invocation.planText == nil {
             notices.append("that version did not record the plan file, so today's is used")
         }
-        if record.codeVersion != codeVersion {
+        isOfOtherVersion = record.codeVersion != codeVersion
+        if isOfOtherVersion {
             notices.append(
                 "the experiment was made with version \(record.codeVersion), this is \(codeVersion)")
             if [plan.command, plan.invocation.planText].contains(where: {
@@ -135,6 +137,14 @@ package struct Reproduction: Sendable {
         command.set("--out", to: folder)
         if plan.suite.isSuperseded {
             command.set("--suite-version", to: "\(plan.suite.id)@\(plan.suite.version)")
+        }
+        // The default precision of full-size models may have changed since.
+        let hasBundledModel = plan.systems.contains {
+            $0.kind == .generated && $0.generator?.id != GeneratorIdentity.customID
+                && $0.weights != nil
+        }
+        if isOfOtherVersion, hasBundledModel, plan.arithmetic == "fp32" {
+            command.set("--precision", to: "fp32")
         }
         // A table is imported whole.
         if name == "import-scores" { return command.words + operands }
