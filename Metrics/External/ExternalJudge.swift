@@ -75,7 +75,6 @@ package final class ExternalJudge: Metric {
         let options = ProgramHistory.Settings(code.settings).metricOptions
         component = Self.component(of: worker, revision: code.revision, options: options)
         descriptor.info.program = name
-        descriptor.info.files = Self.watchedFiles(of: worker, named: name)
         self.descriptor = descriptor
     }
 
@@ -104,15 +103,6 @@ package final class ExternalJudge: Metric {
             weights: WeightIdentity(
                 provenance: .custom, name: about.weights ?? program.name,
                 sha256: about.hash(revision: revision, options: options)))
-    }
-
-    /// Its program, its file of settings and the files that its options name. `code` has what it reads.
-    private static func watchedFiles(of worker: Worker, named name: String) -> [WatchedFile] {
-        var hashes = worker.optionFiles.hashes
-        for path in [worker.program.path, name] where PathKind(at: path) == .file {
-            hashes[URL(fileURLWithPath: path).standardizedFileURL.path] = try? SHA256.hex(ofFile: path)
-        }
-        return hashes.sorted { $0.key < $1.key }.map { WatchedFile(path: $0.key, sha256: $0.value) }
     }
 
     /// What the user and the readers of a report should know of its scores.

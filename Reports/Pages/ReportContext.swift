@@ -9,11 +9,10 @@ final class ReportContext {
     /// Drawn on first use; the terminal needs none.
     private(set) lazy var charts = ChartSet(report, costs: costTradeOff)
     private(set) lazy var costTradeOff: CostTradeOff? = CostTradeOff(
-        requested.report, metrics: requested.pageMetrics)
+        report, metrics: pageMetrics)
     let grid: ResultGrid
     /// nil if no variant is hidden or moved.
     private lazy var whole = report.selection.variants.map { _ in ReportContext(report.withAllVariants) }
-    private lazy var withoutCarriedMetrics = report.withoutCarriedMetrics.map { ReportContext($0) }
     /// Metrics that have a value somewhere.
     let scoredMetrics: [MetricInfo]
     /// Whether the report is about an ablation or a sweep of settings.
@@ -28,8 +27,6 @@ final class ReportContext {
     private var knownRankMarks: [String: [String?: RankMarks]] = [:]
 
     var withAllVariants: ReportContext { whole ?? self }
-    /// Without the metrics that were carried over from earlier commands. All findings come from it.
-    var requested: ReportContext { withoutCarriedMetrics ?? self }
     var aggregates: Aggregates { report.aggregates }
     var comparisons: Comparisons { report.comparisons }
     var design: Design { report.design }
@@ -165,17 +162,11 @@ extension ReportContext {
         return Set(differing.map(\.id))
     }
 
-    /// Whether a metric is only shown beside the requested ones.
-    func isCarried(_ metric: MetricInfo) -> Bool {
-        withoutCarriedMetrics?.content.metrics.contains { $0.id == metric.id } == false
-    }
-
     /// The metrics that the page shows if it has room.
     var pageMetrics: [MetricInfo] {
         guard scoredMetrics.count > Self.fewMetrics, report.selection.metrics == nil else {
             return scoredMetrics
         }
-        if let withoutCarriedMetrics { return withoutCarriedMetrics.pageMetrics }
         let ids = content.mainMetrics.isEmpty ? MetricInfo.usualIDs : content.mainMetrics
         let named = ids.uniqued().compactMap { id in scoredMetrics.first { $0.id == id } }
         let main = named.isEmpty ? Array(scoredMetrics.prefix(Self.fewMetrics)) : named

@@ -146,24 +146,4 @@ struct BrokenModelTests {
         }
     }
 
-    @Test(.withReports) func aCarriedColumnKeepsItsSequentialTest() throws {
-        for sample in 0..<40 {
-            try project.put("noisy/v\(sample).npy", sample)
-            let pixels = [UInt8](repeating: UInt8(40 + sample), count: 4 * 16 * 16 * 3)
-            try project.write(Project.arrayHeader(shape: "4, 16, 16, 3") + pixels, to: "calm/v\(sample).npy")
-        }
-        let compare = "compare out --system noisy --baseline calm --json"
-        try run("score calm noisy --metrics flicker --until-decided flicker --allow blank,frozen --out out")
-        let stopped = try run(compare)
-        #expect(stopped.contains("confidence_sequence"))
-        try run(
-            "score calm noisy --metrics background_consistency --weights demo --allow blank,frozen --out out")
-        // The new metric takes a share of the significance level, so only the uncorrected p value stays.
-        let pValues = try [stopped, run(compare)].map { json in
-            let record = try JSONSerialization.jsonObject(with: Data(json.utf8)) as? [String: Any]
-            return try #require((record?["findings"] as? [[String: Any]])?.first?["p_value"] as? Double)
-        }
-        #expect(pValues[0] == pValues[1])
-        #expect(try project.text("out/details.md").contains("which stopped early"))
-    }
 }

@@ -84,16 +84,11 @@ struct DatabaseTests {
         #expect(try rows("SELECT 1 FROM scores_long WHERE metric LIKE 'fid%' AND value NOTNULL").isEmpty)
     }
 
-    @Test(.withReports) func theCurrentRunIsTheLastRequestedOneWithItsCarriedMetrics() throws {
+    @Test(.withReports) func theCurrentRunIsTheLastRequestedOne() throws {
         try project.evaluate(["score", "A", "B", "--reference", "real"], "psnr,fid")
         try project.evaluate(["score", "A", "B"], Self.flicker)
         try expectSummary()
-        #expect(
-            try texts("SELECT DISTINCT metric FROM current_summary WHERE carried_from = 'run 1' ORDER BY 1")
-                == [
-                    "fid@inception-2015", "psnr",
-                ])
-        #expect(try rows("SELECT value FROM current_scores WHERE value NOTNULL").count == 12)
+        #expect(try texts("SELECT DISTINCT metric FROM current_summary") == [Self.flicker])
 
         try project.evaluate(["score", "A", "B", "--reference", "B"], "psnr")
         try expectSummary()

@@ -119,6 +119,7 @@ struct EventProcessTests {
         try DatabaseQueue(path: project.path("out/store.sqlite")).write {
             try $0.execute(
                 sql: """
+                    \(FormerFormat.origins)
                     DROP VIEW failures; ALTER TABLE run_video RENAME COLUMN source TO unused;
                     DROP VIEW current_frames; DROP VIEW current_events; DROP VIEW frame_values; DROP VIEW video_events;
                     DROP VIEW event_counts; DROP TABLE inspection; DROP TABLE run_frames;

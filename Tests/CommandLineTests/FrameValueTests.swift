@@ -165,8 +165,7 @@ struct FrameValueTests {
                 sql: """
                     UPDATE run SET plan = json_remove(plan, '$.metrics[0].frameLayout', '$.metrics[1].frameLayout');
                     UPDATE recorded_suite SET run_plan = (SELECT plan FROM run);
-                    UPDATE grdb_migrations SET identifier = '19-origins';
-                    PRAGMA user_version = 20
+                    \(FormerFormat.origins)
                     """)
         }
         #expect(try exportedRows() == declared)

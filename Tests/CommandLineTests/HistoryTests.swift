@@ -53,22 +53,20 @@ struct HistoryTests {
         #expect(try project.evaluate(["score", "A", "--reference", "B"], "psnr").values("psnr") != first)
         try project.evaluate(["score", "A", "--reference", "real"], "psnr")
         #expect(try project.printed(["show", "out"]).values("psnr") == first)
-        #expect(try project.evaluate(["score", "A"], Self.flicker).values("psnr") == first)
     }
 
-    @Test func aCarriedRowGoesWhenItsJudgeOrInputsChange() throws {
+    @Test func otherStoredMetricsAreNamedButNotShown() throws {
         try project.evaluate(["score", "A", "--images", "images"], "judge.py,isim_average")
-        let carried = try project.evaluate(["score", "A"], Self.flicker)
-        #expect(carried.content.metrics.map(\.carriedFrom) == ["run 1", "run 1", nil])
-        #expect(try project.text("out/details.md").contains("carried over from run 1"))
-        #expect(
-            try project.evaluate(["score", "A", "--images", "none"], Self.flicker).metrics == [Self.flicker])
+        #expect(project.takeCalls() == 3)
+        let words = "score A --weights demo --out out --metrics"
+        let hint = try project.run(line: "\(words) flicker").errors
+        #expect(try project.printed(["show", "out"]).metrics == [Self.flicker])
 
-        try project.write(Project.judge.replacing("OFFSET = 0", with: "OFFSET = 1"), to: "judge.py")
-        try project.put("images/a.png", 99)
-        let later = try project.evaluate(["score", "A"], Self.flicker)
-        #expect(later.metrics == ["isim_average", Self.flicker])
-        #expect(later.values("isim_average").count == 2)
+        let advised = try #require(hint.firstMatch(of: /`--metrics (\S+)`.*--images/)).1
+        let again = try project.run(line: "\(words) \(advised) --images images --verbose")
+        #expect(try project.printed(["show", "out"]).metrics == [Self.flicker, Self.judge, "isim_average"])
+        #expect(project.takeCalls() == 0)
+        #expect(again.errors.contains(" 0 decoded"))
     }
 
     @Test func renamingAJudgeOrAddingASystemAsksNothingAgain() throws {
@@ -76,8 +74,6 @@ struct HistoryTests {
         #expect(project.takeCalls() == 6)
         try project.move("judge.py", to: "renamed.py")
         try project.evaluate(["score", "A", "B"], "renamed.py", out: nil)
-        let three = try project.evaluate(["score", "A", "B", "real"], Self.flicker, out: nil)
-        #expect(three.values(Self.judge).count == 6)
         #expect(project.takeCalls() == 0)
         try project.evaluate(["score", "A", "B", "real"], "renamed.py", out: nil)
         #expect(project.takeCalls() == 3)

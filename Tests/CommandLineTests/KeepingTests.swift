@@ -44,51 +44,6 @@ struct KeepingTests {
         #expect(try store.runs().count == 1)
     }
 
-    @Test("Rows stay when videos are left out, renamed or added, and when a project is moved")
-    func rows() throws {
-        for folder in ["old/clips", "old/real"] {
-            try FileManager.default.createDirectory(
-                atPath: workspace.path(folder), withIntermediateDirectories: true)
-            for (start, name) in ["a", "b"].enumerated() {
-                let shift = folder == "old/real" ? 100 : 0
-                _ = try workspace.clip("\(folder)/\(name).mp4", start: 20 * start + shift)
-            }
-        }
-        /// Metrics and numbers of videos, and the last line.
-        func score(_ options: [String], in folder: String = "old") throws -> [String] {
-            let result = try tool(["score", "clips", "--verbose"] + options, in: folder)
-            #expect(result.status == 0, "\(result.errors)")
-            let rows = result.output.split(separator: "\n").filter { $0.contains("↑") }
-                .map { $0.split(separator: " ") }
-            return rows.map { "\($0[0]) \($0[$0.count - 1])" }.sorted()
-                + [String(result.output.split(separator: "\n").last ?? "")]
-        }
-        let place = "report: runs/clips/report.md"
-        let (both, flicker) = (
-            ["psnr 2", "temporal_flickering 2", place], ["--metrics", "temporal_flickering"]
-        )
-        #expect(try score(["--metrics", "psnr,temporal_flickering", "--reference", "real"]) == both)
-        #expect(
-            try score(["--metrics", "ssim", "--reference", "real", "--limit", "1"])
-                == ["psnr 1", "ssim 1", "temporal_flickering 1", place])
-        try FileManager.default.moveItem(
-            atPath: workspace.path("old/clips/b.mp4"), toPath: workspace.path("old/clips/c.mp4"))
-        let all = ["psnr 2", "ssim 1", "temporal_flickering 2", place]
-        #expect(try score(flicker) == all)
-        try FileManager.default.moveItem(atPath: workspace.path("old"), toPath: workspace.path("new"))
-        #expect(try score(flicker, in: "new") == all)
-        _ = try workspace.clip("new/clips/d.mp4", start: 9)
-        let grown = try score(["--metrics", "motion_smoothness", "--weights", "demo"], in: "new")
-        #expect(grown == ["motion_smoothness 3"] + all)
-        let repeated = try tool(
-            ["score", "clips", "--quiet", "--metrics", "motion_smoothness", "--weights", "demo"], in: "new")
-        #expect(
-            repeated.output.contains(#/not scored yet for .*; add .*psnr.* to --metrics/#))
-        // A number is explained by the videos that the table counts.
-        let explained = try tool(["explain", "runs/clips:summary:videos/temporal_flickering"], in: "new")
-        #expect(explained.output.contains("mean over 2 of 3 videos"), "\(explained)")
-    }
-
     @Test("A report's folder leads to the store that its run was given")
     func elsewhere() throws {
         _ = try workspace.clip("a.mp4")

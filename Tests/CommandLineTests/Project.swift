@@ -31,7 +31,6 @@ extension Project {
 
         struct Metric: Decodable {
             var id: String
-            var carriedFrom: String?
         }
 
         struct Score: Decodable {

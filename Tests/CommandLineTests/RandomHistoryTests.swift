@@ -4,7 +4,7 @@ import Store
 import TestSupport
 import Testing
 
-/// The rule: after any commands and edits, a number equals that of a fresh store, and nothing with unchanged inputs is
+/// The rule: after any commands and edits, `report.json` equals that of a fresh folder, and nothing with unchanged inputs is
 /// computed twice. A history makes every kind of edit once, in an order that its seed decides.
 @Suite("Random histories give the numbers of a fresh store", .slow, .withReports)
 struct RandomHistoryTests {
@@ -104,23 +104,12 @@ private final class ScoringHistory {
         #expect(project.takeCalls() == requests.subtracting(judged).count, context)
         judged.formUnion(requests)
 
-        let fresh = try project.afresh(words, Self.argument(for: found.metrics))
-        #expect(Set(found.metrics).isSuperset(of: asked), context)
-        for metric in found.content.metrics {
-            let isAsked = asked.contains(metric.id)
-            let values = found.numbers(metric.id)
-            let expected = fresh.numbers(metric.id)
-            #expect((metric.carriedFrom == nil) == isAsked, context)
-            #expect(!values.isEmpty, context)
-            #expect(values == expected.filter { values[$0.key] != nil }, "\(metric.id): \(context)")
-            if isAsked {
-                #expect(values.count == (stops ? Self.firstLook * models.count : expected.count), context)
-            }
-        }
-        if stops {
-            let stopped = try project.afresh(words + stopping, flicker)
-            #expect(found.numbers(flicker) == stopped.numbers(flicker), context)
-        }
+        #expect(found.metrics == asked, context)
+        #expect(found.metrics.allSatisfy { !found.numbers($0).isEmpty }, context)
+        let freshFolder = "fresh/\(UUID().uuidString)/out"
+        try project.evaluate(words + stopping, Self.argument(for: asked), out: freshFolder)
+        _ = project.takeCalls()
+        #expect(try project.differences(between: "out", and: freshFolder) == [], context)
     }
 
     private static func argument(for metrics: [String]) -> String {
@@ -329,7 +318,7 @@ private final class SweepHistory {
 
         let freshFolder = "fresh/\(history.count)/out"
         try project.move("paper", to: "kept-paper")
-        try run("sweep", ["--no-report"], out: freshFolder)
+        try run("sweep", out: freshFolder)
         try project.move("paper", to: "\(freshFolder)/paper")
         try project.move("kept-paper", to: "paper")
         let differences = try ChildProcess.run([
@@ -339,7 +328,8 @@ private final class SweepHistory {
         #expect(project.takeCalls() == videos.count, context)
         let found = try project.printed(["show", "out"])
         let fresh = try project.printed(["show", freshFolder])
-        #expect(found.content.metrics.filter { $0.carriedFrom == nil }.map(\.id) == metrics, context)
+        #expect(found.metrics == metrics, context)
+        #expect(try project.differences(between: "out/mine", and: "\(freshFolder)/mine") == [], context)
         for metric in metrics {
             #expect(found.numbers(metric).count == (metric == fid ? variants.count : videos.count), context)
             #expect(found.numbers(metric) == fresh.numbers(metric), "\(metric): \(context)")
@@ -352,6 +342,24 @@ private final class SweepHistory {
 }
 
 extension Project {
+    /// The places in which the `report.json` of two folders differ, apart from times and from the names of experiments.
+    fileprivate func differences(between one: String, and other: String) throws -> [String] {
+        let ignored: Set = ["date", "run", "reference", "experiment", "command", "costs", "scoring_stages"]
+        func leaves(of value: Any, at path: String) -> [String] {
+            if let object = value as? [String: Any] {
+                let fields = object.filter { !ignored.contains($0.key) }
+                return fields.flatMap { leaves(of: $0.value, at: "\(path).\($0.key)") }
+            }
+            guard let list = value as? [Any] else { return ["\(path): \(value)"] }
+            return list.enumerated().flatMap { leaves(of: $0.element, at: "\(path)[\($0.offset)]") }
+        }
+        let reports = try [one, other].map { folder in
+            let json = try JSONSerialization.jsonObject(with: Data(text("\(folder)/report.json").utf8))
+            return Set(leaves(of: json, at: ""))
+        }
+        return Array(reports[0].symmetricDifference(reports[1]).sorted().prefix(10))
+    }
+
     fileprivate func exchange(_ one: String, _ other: String) throws {
         try move(one, to: "spare")
         try move(other, to: one)

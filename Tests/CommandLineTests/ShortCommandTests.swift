@@ -98,14 +98,6 @@ struct ShortCommandTests {
         #expect(try clips.run(command).errors.contains("Generated 0 videos and reused 2"))
     }
 
-    @Test func theTableCountsTheVideosOfTheRequestedMetrics() throws {
-        let clips = try ClipsProject()
-        try clips.run("sweep clips \(ClipsProject.quick) --metrics clipsim,subject_consistency --limit 1")
-        let output = try clips.run("sweep clips \(options)").output
-        #expect(output.contains("N=2"))
-        #expect(output.ranges(of: "not scored yet").count == 1)
-    }
-
     @Test func theDefaultMetricsBeginWithTheMainOnes() throws {
         struct Run: Decodable { var content: Project.Printed.Content }
         let main = [

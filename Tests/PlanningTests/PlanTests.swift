@@ -5,6 +5,7 @@ import Generators
 import HarnessTestSupport
 import I2VBenchKit
 import Store
+import TestSupport
 import Testing
 
 @Testing.Suite("Plans")
@@ -96,8 +97,7 @@ struct PlanTests {
                     VALUES (1, 'demo', '1', '', 'Demo', 16, 64, 64, 8);
                     INSERT INTO run (plan_hash, plan, suite, code_version, machine, state, started)
                     VALUES ('', ?, 1, '0.2.0', '{}', 'interrupted', '2026-01-01');
-                    UPDATE grdb_migrations SET identifier = '19-origins';
-                    PRAGMA user_version = 20
+                    \(FormerFormat.origins)
                     """, arguments: [text])
         }
         try Store(path: path).close()

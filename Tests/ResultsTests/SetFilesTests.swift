@@ -39,7 +39,7 @@ struct SetFilesTests {
         let bench = try bench()
         let folder = URL(fileURLWithPath: bench.folder + "/report")
         func files() throws -> (paths: [String], gaps: [StatisticsFiles.Gap]) {
-            let builder = try StoredRun(alone: 1, in: try bench.open())
+            let builder = try StoredRun(store: try bench.open(), run: 1)
             return try ReportFolder.update(folder, replacing: [.npz]) {
                 try StatisticsFiles(builder, metrics: [MomentsOfSet()]).write(to: $0)
             }

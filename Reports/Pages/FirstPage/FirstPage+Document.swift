@@ -115,12 +115,7 @@ extension FirstPage {
                 table.measures.isEmpty
                     ? Self.noValues : .table(table.onPage(details: links.details, below: findings)))
         }
-        let carried = suites.flatMap { $0.content.metrics.filter($0.context.isCarried) }
-        let caveats = tables.flatMap(\.suites).caveats { caveat in
-            // No finding states the problems of a carried metric.
-            if caveat.invalidates, carried.contains(where: { $0.id == caveat.metric }) { return false }
-            return Self.isStatedElsewhere(caveat)
-        }
+        let caveats = tables.flatMap(\.suites).caveats(except: Self.isStatedElsewhere)
         if !caveats.isEmpty { blocks.append(.paragraph([.text(caveats.joined(separator: " "))])) }
         return blocks
     }

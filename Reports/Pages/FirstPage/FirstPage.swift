@@ -57,8 +57,6 @@ package struct FirstPage {
     let tables: [MainTable]
     /// In the order of the plan.
     let suites: [PageSuite]
-    /// The same without the metrics that were carried over. Findings, effects and categories come from these.
-    private let requestedSuites: [PageSuite]
     /// Of the suites of `tables`.
     let categories: [CategoryResults]
     let title: String
@@ -91,21 +89,19 @@ package struct FirstPage {
         let groups = sources.grouped { source -> [AnyHashable] in
             let context = source.context
             return [
-                Set(context.requested.pageMetrics.map(\.id)), Set(context.content.systems.map(\.id)),
+                Set(context.pageMetrics.map(\.id)), Set(context.content.systems.map(\.id)),
                 isOfPaper(context),
             ]
         }
         let all = groups.count == 1 ? [table] : groups.map { MainTable($0, design: $0[0].context.design) }
         tables = all.filter { !isOfPaper($0.suites[0].context) }
         suites = sources.compactMap { source in all.flatMap(\.suites).first { $0.name == source.name } }
-        let requested = all.flatMap(\.requestedSuites)
-        requestedSuites = sources.compactMap { source in requested.first { $0.name == source.name } }
         let namesOfPaper = sources.filter { isOfPaper($0.context) }.map(\.name)
-        categories = requestedSuites.upToDate.filter { !namesOfPaper.contains($0.name) }.map(
+        categories = suites.upToDate.filter { !namesOfPaper.contains($0.name) }.map(
             CategoryResults.init)
 
         var lines: [Finding] = []
-        for suite in requestedSuites {
+        for suite in suites {
             // The paper's table says why its rows cannot be tested.
             let hasAnswers =
                 suites.upToDate.contains { $0.name == suite.name }
@@ -115,16 +111,16 @@ package struct FirstPage {
         lines = Finding.merged(lines)
         lines += categories.compactMap { $0.finding?.placed(in: $0.suite.name) }
         let overall = [
-            Self.status(of: requestedSuites, names: names, missing: missing), reproduction?.finding,
+            Self.status(of: suites, names: names, missing: missing), reproduction?.finding,
         ]
         .compactMap(\.self)
         findings = Finding.outline(
-            overall + lines + [requestedSuites.upToDate.videosWithEvents].compactMap(\.self),
+            overall + lines + [suites.upToDate.videosWithEvents].compactMap(\.self),
             factors: design.factors)
     }
 
     /// Of each factorial ablation.
-    package var mainEffects: [MainEffects] { requestedSuites.upToDate.compactMap(MainEffects.init) }
+    package var mainEffects: [MainEffects] { suites.upToDate.compactMap(MainEffects.init) }
 
     /// Whether the page has a caveat among its first lines, or in the title of a metric.
     static func isStatedElsewhere(_ caveat: Caveat) -> Bool {

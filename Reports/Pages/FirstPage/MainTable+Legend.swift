@@ -99,10 +99,6 @@ extension MainTable {
                 "Against \(Phrase.list(references, last: "or")): \(explained.joined(separator: ", ")).")
         }
         sentences += testedDistances(of: measures)
-        let carried = measures.filter(\.isCarried).map(\.metric).uniqued(by: \.id)
-        if !explained.isEmpty, !carried.isEmpty {
-            sentences.append("Carried over, and not part of the findings: \(Phrase.names(carried)).")
-        }
         if used.contains(.otherSamples) { sentences.append(verdictsOnOtherSamples(in: measures)) }
         let untested = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
         if isBrief, !untested.isEmpty,

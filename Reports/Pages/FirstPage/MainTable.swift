@@ -10,7 +10,7 @@ package struct MainTable {
         var context: ReportContext
 
         fileprivate func measures(_ metrics: [MetricInfo], at index: Int) -> [Measure] {
-            metrics.map { Measure(source: index, suite: name, metric: $0, isCarried: context.isCarried($0)) }
+            metrics.map { Measure(source: index, suite: name, metric: $0) }
         }
     }
 
@@ -19,8 +19,6 @@ package struct MainTable {
         var source: Int
         package var suite: String?
         package var metric: MetricInfo
-        /// Whether it is from an earlier command. It then decides nothing but its own cells.
-        package var isCarried: Bool
     }
 
     enum Layout {
@@ -112,8 +110,7 @@ package struct MainTable {
         let candidates = sources.enumerated().map { index, source in
             source.measures(source.context.pageMetrics, at: index)
         }
-        let requested = candidates.map { measures in measures.filter { !$0.isCarried } }
-        let byPriority = Self.byPriority(requested, sources) + candidates.joined().filter(\.isCarried)
+        let byPriority = Self.byPriority(candidates, sources)
         let count = selection.metrics == nil ? min(byPriority.count, Self.mostMeasures) : byPriority.count
         let measures = candidates.joined().filter(byPriority.prefix(count).contains)
         let systems = selection.variants == nil ? Self.chosen(among: all, for: measures, sources) : all
@@ -155,22 +152,13 @@ package struct MainTable {
         var essential: [String] = []
         var others: [String] = []
         for (index, source) in sources.enumerated() {
-            let metrics = measures.filter { $0.source == index && !$0.isCarried }.map(\.metric)
+            let metrics = measures.filter { $0.source == index }.map(\.metric)
             essential += source.context.essentialSystems(for: metrics)
             others += source.context.variantsByRank(in: metrics)
         }
         let count = min(mostSystems, max(selectedSystems, Set(essential).count))
         let ids = Set((essential + others).uniqued().prefix(count))
         return all.filter { ids.contains($0.id) }
-    }
-
-    /// The suites without the metrics that were carried over.
-    var requestedSuites: [PageSuite] {
-        suites.map { suite in
-            let metrics = suite.metrics.filter { !suite.context.isCarried($0) }
-            return PageSuite(
-                suite.name, suite.context.requested, metrics: metrics, columns: systems, labels: labels)
-        }
     }
 
     private var fits: Bool { grid.narrowestWidth <= Self.width }
@@ -220,9 +208,9 @@ extension MainTable {
         }
     }
 
-    /// Those behind the marks of the requested metrics.
+    /// Those behind the marks.
     var claims: [Claim] {
-        measures.filter { !$0.isCarried }.flatMap { measure in
+        measures.flatMap { measure in
             let suite = suites[measure.source]
             let changes = suite.variants.compactMap { suite.change(to: $0, in: measure.metric) }
             return changes.compactMap { suite.claim($0, measure.metric) }

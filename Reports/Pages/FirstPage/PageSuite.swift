@@ -76,7 +76,7 @@ struct PageSuite {
         let isChain =
             zip(variants, variants.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
             && zip(positions, positions.dropFirst()).allSatisfy { $0 + 1 == $1 }
-        let isSequential = metrics.contains { context.content.isSequential($0.id) && !context.isCarried($0) }
+        let isSequential = metrics.contains { context.content.isSequential($0.id) }
         if !context.sampleBlocks.isEmpty {
             reference = .withinBlock
         } else if let stated = context.content.statedBaseline, variants.contains(stated) {
@@ -92,9 +92,8 @@ struct PageSuite {
         }
     }
 
-    /// With all requested metrics and all variants.
-    init(whole shown: ReportContext) {
-        let context = shown.requested
+    /// With all metrics and variants.
+    init(whole context: ReportContext) {
         self.init(
             nil, context, metrics: context.scoredMetrics, columns: context.content.systems,
             labels: VariantLabels(context.content.systems, context.design))

@@ -84,14 +84,9 @@ struct SetUp {
     private var metrics: String {
         let remarks = suites.flatMap { suite -> [String] in
             let content = suite.content
-            let carriedIDs = content.carriedMetrics
-            let carried = content.metrics.filter { carriedIDs.contains($0.id) }
             let custom = content.metrics.filter { $0.weights == .custom }
 
             var texts = content.omissions
-            if !carried.isEmpty {
-                texts.append("\(Phrase.names(carried)) carried over from earlier commands")
-            }
             if !custom.isEmpty {
                 texts.append("\(Phrase.names(custom)) with custom weights, not the official files")
             }

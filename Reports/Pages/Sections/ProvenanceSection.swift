@@ -21,7 +21,7 @@ struct ProvenanceSection: ReportSection {
         let tables = [weights, weightChecks, metricSources].filter { !$0.rows.isEmpty }
         return [
             .heading(2, "Provenance"), .list(facts), .paragraph(["Reproduce with:"]),
-            .literal(((provenance.earlierCommands ?? []) + [provenance.command]).joined(separator: "\n")),
+            .literal(provenance.command),
         ] + tables.map { .table($0) }
             + (provenance.deviations.isEmpty
                 ? []

@@ -98,18 +98,6 @@ public struct Report: Sendable {
         return report
     }
 
-    /// The report that findings come from; nil if no metric was carried over, or if the selection asks for one.
-    package var withoutCarriedMetrics: Report? {
-        guard let requested = analysis.requested,
-            wholeContent.carriedMetrics.isDisjoint(with: selection.metrics ?? [])
-        else { return nil }
-        var report = Report(requested)
-        report.keepsUsualDecimals = keepsUsualDecimals
-        report.bold = bold
-        report.style = style
-        return report.showing(selection)
-    }
-
     /// Marks and rounding come from this report, so that they do not depend on the rows that are shown.
     package var withAllVariants: Report { showing(selection.withAllVariants) }
 
@@ -122,7 +110,7 @@ public struct Report: Sendable {
 
     /// The test that sentences and marks rest on; nil if the variants cannot be compared.
     package func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
-        ranking?.evidence(for: metric).test(contrast, in: metric)
+        ranking?.evidence.test(contrast, in: metric)
     }
 
     /// Whether a metric's values are mostly noise. They are then neither quoted nor charted.
@@ -161,8 +149,6 @@ public struct Report: Sendable {
             report.videoDecimals[metric.id] = metric.decimals
             report.content.metrics[place].decimals = whole.decimals(for: metric)
         }
-        // Files for programs keep the order in which the metrics were computed.
-        if selection.metrics == nil { report.content = report.content.withCarriedMetricsLast }
         return report
     }
 

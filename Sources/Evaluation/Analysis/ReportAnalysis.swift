@@ -5,8 +5,6 @@ import Synchronization
 final class ReportAnalysis: Sendable {
     let bootstrap: ClusterBootstrap
     let content: ReportContent
-    /// Of the content without the metrics that were carried over; nil if there are none.
-    let requested: ReportAnalysis?
     let design: Design
     let ranking: Ranking?
     let aggregates: Aggregates
@@ -26,9 +24,8 @@ final class ReportAnalysis: Sendable {
     init(_ content: ReportContent, _ bootstrap: ClusterBootstrap, isRanked: Bool) {
         self.bootstrap = bootstrap
         self.content = content
-        requested = content.withoutCarriedMetrics.map { ReportAnalysis($0, bootstrap, isRanked: isRanked) }
         design = Design(content.systems)
-        ranking = isRanked ? Ranking(content, design, bootstrap, requested: requested?.ranking) : nil
+        ranking = isRanked ? Ranking(content, design, bootstrap) : nil
         // A system that is alone stands against no other: its means are over all that it has.
         aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
         curves = MeanCurve.all(in: content)

@@ -182,8 +182,6 @@ extension ReportContent {
         provenance.machine = contents.map(\.provenance.machine).uniqued().joined(separator: "; ")
         provenance.seeds = contents.flatMap(\.provenance.seeds).uniqued()
         provenance.command = contents.map(\.provenance.command).joined(separator: "\n")
-        let earlier = contents.flatMap { $0.provenance.earlierCommands ?? [] }.uniqued()
-        provenance.earlierCommands = earlier.isEmpty ? nil : earlier
         (provenance.run, provenance.reference) = (nil, nil)
         provenance.experiment = nil
     }
@@ -211,6 +209,18 @@ extension ReportContent {
     private var computedMetrics: [MetricInfo] {
         let ids = Set(valueCounts.values.flatMap(\.keys))
         return metrics.filter { ids.contains($0.id) }
+    }
+
+    private func removing(metrics ids: Set<String>) -> ReportContent {
+        var content = self
+        content.metrics.removeAll { ids.contains($0.id) }
+        content.scores.removeAll { ids.contains($0.metric) }
+        content.setValues.removeAll { ids.contains($0.metric) }
+        content.setGaps.removeAll { ids.contains($0.metric) }
+        content.failures.removeAll { ids.contains($0.stage) }
+        content.metricsOutsideSubset.removeAll(where: ids.contains)
+        content.sequences = sequences.filter { !ids.contains($0.key.metric) }
+        return content
     }
 
     private static func withoutConflictingDefaults(_ contents: [ReportContent]) -> [ReportContent] {

@@ -53,7 +53,6 @@ package struct ScoreImport {
         let isKnown = try store.hasFinished(request)
         let run = try store.register(request)
         let unreadable = isKnown ? [] : try keep(table, of: resolved.plan, as: run, in: store)
-        _ = try CarriedRows(storingFor: resolved, run: run, in: store)
         let report = try StoredRun(store: store, run: run)
         let files = ResultFiles(of: store, in: home, writesReports: writesReport)
         try files.retire(pending: [nil])

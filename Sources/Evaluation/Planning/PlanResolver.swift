@@ -59,7 +59,7 @@ public struct PlanResolver: Sendable {
             let suite = try RunPlan.SuiteReference(
                 sources.suite, variants.settings, metrics: metrics.map(\.descriptor.id))
             let clips = try clips(sources, variants, members, suiteHash: suite.hash, configuration)
-            let plan = try plan(of: suite, sources, clips, features, configuration)
+            let plan = try plan(of: suite, sources, members, clips, features, configuration)
             return try resolved(plan, sources, members, clips, features, configuration)
         }
         let result = try withMetrics(
@@ -88,7 +88,8 @@ public struct PlanResolver: Sendable {
 
     /// What the database keeps of a run.
     private func plan(
-        of suite: RunPlan.SuiteReference, _ sources: RunSources, _ clips: PlannedClips,
+        of suite: RunPlan.SuiteReference, _ sources: RunSources, _ members: [SampleRecord],
+        _ clips: PlannedClips,
         _ features: FeatureExtractors, _ configuration: RunConfiguration
     ) throws -> RunPlan {
         let systems = clips.variants.systems
@@ -102,7 +103,6 @@ public struct PlanResolver: Sendable {
         plan.suite.nameData(of: configuration)
         plan.suite.chosenCategories = configuration.categories.uniqued().unlessEmpty
         plan.inputs.declaredGroups = sources.groups.unlessEmpty
-        plan.inputs.promptsFile = sources.promptsFile
         for option in sources.generators?.unusedOptions ?? [] { plan.removeFromCommand(option) }
 
         plan.files = sources.files
@@ -115,7 +115,8 @@ public struct PlanResolver: Sendable {
         plan.findings.notices = try versionNotices(for: sources.suite) + notes.texts
 
         if columns.contains(where: \.readsImageWindow) {
-            let windows = try clips.findImageWindows()
+            let windows = try clips.frames.imageWindows(
+                of: systems, members, in: sources.suite)
             if windows.contains(where: { $0 != nil }) { plan.hashed.imageWindows = windows }
         }
         plan.hashed.cuts = clips.cuts
@@ -157,11 +158,7 @@ public struct PlanResolver: Sendable {
         resolved.videoTable = sources.finished.selected
         resolved.pairs = clips.pairs
         resolved.checkedPairs = clips.checkedPairs
-        resolved.matchPairs = clips.matchPairs
-        resolved.findImageWindows = clips.findImageWindows
-        resolved.areMetricsChosen = configuration.metrics != nil
         if outline == nil { resolved.namedMetrics = sources.selection.namedMetrics }
-        resolved.excludesImages = sources.excludesImages
 
         plan.inputs.programs = resolved.plannedPrograms
         PlannedInputs(resolved).describeOwnInputs(of: sources.finished.all, in: &plan)

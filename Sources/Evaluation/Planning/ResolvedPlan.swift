@@ -191,10 +191,6 @@ public struct ResolvedPlan: Sendable {
     package var pairs: VideoPairs?
     /// Those whose frames are checked: `pairs`, or else those that distribution metrics are cut like.
     var checkedPairs: VideoPairs?
-    /// Matches the real clips when only a row of an earlier command needs them.
-    package var matchPairs: (@Sendable () throws -> VideoPairs)?
-    /// Likewise for `RunPlan.imageWindows`.
-    package var findImageWindows: (@Sendable () throws -> [ImageWindow?])?
     /// What is known about the reference clips before the first video.
     var clipWarnings: [String] = []
     /// Those about how the real videos are cut.
@@ -203,16 +199,12 @@ public struct ResolvedPlan: Sendable {
     package var videoTable = VideoTable([])
     /// Names the settings that do not take effect.
     package var settingWarnings: [String] = []
-    /// Whether the user chose the metrics, instead of taking the suite's.
-    package var areMetricsChosen = false
     /// Empty while a dataset is missing, because its samples are unknown.
     var namedMetrics: [NamedMetric] = []
     /// Set if no real video is long enough for the reference clips of some variant. It says so, with advice if there is any.
     var referenceObstacle: String?
     /// Whether some of them are too short, which a warning says before the first video.
     package var hasShortReferences = false
-    /// Whether the user said that there are no input images.
-    package var excludesImages = false
     /// How `Runner` records the plan when a program runs it by itself. The plans of a `Sweep` belong to one experiment.
     package var role = ExperimentRole.alone
     package init(

@@ -20,12 +20,6 @@ extension Store {
 }
 
 extension WatchedFile {
-    /// nil for a file that cannot be read.
-    init?(asItIs path: String) {
-        guard let hash = try? FileHash.of(path) else { return nil }
-        self.init(path: FileStamp.current(path).path, sha256: hash)
-    }
-
     /// A file that is gone has not changed.
     package func hasChanged(asSeenFrom store: Store) -> Bool {
         (try? FileHash.of(store.absolute(path))).map { $0 != sha256 } ?? false

@@ -2,7 +2,7 @@ extension Migrations {
     /// Scores are found by what they were computed from, and every run lists those that it shows.
     ///
     /// Not all inputs of earlier scores were stored, so they get a key that names their video row. Each run keeps exactly the
-    /// scores that it had; `Store.legacyScore` finds them for new runs.
+    /// scores that it had.
     static let keys = """
         ALTER TABLE run ADD COLUMN requested INTEGER NOT NULL DEFAULT 0;
         ALTER TABLE run ADD COLUMN has_carried INTEGER NOT NULL DEFAULT 0;

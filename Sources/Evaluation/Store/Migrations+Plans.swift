@@ -31,7 +31,6 @@ extension Migrations {
             try database.run(
                 "UPDATE recorded_experiment SET command = ? WHERE command = ?", [present, earlier])
         }
-        try completeCarriedMetrics(in: database)
     }
 
     /// Whether the models of a run have made videos of several sizes or lengths.
@@ -45,19 +44,6 @@ extension Migrations {
         return (forms ?? 0) > 1
     }
 
-    private static func completeCarriedMetrics(in database: Database) throws {
-        let rows = try Row.fetchAll(
-            database,
-            sql: """
-                SELECT run, position, metric FROM carried_metric WHERE json_extract(details, '$.metric.frameLayout') IS NULL
-                """)
-        for row in rows {
-            guard let layout = EarlierFrameLayouts.layout(of: row["metric"]) else { continue }
-            try database.run(
-                "UPDATE carried_metric SET details = json_set(details, '$.metric.frameLayout', json(?)) WHERE run = ? AND position = ?",
-                [try CanonicalJSON.text(layout), row["run"] as Int64, row["position"] as Int64])
-        }
-    }
 }
 
 /// New values at some paths of a JSON text. SQLite sets them, and leaves all other digits as they are.

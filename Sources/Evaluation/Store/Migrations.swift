@@ -19,7 +19,7 @@ enum Migrations {
 
     static var currentVersion: Int { firstVersion + steps.count }
 
-    /// The first version whose videos, scores and features can be read as they are. Later ones have only added a column.
+    /// The first version whose videos, scores and features can be read as they are. Later ones have not changed their tables.
     static let firstReusableVersion = analysisVersion
 
     /// Another process was faster.
@@ -39,9 +39,13 @@ enum Migrations {
             let tables =
                 version == 0
                 ? [Schema.tables, Schema.programTables] : steps.dropFirst(version - firstVersion).map(\.1)
-            for change in tables + [Schema.views] { try database.execute(sql: change) }
+            for change in tables { try database.execute(sql: change) }
             if version < analysisVersion { try completeAnalysis(in: database) }
-            if version < plansVersion { try completePlans(in: database) }
+            if (firstVersion..<plansVersion).contains(version) {
+                try completePlans(in: database)
+                try adoptCarriedColumns(in: database)
+            }
+            try database.execute(sql: Schema.views)
             try database.execute(sql: "PRAGMA legacy_alter_table = OFF")
             try database.execute(sql: "PRAGMA application_id = \(applicationID)")
             try database.execute(sql: "PRAGMA user_version = \(currentVersion)")
@@ -57,7 +61,8 @@ extension Migrations {
     /// No table changes. The views that are made anew know the factors of finished videos, and the baseline.
     static let factors = ""
 
-    /// No table changes. `completePlans(in:)` rewrites the plans, and the views that are made anew have the means of the reports.
+    /// `completePlans(in:)` rewrites the plans, and `adoptCarriedColumns(in:)` changes the tables. The views that are made anew have
+    /// the means of the reports.
     static let plans = ""
 
     /// What made a number, what files were like, and results of ended runs that stay as they are.

@@ -29,14 +29,10 @@ extension Schema {
             SELECT run.id AS run, json_extract(entry.value, '$.id') AS metric,
                 json_extract(entry.value, '$.frameLayout') AS layout
             FROM run, json_each(run.plan, '$.metrics') AS entry
-        ), run_layout AS MATERIALIZED (
-            SELECT run, metric, 0 AS is_carried, layout FROM run_metric LEFT JOIN planned_layout USING (run, metric)
-            UNION ALL
-            SELECT run, metric, 1, json_extract(details, '$.metric.frameLayout') FROM carried_metric
         ), frame_part AS MATERIALIZED (
-            SELECT run, metric, is_carried, entry.key AS part, entry.value AS axis,
+            SELECT run, metric, entry.key AS part, entry.value AS axis,
                 json_extract(layout, '$.clipSeconds') AS clip_seconds
-            FROM run_layout, json_each(layout, '$.axes') AS entry
+            FROM planned_layout, json_each(layout, '$.axes') AS entry
         )
         """
 
@@ -61,7 +57,7 @@ extension Schema {
             CROSS JOIN score ON score.id = run_score.score
             CROSS JOIN json_each(score.parts) AS entry
             LEFT JOIN frame_part ON frame_part.run = run_score.run AND frame_part.metric = run_score.metric
-                AND frame_part.is_carried = run_score.is_carried AND frame_part.part = entry.key
+                AND frame_part.part = entry.key
             WHERE entry.type = 'array' AND (frame_part.axis IS NOT NULL OR run_score.metric GLOB '*@external')
         ), series AS NOT MATERIALIZED (
             SELECT run, position, video, category, sample, seed, rate, metric, part, numbers, length, count, clip_starts,

@@ -35,11 +35,7 @@ extension Schema {
                 coalesce(json_extract(details, '$.compared.value'), value)
             FROM shown
             JOIN set_score ON (set_score.run, set_score.variant, set_score.metric) = (shown.run, shown.position, shown.metric)
-            WHERE is_distribution AND carried_from IS NULL
-            UNION ALL
-            SELECT shown.run, shown.variant, shown.metric, json_extract(entry.value, '$.count'), json_extract(entry.value, '$.value')
-            FROM shown JOIN carried_metric USING (run, metric), json_each(carried_metric.details, '$.sets') AS entry
-            WHERE carried_from IS NOT NULL AND json_extract(entry.value, '$.system') = shown.position
+            WHERE is_distribution
         )
         SELECT run, suite, variant, short_name, frameinit, tcond, scond, metric, value, count, scale, direction,
             is_distribution, metric_weights, generator_weights, carried_from

@@ -41,8 +41,7 @@ extension Schema {
         JOIN sample ON sample.id = video.sample
         \(seedOfVideo)
         JOIN run_metric ON run_metric.run = run.id
-        LEFT JOIN run_score ON run_score.video = video.id AND run_score.run = run.id
-            AND run_score.metric = run_metric.metric AND NOT run_score.is_carried
+        LEFT JOIN run_score ON run_score.video = video.id AND run_score.run = run.id AND run_score.metric = run_metric.metric
         LEFT JOIN score ON score.id = run_score.score;
 
         -- The mean over videos of every metric of single videos, variant and category.
@@ -127,27 +126,17 @@ extension Schema {
         LEFT JOIN planned ON planned.run = variant.run AND planned.position = variant.position
         LEFT JOIN complete ON complete.run = variant.run;
 
-        -- The metrics that a run's report shows, including those carried over from earlier commands.
+        -- The metrics that a run's report shows.
         CREATE VIEW IF NOT EXISTS metrics AS
         WITH planned AS MATERIALIZED (
             SELECT run.id AS run, json_extract(entry.value, '$.id') AS metric, entry.value AS info
             FROM run, json_each(\(planOfRun), '$.metrics') AS entry
-        ), carried AS MATERIALIZED (
-            SELECT run, metric, json_extract(details, '$.metric') AS info FROM carried_metric
-            WHERE (run, metric) NOT IN (SELECT run, metric FROM run_score WHERE NOT is_carried)
-        ), shown AS (
-            SELECT run, metric, info, is_set, nullif(provenance, '') AS weights, NULL AS carried_from, reason
-            FROM run_metric LEFT JOIN planned USING (run, metric)
-            WHERE (run, metric) NOT IN (SELECT run, metric FROM carried)
-            UNION ALL
-            SELECT run, metric, info, coalesce(json_extract(info, '$.describesSets'), 0), json_extract(info, '$.weights'),
-                json_extract(info, '$.carriedFrom'), NULL
-            FROM carried
         )
         SELECT run, metric, json_extract(info, '$.title') AS title, json_extract(info, '$.direction') AS direction,
             coalesce(json_extract(info, '$.scale'), json_extract(info, '$.displayScale')) AS scale,
-            is_set AS is_distribution, weights AS metric_weights, carried_from, reason AS unavailable
-        FROM shown;
+            is_set AS is_distribution, nullif(provenance, '') AS metric_weights,
+            json_extract(info, '$.carriedFrom') AS carried_from, reason AS unavailable
+        FROM run_metric LEFT JOIN planned USING (run, metric);
 
         -- The videos that distribution metrics were compared with. `variant` is NULL where a video is for all.
         CREATE VIEW IF NOT EXISTS reference_videos AS

@@ -39,8 +39,7 @@ enum Schema {
 
         -- One plan of one suite. Running it again continues the same row, but a finished run never changes: a plan has several where its metrics
         -- had other weights, or a deleted video was generated again with other bytes. `session` numbers the times that work began; an ended run shows no costs of later ones.
-        -- `requested` orders the runs by the last time that a command asked for each. `has_carried` is 0 where `carried_metric`
-        -- was never filled: in runs of earlier formats.
+        -- `requested` orders the runs by the last time that a command asked for each.
         CREATE TABLE run (
             id INTEGER PRIMARY KEY,
             plan_hash TEXT NOT NULL,
@@ -53,7 +52,6 @@ enum Schema {
             finished TEXT,
             session INTEGER NOT NULL DEFAULT 0,
             requested INTEGER NOT NULL DEFAULT 0,
-            has_carried INTEGER NOT NULL DEFAULT 0,
             CHECK (finished IS NULL OR state <> 'running')
         ) STRICT;
 
@@ -73,8 +71,7 @@ enum Schema {
 
         -- All suites of an experiment, selected or not. `plan_key` identifies the resolved plan, if that is known. `coverage` says
         -- whether `run` has all variants of that plan, some of them, or another plan. `analysis` has the `AnalysisSettings` of the
-        -- whole plan, and `run_plan` is the run's plan with these settings and the experiment's command. `carried` keeps the rows
-        -- that the run had carried over, once a later experiment has replaced them.
+        -- whole plan, and `run_plan` is the run's plan with these settings and the experiment's command.
         CREATE TABLE recorded_suite (
             experiment INTEGER NOT NULL REFERENCES recorded_experiment ON DELETE CASCADE,
             position INTEGER NOT NULL,
@@ -85,7 +82,6 @@ enum Schema {
             coverage TEXT NOT NULL CHECK (coverage IN ('all', 'some', 'outdated')),
             analysis TEXT CHECK (analysis IS NULL OR json_valid(analysis)),
             run_plan TEXT CHECK (run_plan IS NULL OR json_valid(run_plan)),
-            carried TEXT CHECK (carried IS NULL OR json_valid(carried)),
             PRIMARY KEY (experiment, position)
         ) STRICT, WITHOUT ROWID;
 
@@ -253,24 +249,15 @@ enum Schema {
             CHECK ((status = 'finished') = (reason IS NULL))
         ) STRICT;
         CREATE INDEX score_by_video ON score (video);
-        -- The score that a run shows for a video and a metric. One that `is_carried` belongs to a row of `carried_metric`.
+        -- The score that a run shows for a video and a metric.
         CREATE TABLE run_score (
             video INTEGER NOT NULL REFERENCES video ON DELETE CASCADE,
             run INTEGER NOT NULL REFERENCES run ON DELETE CASCADE,
             metric TEXT NOT NULL,
             score INTEGER NOT NULL REFERENCES score ON DELETE CASCADE,
-            is_carried INTEGER NOT NULL DEFAULT 0,
             PRIMARY KEY (video, run, metric)
         ) STRICT, WITHOUT ROWID;
         CREATE INDEX run_score_by_score ON run_score (score);
-        -- A metric that a run shows although its command did not compute it, with where it comes from.
-        CREATE TABLE carried_metric (
-            run INTEGER NOT NULL REFERENCES run ON DELETE CASCADE,
-            position INTEGER NOT NULL,
-            metric TEXT NOT NULL,
-            details TEXT NOT NULL CHECK (json_valid(details)),
-            PRIMARY KEY (run, position)
-        ) STRICT, WITHOUT ROWID;
         -- What reports compute for a distribution metric: its value on the videos that all models have, and a score for each sample.
         -- It outlasts the features that it was computed from.
         CREATE TABLE set_subset (key TEXT PRIMARY KEY, result TEXT NOT NULL CHECK (json_valid(result))) STRICT;

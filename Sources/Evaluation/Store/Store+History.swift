@@ -13,7 +13,7 @@ extension Store {
                 UNION
                 SELECT score.engine FROM run_video
                 JOIN run_score ON run_score.video = run_video.video AND run_score.run = run_video.run
-                JOIN score ON score.id = run_score.score WHERE run_video.run = :run AND NOT is_carried
+                JOIN score ON score.id = run_score.score WHERE run_video.run = :run
                 UNION
                 SELECT engine FROM set_score WHERE run = :run)
             ORDER BY id
@@ -45,34 +45,37 @@ extension Store {
         }
     }
 
-    /// How many of some files each run has, and how many it has in all.
-    package struct Overlap: Sendable {
-        package var run: Int64
-        /// Its videos that have one of the contents.
-        package var shared: Int
-        package var total: Int
-    }
-
-    /// The runs that have any of these files, the one that was last requested first.
-    ///
-    /// - Parameter contents: SHA-256 of the files.
-    package func runs(withFiles contents: Set<String>) throws -> [Overlap] {
-        try fetch(
-            """
-            SELECT theirs.run, count(*) AS shared,
-                (SELECT count(sha256) FROM run_video JOIN video ON video.id = run_video.video WHERE run = theirs.run) AS total
-            FROM json_each(?) AS own CROSS JOIN video ON video.sha256 = own.value
-            JOIN run_video AS theirs ON theirs.video = video.id JOIN run ON run.id = theirs.run
-            GROUP BY theirs.run ORDER BY run.requested DESC, run.id DESC
-            """, arguments: [try CanonicalJSON.text(contents)]
-        ) { Overlap(run: $0["run"], shared: $0["shared"], total: $0["total"]) }
-    }
-
     /// Other runs with at least half of this run's files, newest first.
     package func runs(sharingFilesWith run: Int64) throws -> [Int64] {
-        let contents = Set(try units(run: run).compactMap(\.file?.sha256))
-        return try runs(withFiles: contents).filter { $0.run != run && 2 * $0.shared >= contents.count }
-            .map(\.run).sorted(by: >)
+        try fetch(
+            """
+            WITH own AS MATERIALIZED (
+                SELECT DISTINCT sha256 FROM run_video JOIN video ON video.id = run_video.video
+                WHERE run = :run AND sha256 IS NOT NULL)
+            SELECT theirs.run FROM own CROSS JOIN video USING (sha256) JOIN run_video AS theirs ON theirs.video = video.id
+            WHERE theirs.run <> :run GROUP BY theirs.run HAVING 2 * count(*) >= (SELECT count(*) FROM own)
+            ORDER BY theirs.run DESC
+            """, arguments: ["run": run]
+        ) { $0["run"] }
+    }
+
+    /// The metrics that a run lacks, and that other runs have scores of for all its files. The run that was last requested comes first.
+    package func otherMetrics(ofVideosOf run: Int64) throws -> [(run: Int64, metrics: [String])] {
+        let found = try fetch(
+            """
+            WITH own AS MATERIALIZED (
+                SELECT DISTINCT sha256 FROM run_video JOIN video ON video.id = run_video.video
+                WHERE run = :run AND sha256 IS NOT NULL)
+            SELECT run.id, run_score.metric FROM own
+            CROSS JOIN video USING (sha256) CROSS JOIN run_score ON run_score.video = video.id
+            JOIN score ON score.id = run_score.score JOIN run ON run.id = run_score.run
+            WHERE score.status <> 'failed' AND run_score.metric NOT IN (SELECT metric FROM run_metric WHERE run = :run)
+            GROUP BY run.id, run_score.metric
+            HAVING count(DISTINCT own.sha256) = (SELECT count(*) FROM own) AND count(score.value) > 0
+            ORDER BY run.requested DESC, run.id DESC
+            """, arguments: ["run": run]
+        ) { (run: $0["id"] as Int64, metric: $0["metric"] as String) }
+        return found.grouped(by: \.run).map { rows in (rows[0].run, rows.map(\.metric)) }
     }
 
     /// Numbers of scores of some videos of a run, for its metrics that can be computed.
@@ -80,7 +83,7 @@ extension Store {
         try fetch(
             """
             SELECT score.status AS status, count(*) AS count FROM json_each(:videos) AS own
-            CROSS JOIN run_score ON run_score.video = own.value AND run_score.run = :run AND NOT is_carried
+            CROSS JOIN run_score ON run_score.video = own.value AND run_score.run = :run
             JOIN score ON score.id = run_score.score
             GROUP BY score.status
             """, arguments: ["run": run, "videos": try CanonicalJSON.text(videos)]

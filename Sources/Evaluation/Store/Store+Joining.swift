@@ -281,9 +281,9 @@ private struct AttachedRows {
         try copy(
             "score", replacing: "(score_key)", if: "score.status = 'failed' AND excluded.status <> 'failed'")
         try copy(
-            "run_score", where: "NOT theirs.is_carried", replacing: "(video, run, metric)",
+            "run_score", replacing: "(video, run, metric)",
             if:
-                "run_score.is_carried OR (SELECT status FROM main.score WHERE id = run_score.score) = 'failed'"
+                "(SELECT status FROM main.score WHERE id = run_score.score) = 'failed'"
         )
     }
 
@@ -390,6 +390,7 @@ private struct AttachedRows {
                 sql: """
                     SELECT run.id FROM main.run AS run JOIN other.run AS theirs ON theirs.plan_hash = run.plan_hash
                     WHERE theirs.id = ? AND json_extract(run.plan, '$.reportFolder') IS json_extract(theirs.plan, '$.reportFolder')
+                    AND json_extract(run.plan, '$.earlierColumns') IS json_extract(theirs.plan, '$.earlierColumns')
                     AND NOT EXISTS (
                         SELECT 1 FROM main.run_metric AS own_metric
                         JOIN other.run_metric AS their_metric ON their_metric.metric = own_metric.metric

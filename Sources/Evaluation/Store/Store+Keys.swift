@@ -3,8 +3,6 @@ internal import GRDB
 
 // Finding scores by their keys, and listing them in the runs that show them.
 extension Store {
-    /// The start of the keys of scores from the formats before `11-keys`.
-    private static let legacyPrefix = "legacy "
     /// The start of the keys of scores that belong to one video row: failures, and values that were stored without a key.
     private static let rowPrefix = "video "
 
@@ -18,11 +16,6 @@ extension Store {
             WHERE score_key = ?
             """, arguments: [key]
         ) { try Self.score($0, as: metric) }.first
-    }
-
-    /// The key under which another store's score is kept here. One that names a video row means nothing in this store.
-    package static func key(ofCopy key: String) -> String {
-        key.hasPrefix(legacyPrefix) || key.hasPrefix(rowPrefix) ? "copied \(key)" : key
     }
 
     package func hasScore(for key: String) throws -> Bool {
@@ -104,10 +97,10 @@ extension Store {
         let earlier = try Row.fetchOne(
             database.cachedStatement(
                 sql: """
-                    SELECT score.id, status, is_carried FROM run_score JOIN score ON score.id = run_score.score
+                    SELECT score.id, status FROM run_score JOIN score ON score.id = run_score.score
                     WHERE run_score.video = ? AND run = ? AND run_score.metric = ?
                     """), arguments: [video, run, metric])
-        if let earlier, earlier["status"] == "finished", earlier["is_carried"] == false { return }
+        if let earlier, earlier["status"] == "finished" { return }
         try database.insert(
             or: .replace, into: "run_score", ["video": video, "run": run, "metric": metric, "score": score])
         guard let earlier, earlier["status"] == "failed" else { return }
@@ -127,7 +120,7 @@ extension Store {
             try database.execute(
                 sql: """
                     DELETE FROM run_score WHERE run = :run AND (video NOT IN (SELECT video FROM run_video WHERE run = :run)
-                        OR NOT is_carried AND metric NOT IN (SELECT value FROM json_each(:kept)))
+                        OR metric NOT IN (SELECT value FROM json_each(:kept)))
                     """,
                 arguments: [
                     "run": run,

@@ -31,13 +31,13 @@ extension Store {
                     "id": known?.id, "plan_hash": request.planHash, "plan": request.plan,
                     "suite": try Self.identifier(request.suite, in: database),
                     "code_version": request.codeVersion, "machine": request.machine, "state": "running",
-                    "started": self.now(), "has_carried": true,
+                    "started": self.now(),
                     "session": try Int64.fetchOne(
                         database, sql: "SELECT coalesce(max(session), 0) + 1 FROM run"),
                 ],
                 """
                 ON CONFLICT (id) DO UPDATE SET state = 'running', finished = NULL, plan = excluded.plan,
-                    has_carried = 1, session = excluded.session, code_version = excluded.code_version, machine = excluded.machine
+                    session = excluded.session, code_version = excluded.code_version, machine = excluded.machine
                 """)
             let run = known?.id ?? database.lastInsertedRowID
             try database.run(
@@ -47,15 +47,7 @@ extension Store {
                 """, ["run": run, "plan": request.plan])
             for sample in request.samples { try Self.insert(sample, run: run, in: database) }
             for (position, metric) in request.metrics.enumerated() {
-                try database.insert(
-                    into: "run_metric",
-                    [
-                        "run": run, "position": position, "metric": metric.id, "version": metric.version,
-                        "weights": metric.key, "provenance": metric.weights?.rawValue ?? "",
-                        "status": metric.unavailable == nil ? "available" : "unavailable",
-                        "reason": metric.unavailable.map { "\($0.reason) \($0.remedy)" },
-                        "is_set": metric.describesSets == true,
-                    ])
+                try database.insert(into: "run_metric", Self.row(of: metric, at: position, in: run))
             }
             for (position, system) in request.systems.enumerated() {
                 try Self.insert(system, at: position, of: request, run: run, in: database)
@@ -67,6 +59,16 @@ extension Store {
             try Self.markRequested(run, in: database)
             return run
         }
+    }
+
+    static func row(of metric: MetricInfo, at position: Int, in run: Int64) -> Database.Columns {
+        [
+            "run": run, "position": position, "metric": metric.id, "version": metric.version,
+            "weights": metric.key, "provenance": metric.weights?.rawValue ?? "",
+            "status": metric.unavailable == nil ? "available" : "unavailable",
+            "reason": metric.unavailable.map { "\($0.reason) \($0.remedy)" },
+            "is_set": metric.describesSets == true,
+        ]
     }
 
     static func markRequested(_ run: Int64, in database: Database) throws {
@@ -160,6 +162,7 @@ extension Store {
                 ) AS is_earlier
                 FROM run
                 WHERE plan_hash = :plan AND \(Schema.suiteOfRun) IS json_extract(:text, '$.reportFolder')
+                AND json_extract(plan, '$.earlierColumns') IS NULL
                 -- A finished run gets no further metrics.
                 AND (state <> 'finished' OR NOT EXISTS (
                     SELECT value FROM json_each(:columns) EXCEPT SELECT name FROM computed WHERE computed.run = run.id))

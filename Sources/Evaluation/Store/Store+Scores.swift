@@ -103,7 +103,7 @@ extension Store {
             UNION SELECT run_score.video, run_metric.metric || ' ' || run_metric.version || ' ' || run_metric.weights
             FROM run_score JOIN score ON score.id = run_score.score
             JOIN run_metric ON run_metric.run = run_score.run AND run_metric.metric = run_score.metric
-            WHERE run_score.video IN (SELECT value FROM json_each(:videos)) AND score.status <> 'failed' AND NOT is_carried
+            WHERE run_score.video IN (SELECT value FROM json_each(:videos)) AND score.status <> 'failed'
             """, arguments: ["videos": try CanonicalJSON.text(videos)]
         ) { (video: $0["video"] as Int64, name: $0["name"] as String) }
         .reduce(into: [:]) { $0[$1.video, default: []].insert($1.name) }
@@ -114,22 +114,10 @@ extension Store {
         try fetch(
             """
             SELECT run_score.video, run_score.metric FROM run_score JOIN score ON score.id = run_score.score
-            WHERE run_score.video IN (SELECT value FROM json_each(?)) AND run = ? AND status <> 'failed' AND NOT is_carried
+            WHERE run_score.video IN (SELECT value FROM json_each(?)) AND run = ? AND status <> 'failed'
             """, arguments: [try CanonicalJSON.text(videos), run]
         ) { (video: $0[0] as Int64, metric: $0[1] as String) }
         .reduce(into: [:]) { $0[$1.video, default: []].insert($1.metric) }
-    }
-
-    /// Ids of the metrics for which a run has computed anything: a value, a failure, or a reason to skip a video.
-    package func attemptedMetrics(run: Int64) throws -> Set<String> {
-        let metrics = try fetch(
-            """
-            SELECT DISTINCT run_score.metric FROM run_video
-            JOIN run_score ON run_score.video = run_video.video AND run_score.run = run_video.run
-            WHERE run_video.run = ? AND NOT is_carried
-            """, arguments: [run]
-        ) { $0[0] as String }
-        return Set(metrics)
     }
 
     /// The numbers behind some values of a video, such as those of single frames, as one text to compare.
@@ -161,36 +149,14 @@ extension Store {
     package func scores(run: Int64, terms: [String: String] = [:], part: String? = nil) throws
         -> [Int64: [ScoreRecord]]
     {
-        try scores(run: run, terms: terms, part: part, carried: false, withKeys: false)
-    }
-
-    /// What `keptCarried` returns, in the shape of the tables `carried_metric` and `run_score`.
-    private static let keptMetrics =
-        "(SELECT :run AS run, key AS position, json_extract(value, '$.metric') AS metric FROM json_each(:kept))"
-    private static let keptScores = """
-        (SELECT :run AS run, CAST(entry.key AS INTEGER) AS video, json_extract(kept.value, '$.metric') AS metric,
-            score.id AS score, 1 AS is_carried
-        FROM json_each(:kept) AS kept, json_each(kept.value, '$.keys') AS entry JOIN score ON score_key = entry.value)
-        """
-
-    /// - Parameter carried: whether to return the scores of its carried metrics instead.
-    package func scores(run: Int64, terms: [String: String], part: String?, carried: Bool, withKeys: Bool)
-        throws
-        -> [Int64: [ScoreRecord]]
-    {
         try read { database in
             // Thousands of rows share the texts of a few metrics.
             var metrics: [Int: ScoreRecord] = [:]
-            let kept = carried ? try keptCarried(run: run) : nil
-            let ownTable = carried ? "carried_metric" : "run_metric"
-            let table = kept == nil ? ownTable : Self.keptMetrics
-            var arguments: StatementArguments = ["run": run]
-            if let kept { arguments += ["kept": kept] }
             for row in try Row.fetchAll(
-                database, sql: "SELECT * FROM \(table) WHERE run = :run", arguments: arguments)
+                database, sql: "SELECT * FROM run_metric WHERE run = ?", arguments: [run])
             {
                 metrics[row["position"]] = ScoreRecord(
-                    metric: row["metric"], version: row["version"] ?? 0, weights: row["weights"] ?? "",
+                    metric: row["metric"], version: row["version"], weights: row["weights"],
                     provenance: "", status: .skipped)
             }
             let engines = try Row.fetchAll(database, sql: "SELECT * FROM engine").reduce(into: [:]) {
@@ -204,20 +170,15 @@ extension Store {
                     SELECT run_score.video, shown.position, score.status, score.reason, score.value,
                         score.engine, score.provenance,
                         CASE WHEN term.part IS NOT NULL THEN json_array_length(parts, '$.' || term.part) END,
-                        CASE WHEN instr(parts, :part) THEN json_extract(parts, '$.' || :part) END, score.reason_parts,
-                        CASE WHEN :keys THEN score_key END
-                    FROM \(kept == nil ? "run_score" : Self.keptScores) AS run_score
-                    JOIN \(table) AS shown ON shown.run = run_score.run AND shown.metric = run_score.metric
+                        CASE WHEN instr(parts, :part) THEN json_extract(parts, '$.' || :part) END, score.reason_parts
+                    FROM run_score
+                    JOIN run_metric AS shown ON shown.run = run_score.run AND shown.metric = run_score.metric
                     JOIN score ON score.id = run_score.score
                     LEFT JOIN term ON term.metric = score.metric
                     WHERE run_score.video IN (SELECT video FROM run_video WHERE run = :run) AND run_score.run = :run
-                        AND is_carried = :carried
                     ORDER BY run_score.video, shown.position
                     """,
-                arguments: arguments + [
-                    "terms": try CanonicalJSON.text(terms), "part": part, "carried": carried,
-                    "keys": withKeys,
-                ])
+                arguments: ["run": run, "terms": try CanonicalJSON.text(terms), "part": part])
             while let row = try scores.next() {
                 guard var score = metrics[row[1]] else { continue }
                 score.status = ScoreRecord.Status(rawValue: row[2]) ?? .failed
@@ -228,7 +189,6 @@ extension Store {
                     reasons[parts ?? text] = score.cause
                 }
                 score.value = row[4]
-                score.key = row[10]
                 score.engine = (row[5] as Int64?).flatMap { engines[$0] }
                 (score.provenance, score.terms) = (row[6], row[7])
                 if let part, let values: String = row[8] {
@@ -254,15 +214,7 @@ extension Store {
             for table in ["set_score", "set_failure"] {
                 try database.execute(sql: "DELETE FROM \(table) WHERE run = ?", arguments: [run])
             }
-            for failure in failures {
-                try database.insert(
-                    into: "set_failure",
-                    [
-                        "run": run, "variant": failure.system, "metric": failure.metric,
-                        "is_omission": failure.isOmission, "reason": failure.reason,
-                        "parts": try CanonicalJSON.text(failure.cause.parts),
-                    ])
-            }
+            for failure in failures { try Self.insert(failure, run: run, in: database) }
             for score in scores { try Self.insert(score, run: run, in: database) }
         }
     }
@@ -305,7 +257,17 @@ extension Store {
         }
     }
 
-    private static func insert(_ score: SetScore, run: Int64, in database: Database) throws {
+    static func insert(_ failure: SetFailure, run: Int64, in database: Database) throws {
+        try database.insert(
+            into: "set_failure",
+            [
+                "run": run, "variant": failure.system, "metric": failure.metric,
+                "is_omission": failure.isOmission, "reason": failure.reason,
+                "parts": try CanonicalJSON.text(failure.cause.parts),
+            ])
+    }
+
+    static func insert(_ score: SetScore, run: Int64, in database: Database) throws {
         try database.insert(
             into: "set_score",
             [
@@ -318,12 +280,17 @@ extension Store {
 
     /// The set values of a run.
     package func setScores(run: Int64) throws -> [SetScore] {
-        try fetch(
-            """
-            SELECT set_score.*, code, kernels FROM set_score LEFT JOIN engine ON engine.id = set_score.engine
-            WHERE run = ? AND details IS NOT NULL ORDER BY variant, metric
-            """, arguments: [run]
-        ) {
+        try read { try Self.setScores(run: run, in: $0) }
+    }
+
+    static func setScores(run: Int64, in database: Database) throws -> [SetScore] {
+        try Row.fetchAll(
+            database,
+            sql: """
+                SELECT set_score.*, code, kernels FROM set_score LEFT JOIN engine ON engine.id = set_score.engine
+                WHERE run = ? AND details IS NOT NULL ORDER BY variant, metric
+                """, arguments: [run]
+        ).map {
             SetScore(
                 system: $0["variant"], metric: $0["metric"], count: $0["count"],
                 referenceCount: $0["reference_count"], value: $0["value"],
@@ -363,9 +330,14 @@ extension Store {
 
     /// Metrics without a set value, with the reason, sorted by system and metric.
     package func setFailures(run: Int64) throws -> [SetFailure] {
-        try fetch(
-            "SELECT * FROM set_failure WHERE run = ? ORDER BY variant, metric", arguments: [run]
-        ) {
+        try read { try Self.setFailures(run: run, in: $0) }
+    }
+
+    static func setFailures(run: Int64, in database: Database) throws -> [SetFailure] {
+        try Row.fetchAll(
+            database, sql: "SELECT * FROM set_failure WHERE run = ? ORDER BY variant, metric",
+            arguments: [run]
+        ).map {
             SetFailure(
                 system: $0["variant"], metric: $0["metric"], isOmission: $0["is_omission"],
                 cause: try Self.reason($0["reason"], parts: $0["parts"]) ?? "")

@@ -13,8 +13,6 @@ package struct SentResults: Sendable {
     /// nil for a run that is part of no experiment.
     package var experiment: Int64?
     package var runs: [Int64] = []
-    /// The earlier runs whose scores they show.
-    package var carriedRuns: [Int64] = []
     /// By SHA-256: the copy of a video, as seen from the new database.
     package var videoPaths: [String: String] = [:]
     /// By run and variant: the folder that finished videos came from, which their copies no longer tell.
@@ -29,7 +27,7 @@ extension Store {
     /// By table: the columns that may name files of the machine.
     private static let columnsWithPaths: KeyValuePairs = [
         "run": ["plan", "machine"], "recorded_experiment": ["command", "plan"],
-        "recorded_suite": ["run_plan", "carried"], "carried_metric": ["details"], "run_metric": ["reason"],
+        "recorded_suite": ["run_plan"], "run_metric": ["reason"],
         "video": ["path", "reason", "reason_parts"], "score": ["reason", "reason_parts"],
         "run_video": ["image_path", "clip_path", "source"], "run_reference": ["path", "reason"],
         "set_score": ["details"], "set_failure": ["reason", "parts"], "suite": ["title"],
@@ -78,7 +76,7 @@ extension Store {
         // The other test sets stay listed, because all of them share one error rate.
         try database.run(
             """
-            UPDATE recorded_suite SET run = NULL, analysis = NULL, run_plan = NULL, carried = NULL
+            UPDATE recorded_suite SET run = NULL, analysis = NULL, run_plan = NULL
             WHERE run NOT IN (SELECT value FROM json_each(?))
             """, [try CanonicalJSON.text(sent.runs)])
     }
@@ -86,7 +84,7 @@ extension Store {
     private static func keepRuns(of sent: SentResults, in database: Database) throws {
         try database.run(
             "DELETE FROM run WHERE id NOT IN (SELECT value FROM json_each(?))",
-            [try CanonicalJSON.text(sent.runs + sent.carriedRuns)])
+            [try CanonicalJSON.text(sent.runs)])
         // A score belongs to the first video that had its contents, which may be part of another run.
         try database.execute(
             sql: """

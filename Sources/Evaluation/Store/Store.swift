@@ -28,7 +28,7 @@ public final class Store: Sendable {
     let claims: ClaimFile?
     let busySeconds: Double
     let clock: @Sendable () -> Date
-    /// The experiment whose settings, command and carried rows the runs are read with; nil for the last one of each run.
+    /// The experiment whose settings and command the runs are read with; nil for the last one of each run.
     package let shownExperiment: Int64?
     /// The last experiment that was started through this object.
     let startedExperiment = Mutex<Int64?>(nil)

@@ -337,9 +337,8 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     package var inputs: [MetricInput]?
     /// What chooses an external judge on the command line: the path of its program or settings.
     public var program: String?
-    /// For a custom metric: its program, settings and modules, which tell whether an earlier row is still its answer.
-    package var files: [WatchedFile]?
-    /// In reports: the run that computed the metric, if the report's own command did not ask for it.
+    /// The run that computed the metric, if the experiment's own command did not ask for it. Only databases of earlier versions
+    /// have such metrics.
     public var carriedFrom: String?
     /// In plans: where its per-frame values lie. nil for a metric without any, and for a custom one.
     package var frameLayout: FrameLayout?
@@ -351,7 +350,7 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     private enum CodingKeys: String, CodingKey {
         case id, version, title, unit, direction, scale, decimals, source, family, range, card, isRate,
             terms, describesSets, components, weights, identity, unavailable, counterpart, pairing, inputs,
-            program, files, carriedFrom, frameLayout
+            program, carriedFrom, frameLayout
     }
 
     package init(

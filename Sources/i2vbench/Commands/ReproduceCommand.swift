@@ -10,10 +10,9 @@ struct ReproduceCommand: ExampleCommand {
         commandName: "reproduce",
         abstract: "Reproduce an experiment or a single number.",
         discussion: """
-            Prints the command that repeats the experiment in a new folder. If its report includes results \
-            of earlier experiments, their commands are printed first. For a single number, it prints the command \
+            Prints the command that repeats the experiment in a new folder. For a single number, it prints the command \
             that computed it, restricted to that model and metric. A sweep is repeated with the plan as it was run. With --execute, \
-            the inputs are checked, the commands are run, and all numbers and videos are compared with the original ones.
+            the inputs are checked, the command is run, and all numbers and videos are compared with the original ones.
 
             Exit codes: 0 all numbers are identical, 1 some differ, 64 usage, 65 bad or changed data, or the exit \
             code of the repeated command.
@@ -57,39 +56,33 @@ struct ReproduceCommand: ExampleCommand {
             try cell == nil
             ? reference.experiments.flatMap { try $0.openAll(store: store).runs }
             : [reference.open(store: store)]
-        let jobs = try runs.flatMap { run in
-            if cell == nil { run.noteStatus() }
-            let groups =
-                try cell.map { try Self.parts(of: $0, run).map { [$0] } } ?? [
-                    Reproduction.all(store: run.store, run: run.id)
-                ]
-            return try groups.map {
-                try Job($0, of: run, out: out, isAlone: groups.count == 1, writesReports: !reports.noReport)
-            }
+        let jobs = try runs.map { run in
+            var reproduction = try Reproduction(store: run.store, run: run.id)
+            if let cell { try Self.select(cell, in: &reproduction) } else { run.noteStatus() }
+            return try Job(reproduction, out: out, writesReports: !reports.noReport)
         }
-        for notice in jobs.flatMap(\.parts).flatMap(\.notices).uniqued() {
+        for notice in jobs.flatMap(\.reproduction.notices).uniqued() {
             printToStandardError("note: \(notice)")
         }
         guard execute else {
-            for job in jobs {
-                for part in job.parts { print(try job.command(of: part)) }
-            }
+            for job in jobs { print(try job.command()) }
             return
         }
 
         for job in jobs { try job.checkInputs() }
         let checks = try jobs.map { try $0.execute() }
         guard let first = checks.first else { return }
-        let check = checks.dropFirst().reduce(first) { $0.adding($1, areOtherVideos: cell == nil) }
+        let check = checks.dropFirst().reduce(first) { $0.adding($1) }
         print(json ? try jsonText(check) : Self.text(check))
         if !check.isIdentical { throw ExitStatus.failure.exit }
     }
 
-    /// What repeats a cell of ours, or a group such as `vbench`. A paper's number cannot be made again.
-    private static func parts(of cell: CellReference, _ found: ExperimentResults.Run) throws -> [Reproduction]
-    {
+    /// Selects a cell of ours, or a group such as `vbench`. A paper's number cannot be made again.
+    private static func select(_ cell: CellReference, in reproduction: inout Reproduction) throws {
         var place = (row: "", metrics: [String]())
-        for answer in try CellExplainer(store: found.store, run: found.id).explainAll(cell.address) {
+        for answer in try CellExplainer(store: reproduction.store, run: reproduction.run).explainAll(
+            cell.address)
+        {
             switch answer {
             case .measured(let explanation):
                 place.row = explanation.generator.system
@@ -102,7 +95,7 @@ struct ReproduceCommand: ExampleCommand {
                     advice: "`i2vbench explain` shows its source.")
             }
         }
-        return try Reproduction.all(of: place.metrics, system: place.row, store: found.store, run: found.id)
+        try reproduction.select(place.metrics, of: place.row)
     }
 
     private static func text(_ check: ReproductionCheck) -> String {
@@ -125,30 +118,25 @@ struct ReproduceCommand: ExampleCommand {
     }
 }
 
-/// Commands that write into one folder. The results of the last one are compared.
+/// The command that repeats a run, with the folder that it writes to.
 private struct Job {
-    let parts: [Reproduction]
-    private let last: Reproduction
+    let reproduction: Reproduction
     private let home: String
     private let folder: String
     private let writesReports: Bool
 
-    init(
-        _ parts: [Reproduction], of run: ExperimentResults.Run, out: String?, isAlone: Bool,
-        writesReports: Bool
-    ) throws {
-        let last = parts[parts.count - 1]
-        let results = URL(fileURLWithPath: run.store.path).standardizedFileURL.deletingLastPathComponent()
+    init(_ reproduction: Reproduction, out: String?, writesReports: Bool) throws {
+        let results = URL(fileURLWithPath: reproduction.storePath).deletingLastPathComponent()
         let isWritable = FileManager.default.isWritableFile(atPath: results.path)
         let usual =
             isWritable
-            ? "\(results.path)/reproduced-\(last.run)" : "reproduced-\(results.lastPathComponent)-\(last.run)"
+            ? "\(results.path)/reproduced-\(reproduction.run)"
+            : "reproduced-\(results.lastPathComponent)-\(reproduction.run)"
 
-        self.parts = parts
-        self.last = last
+        self.reproduction = reproduction
         self.writesReports = writesReports
         home = results.path
-        let wanted = URL(fileURLWithPath: out.map { isAlone ? $0 : "\($0)/\(last.run)" } ?? usual)
+        let wanted = URL(fileURLWithPath: out ?? usual)
         try require(
             wanted.resolvingSymlinksInPath().path != results.resolvingSymlinksInPath().path,
             "--out: expected another folder than the original's, whose videos would only be reused.")
@@ -169,27 +157,29 @@ private struct Job {
         }
     }
 
-    private func arguments(of part: Reproduction) throws -> [String] {
-        var arguments = try part.arguments(out: folder, home: home)
+    private func arguments() throws -> [String] {
+        var arguments = try reproduction.arguments(out: folder, home: home)
         if !writesReports { arguments.insert("--no-report", at: 1) }
         return arguments
     }
 
-    func command(of part: Reproduction) throws -> String {
-        let change = part.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
-        return change + ShellWords(["i2vbench"] + (try arguments(of: part))).text
+    func command() throws -> String {
+        let change = reproduction.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
+        return change + ShellWords(["i2vbench"] + (try arguments())).text
     }
 
     func checkInputs() throws {
-        var arguments = try last.arguments(out: folder, home: home)
+        var arguments = try reproduction.arguments(out: folder, home: home)
         // Importing a table takes no longer than checking it.
         guard arguments[0] != "import-scores" else { return }
-        let experiment = try last.store.experiment(with: last.run).map { "@\($0.id)" } ?? ""
-        arguments.insert(contentsOf: ["--check-inputs", "\(last.storePath)\(experiment):\(last.run)"], at: 1)
+        let experiment = try reproduction.store.experiment(with: reproduction.run).map { "@\($0.id)" } ?? ""
+        arguments.insert(
+            contentsOf: ["--check-inputs", "\(reproduction.storePath)\(experiment):\(reproduction.run)"],
+            at: 1)
 
         // A word of the command may only look like an input, so the check decides. Its messages would obscure the cause.
-        let missing = ResultsBundle(of: last.store)?.missingInputs ?? []
-        let status = try Self.launch(arguments, in: last.directory, isSilent: !missing.isEmpty)
+        let missing = ResultsBundle(of: reproduction.store)?.missingInputs ?? []
+        let status = try Self.launch(arguments, in: reproduction.directory, isSilent: !missing.isEmpty)
         guard status != 0 else { return }
         guard !missing.isEmpty else { throw ExitCode(status) }
         throw SuiteError.unreadable(
@@ -198,29 +188,22 @@ private struct Job {
     }
 
     func execute() throws -> ReproductionCheck {
-        var metrics = last.metrics
-        for part in parts {
-            printToStandardError(try command(of: part))
-            var arguments = try arguments(of: part)
-            if arguments[0] != "import-scores" {
-                arguments.insert(
-                    contentsOf: ["--original-store", part.storePath, "--original-run", "\(part.run)"], at: 1)
-            }
-            let status = try Self.launch(arguments, in: part.directory)
-            if status == 0 || status == ExitStatus.partial.rawValue { continue }
-            guard part.run != last.run, status != ExitStatus.interrupted.rawValue else {
-                throw ExitCode(status)
-            }
-            printToStandardError(
-                "note: run \(part.run) cannot be repeated; only the metrics of run \(last.run) are compared")
-            metrics = last.plan.metrics.map(\.id)
+        printToStandardError(try command())
+        var arguments = try arguments()
+        if arguments[0] != "import-scores" {
+            arguments.insert(
+                contentsOf: [
+                    "--original-store", reproduction.storePath, "--original-run", "\(reproduction.run)",
+                ], at: 1)
         }
+        let status = try Self.launch(arguments, in: reproduction.directory)
+        guard status == 0 || status == ExitStatus.partial.rawValue else { throw ExitCode(status) }
 
         let again = try RunReference(folder: folder).openAll(store: nil).leadingRun
         return try ReproductionCheck(
-            of: last.run, in: last.store, against: again.id,
+            of: reproduction.run, in: reproduction.store, against: again.id,
             in: again.store,
-            metrics: metrics, row: last.row)
+            metrics: reproduction.metrics, row: reproduction.row)
     }
 
     /// Runs this program again; its report goes to standard error, so that the comparison alone is the result.

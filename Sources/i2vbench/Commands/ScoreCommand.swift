@@ -20,7 +20,7 @@ struct ScoreCommand: ShortHelpCommand {
             With “-” instead of videos, every line of standard input is a request such as \
             {"videos": ["batch.npy"]}, answered by a line of JSON; networks stay loaded in between.
 
-            To add metrics to the report, score the same videos again with other --metrics. Metrics that need \
+            To add metrics, repeat the command with a longer --metrics; stored scores are reused. Metrics that need \
             a prompt or an input image are skipped for videos without one.
 
             Exit codes: 0 success (metrics without prompts or images may be skipped), 1 failure, 2 some \

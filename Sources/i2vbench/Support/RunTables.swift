@@ -164,10 +164,9 @@ struct RunTables {
             .filter { !content.leftOutDefaults.contains($0.metric) }
             // A suite that has its own samples for each metric skips most scores by design.
             .filter { if case .otherSamples? = $0.cause { false } else { true } }
-            .filter { if case .unscored? = $0.cause { listsFailures } else { true } }
             .map { ReportContent.Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "") }
         // What all systems lack is said once.
-        return sets + unscored
+        return sets
             + FailureGroup.all(of: skipped).grouped { $0.stages + [$0.reason] }.map { alike in
                 let (group, systems) = (alike[0], alike.map(\.system).uniqued())
                 let count = alike.reduce(0) { $0 + $1.videos.count }
@@ -181,18 +180,6 @@ struct RunTables {
                     "\(group.stages.joined(separator: ", ")) \(verb) skipped for \(videos): \(reason)",
                     about: .skip(group.cause))
             }
-    }
-
-    /// One line for all metrics of earlier commands that new videos lack, unless each is listed.
-    private var unscored: [Notice] {
-        let lacking = content.scores.filter { if case .unscored? = $0.cause { true } else { false } }
-        guard !listsFailures, !lacking.isEmpty else { return [] }
-        let videos = CountText.text(Set(lacking.map(\.video)).count, "video")
-        let metrics = lacking.map(\.metric).uniqued().joined(separator: ",")
-        return [
-            Notice(
-                "metrics of earlier commands are not scored yet for \(videos); add \(metrics) to --metrics")
-        ]
     }
 
     /// `6 videos (a, b, c and 3 more)`.

@@ -210,8 +210,7 @@ struct SummaryTable {
     /// The number of videos, unless each test set has its own.
     private var corner: String {
         guard let first = measures.first, first.suite == nil else { return "" }
-        // Metrics of earlier commands may have fewer, which their cells say.
-        let usual = measures.filter { !$0.isCarried }.map(videos).grouped(by: \.self).max {
+        let usual = measures.map(videos).grouped(by: \.self).max {
             $0.count < $1.count
         }
         return "N=\(usual?.first ?? videos(first))"

@@ -111,7 +111,7 @@ struct ShardTests {
 
     /// Every file of the report as bytes, without what is measured: times and memory.
     private static func report(_ bench: Bench) throws -> [String] {
-        var content = try StoredRun(alone: 1, in: bench.open()).content()
+        var content = try StoredRun(store: bench.open(), run: 1).content()
         content.costs = []
         content.scoringStages = []
         (content.provenance.date, content.provenance.reference) = ("", nil)
@@ -276,7 +276,7 @@ struct ShardTests {
             let hash = try merged.plan().plan.hash
             let own = try #require(try merged.open().runs().first { $0.planHash == hash })
             func values(_ bench: Bench, _ run: Int64) throws -> [Double?] {
-                try StoredRun(alone: run, in: bench.open()).content().scores.map(\.value)
+                try StoredRun(store: bench.open(), run: run).content().scores.map(\.value)
             }
             #expect(try values(merged, own.id) == values(whole, run))
         }

@@ -30,10 +30,9 @@ public struct Comparisons: Sendable {
     /// None, for a system that is alone.
     init() {}
 
-    /// - Parameter evidence: returns the tests of a metric.
     init(
         _ content: ReportContent, _ design: Design, _ aggregates: Aggregates, _ bootstrap: ClusterBootstrap,
-        evidence: (MetricInfo) -> Evidence
+        _ evidence: Evidence
     ) {
         let rows = RowPairs(content.systems)
         let awaited = content.stopping?.pairs.map(Pair.init) ?? []
@@ -44,7 +43,6 @@ public struct Comparisons: Sendable {
         let apart = Set(RankedSystems(content).apart.filter { !$0.isShort }.map(\.system))
 
         for metric in content.metrics {
-            let evidence = evidence(metric)
             func assessment(_ contrast: VariantContrast) -> Assessment? {
                 evidence.testWithInterval(contrast, in: metric, bootstrap)
             }

@@ -5,11 +5,7 @@ package struct Ranking: Sendable {
     package let systems: RankedSystems
     /// Means over the samples that the ranked systems share.
     @Boxed private(set) var aggregates: Aggregates
-    /// The tests of the requested metrics.
     package let evidence: Evidence
-    /// Carried metrics are corrected for the requested ones too, but take nothing from their error rate.
-    private let evidenceOfAllMetrics: Evidence
-    private let carriedMetrics: Set<String>
     /// By metric.
     let confoundedPairs: [String: [ConfoundedPair]]
     /// Only files and the details need these.
@@ -24,35 +20,27 @@ package struct Ranking: Sendable {
     private let bootstrap: ClusterBootstrap
     private var selection = Selection()
 
-    /// - Parameter requested: the ranking without the metrics that were carried over, if there are any.
     /// - Returns: nil where there is nothing to compare.
-    init?(_ content: ReportContent, _ design: Design, _ bootstrap: ClusterBootstrap, requested: Ranking?) {
+    init?(_ content: ReportContent, _ design: Design, _ bootstrap: ClusterBootstrap) {
         guard content.systems.count > 1 else { return nil }
         self.content = content
         self.bootstrap = bootstrap
-        systems = requested?.systems ?? RankedSystems(content)
+        systems = RankedSystems(content)
         var aggregates = Aggregates(
             content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
-        let carried = content.carriedMetrics
-        let ofAllMetrics = Evidence(content, design, aggregates)
-        let ofRequested = requested?.evidence ?? ofAllMetrics
-        @Sendable func tests(of metric: MetricInfo) -> Evidence {
-            carried.contains(metric.id) ? ofAllMetrics : ofRequested
-        }
+        let evidence = Evidence(content, design, aggregates)
 
         var confounded: [String: [ConfoundedPair]] = [:]
         for metric in content.metrics {
-            let pairs = tests(of: metric).confoundedPairs(in: metric)
+            let pairs = evidence.confoundedPairs(in: metric)
             confounded[metric.id] = pairs
             aggregates.unrank(pairs, in: metric, allowed: content.allowed ?? Allowances())
         }
         self.aggregates = aggregates
         confoundedPairs = confounded
-        carriedMetrics = carried
-        evidenceOfAllMetrics = ofAllMetrics
-        evidence = ofRequested
+        self.evidence = evidence
         comparisons = Deferred { [aggregates] in
-            Comparisons(content, design, aggregates, bootstrap, evidence: tests)
+            Comparisons(content, design, aggregates, bootstrap, evidence)
         }
         findLeaders()
         var few: [MetricInfo] = []
@@ -82,15 +70,11 @@ package struct Ranking: Sendable {
 
     private mutating func findLeaders() {
         for metric in content.metrics {
-            let evidence = evidence(for: metric)
             leaders[metric.id] = Leaders(metric, in: nil, among: selection, content, aggregates) {
+                [evidence] in
                 evidence.test(of: $0, against: $1, in: metric)
             }
         }
-    }
-
-    func evidence(for metric: MetricInfo) -> Evidence {
-        carriedMetrics.contains(metric.id) ? evidenceOfAllMetrics : evidence
     }
 
     package var hasLeaders: Bool { leaders.values.contains { !$0.systems.isEmpty } }

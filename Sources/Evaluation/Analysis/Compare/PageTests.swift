@@ -46,7 +46,7 @@ struct PageTests: Sendable {
     /// The tests of a metric, and what they call the two models.
     private func evidence(for metric: MetricInfo) -> (tests: Evidence, pair: VariantContrast) {
         // A report does not test its controls and real clips.
-        if let shared = sharedReport?.ranking?.evidence(for: metric), shared.test(ids, in: metric) != nil {
+        if let shared = sharedReport?.ranking?.evidence, shared.test(ids, in: metric) != nil {
             return (shared, ids)
         }
         return (ofPair.value, Self.roles)

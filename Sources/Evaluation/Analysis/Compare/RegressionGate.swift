@@ -62,7 +62,7 @@ package struct RegressionGate: Sendable {
         let measured = baseline.content.metrics.filter(Self.isMeasured(in: baseline))
         let unnamed =
             ids == nil
-            ? measured.filter { baseline.content.addedDefaults.contains($0.id) && $0.carriedFrom == nil } : []
+            ? measured.filter { baseline.content.addedDefaults.contains($0.id) } : []
         self.unnamed = unnamed
         let metrics =
             ids.map { ids in

@@ -243,8 +243,6 @@ extension ReportContent {
         public var date: String
         /// The command line that makes this report again.
         public var command: String
-        /// What has to be run before it, for rows of earlier runs; nil if nothing.
-        public var earlierCommands: [String]?
         /// Id of the run in the store.
         public var run: String?
         /// The run as commands name it, seen from where the command was given: `runs/demo:1`.

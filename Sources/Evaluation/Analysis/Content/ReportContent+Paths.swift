@@ -5,7 +5,7 @@ extension ReportContent {
     public var withoutPaths: ReportContent {
         let settings = systems.flatMap { $0.settings ?? [] }.filter { !$0.isPrompt }.map(\.value)
         let paths = ShortPaths(
-            projects: projectFolders, commands: (provenance.earlierCommands ?? []) + [provenance.command],
+            projects: projectFolders, commands: [provenance.command],
             values: settings + systems.compactMap(\.folder), usersTexts: systems.map(\.title))
         return shortening(paths)
     }
@@ -42,7 +42,6 @@ extension ReportContent {
 
     private mutating func shortenProvenance(_ paths: ShortPaths) {
         provenance.command = paths.commands(provenance.command)
-        provenance.earlierCommands = provenance.earlierCommands?.map(paths.commands)
         provenance.reference = provenance.reference.map(paths.path)
         provenance.experiment = provenance.experiment.map(paths.path)
         provenance.deviations = provenance.deviations.map(paths.message)

@@ -28,8 +28,7 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     package var kernelSampleCounts: [Int] { SequentialKernelTest.sampleCounts(upTo: order.count) }
 }
 
-/// How the samples of a column were taken in a run that stops early. It stays with the column when runs are joined, and when
-/// a later run carries the column over.
+/// How the samples of a column were taken in a run that stops early. It stays with the column when runs are joined.
 package struct SampleSequence: Sendable, Equatable {
     /// All samples of the test set, in the order in which they were taken.
     package var order: [String]

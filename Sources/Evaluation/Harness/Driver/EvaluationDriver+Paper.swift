@@ -6,8 +6,8 @@ import Store
 extension EvaluationDriver {
     /// The results of a test set as the plan would give them in a fresh folder, for the files of a paper.
     package func plannedResults(of run: ExperimentResults.Run) throws -> ExcerptMaker.Suite {
-        // A report also shows the metrics of earlier commands, and links its cells to the number of their run.
-        var stored = try StoredRun(alone: run.id, in: run.store)
+        // A report links its cells to the number of their run.
+        var stored = try StoredRun(store: run.store, run: run.id, status: nil)
         stored.suiteCount = run.suiteCount ?? 1
         var joined = try JoinedReport(stored, home: run.home, withPublished: withPublished)
         joined.content.provenance.reference = nil

@@ -185,9 +185,9 @@ extension EvaluationDriver {
     }
 
     /// Says how to see earlier results that the new report replaces without showing them. Every command has the same rule: the
-    /// previous results of this report had a sample or a model that it lacks, or metrics that it cannot carry over.
+    /// previous results of this report had a sample or a model that it lacks.
     func noteOthers(
-        in store: Store, than report: StoredRun, _ carried: CarriedRows, _ observer: any RunObserver
+        in store: Store, than report: StoredRun, _ observer: any RunObserver
     ) throws {
         let replacesReport = FileManager.default.fileExists(atPath: context.folder.path + "/report.md")
         guard replacesReport || !context.writesReports else { return }
@@ -211,9 +211,6 @@ extension EvaluationDriver {
                 try note("the earlier one with \(CountText.text(earlier.selection.count, "sample"))", other)
             }
             break
-        }
-        if let other = carried.unlike {
-            try note("\(other.metrics.joined(separator: ", ")) with other weights or inputs", other.run)
         }
     }
 }

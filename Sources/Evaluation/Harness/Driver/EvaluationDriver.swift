@@ -321,7 +321,10 @@ package struct EvaluationDriver: Sendable {
             // Shards may come from machines with different kernels.
             if let mixture = try store.engines(run: outcome.run).mixture { observer.note("note: \(mixture)") }
         }
-        if unchanged == nil { try noteOthers(in: store, than: run, runner.carried, observer) }
+        if unchanged == nil { try noteOthers(in: store, than: run, observer) }
+        if let hint = try StoredMetricsHint(for: plan.plan, run: outcome.run, in: store).text {
+            observer.note(hint)
+        }
 
         var report = try unchanged ?? files.write(run, to: folder, inputs: .init(plan, decoded: runner.shown))
         try files.write(plan.videoTable, to: folder)

@@ -44,14 +44,10 @@ package struct RunStatus: Sendable {
         store: Store, run: Int64, withPeople: Bool = false,
         address: (_ video: Int64, _ path: String) -> String = { $1 }
     ) throws {
-        let builder = try StoredRun(alone: run, in: store)
+        let builder = try StoredRun(store: store, run: run, status: nil)
         let units = builder.units
         record = builder.record
-        // While it goes on, older values must not stand in for those that it is about to compute.
-        let awaited = record.state == .running ? Set(builder.plan.metrics.map(\.id)) : []
-        var whole = builder
-        try whole.showCarriedRows(without: awaited)
-        report = try Report(try whole.content(withPeople: withPeople))
+        report = try Report(try builder.content(withPeople: withPeople))
         let generated = Set(
             builder.plan.systems.indices.filter { builder.plan.systems[$0].kind == .generated })
         func stage(_ name: String, _ timing: String, _ all: [RunUnit], done: Int) throws -> Stage {
@@ -95,7 +91,7 @@ package struct RunStatus: Sendable {
             }
             return Video(id: unit.video, key: key, path: path(unit), scores: scores)
         }
-        gallery = whole.gallery { _ in
+        gallery = builder.gallery { _ in
             nil
         } path: { unit in
             address(unit.video, path(unit))

@@ -28,8 +28,6 @@ package final class Runner {
     var delegate: ((_ poll: () throws -> Void) throws -> Void)?
     /// Whether this process records how the run has ended. The workers of a coordinator leave that to it.
     var recordsEnd = true
-    /// What the run has taken from earlier commands, once it has ended.
-    private(set) var carried = CarriedRows()
     /// The plan that the command runs next. The custom models and metrics that it uses too stay loaded for it.
     var nextPlan: ResolvedPlan?
     private let references: ReferenceReader
@@ -122,17 +120,12 @@ package final class Runner {
         if !outcome.isInterrupted {
             for program in recorded.resolved.programs { try store.endRun(ofProgram: program.code.key) }
         }
-        if !recorded.part.isShard {
-            carried = try CarriedRows(
-                storingFor: recorded.resolved, run: recorded.id, in: store,
-                relatedStores: recorded.assignment.relatedStores)
-        }
         try store.finish(run: recorded.id, state: state(after: outcome))
         let plan = recorded.resolved.plan
         if !outcome.isInterrupted, plan.systems.count > 1,
             plan.metrics.contains(where: { $0.describesSets == true })
         {
-            try StoredRun(alone: recorded.id, in: store).keepComparedSets()
+            try StoredRun(store: store, run: recorded.id, status: nil).keepComparedSets()
         }
         return outcome
     }
@@ -168,7 +161,6 @@ package final class Runner {
         var outcome = try next.run()
         outcome.work.generated += share.done.generated
         outcome.newVideos? += own.newVideos ?? 0
-        carried = next.carried
         return outcome
     }
 
@@ -250,7 +242,7 @@ package final class Runner {
         while progress.advance() {
             try share.interruption.check()
             if delegate == nil { try work(on: progress.isNew) }
-            let content = try StoredRun(alone: recorded.id, in: recorded.store).ownContent()
+            let content = try StoredRun(store: recorded.store, run: recorded.id, status: nil).ownContent()
             let messages = try progress.test(
                 recorded, content: content, share.interruption, references: { try self.references.read() })
             for message in messages where recordsEnd { share.observer.note(message) }

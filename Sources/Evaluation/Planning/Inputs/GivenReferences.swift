@@ -46,20 +46,6 @@ package struct GivenReferences {
         references.samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
     }
 
-    /// Whether the files of an earlier plan's reference are others by now. Files that are gone have not changed.
-    ///
-    /// - Parameter locate: finds a recorded path after a project has moved.
-    package static func hasChanged(_ reference: PlannedReference, locate: (String) -> String) -> Bool {
-        guard let paths = reference.paths?.map(locate), paths.allSatisfy({ PathKind(at: $0) != nil }) else {
-            return false
-        }
-        let found =
-            reference.kind == .statistics
-            ? try? hash(ofFiles: paths)
-            : (try? VideoSet(references: paths)).map { hash(of: ordered($0).compactMap(\.video)) }
-        return found.map { $0 != reference.hash } ?? false
-    }
-
     /// Whether a reference is files of statistics; other archives are videos or images in arrays.
     private static func areStatistics(_ paths: [String]) -> Bool {
         guard let first = paths.first, paths.allSatisfy({ $0.lowercased().hasSuffix(".npz") }) else {

@@ -42,8 +42,6 @@ extension PlanResolver {
             groups: RunSources.groups(of: checked.videos.selected.rows.map(\.sample)))
         sources.files?.select(scored.count)
         sources.warnings += matching.warnings.texts
-        sources.excludesImages = images == VideoSet.noImages
-        sources.promptsFile = prompts.flatMap(WatchedFile.init(asItIs:))
         return sources
     }
 

@@ -31,9 +31,6 @@ struct RunSources {
     /// The test set's own real videos by sample; empty if other files or a published protocol give the references.
     var testSetVideos: [String: String] = [:]
     var scoresRealClips = false
-    var promptsFile: WatchedFile?
-    /// Whether the user said that there are no input images.
-    var excludesImages = false
 
     var samples: [Sample] { selection.samples }
 

@@ -56,8 +56,6 @@ public struct RunPlan: Sendable, Hashable, Codable {
     /// Where the samples and custom programs get their inputs. Videos and scores have these inputs in their own keys.
     package struct Inputs: Sendable, Hashable, Codable {
         package var promptSource: String?
-        /// The file that `--prompts` names.
-        package var promptsFile: WatchedFile?
         /// Why samples have no prompt although there is a file of prompts, by sample.
         package var promptIssues: [String: String]?
         /// The manifest's column `group`, by sample.
@@ -69,6 +67,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         var clipGaps: [String: [String: [String]]]?
         /// The custom models and metrics.
         package var programs: [PlannedProgram]?
+        /// By the id of the metric.
+        package var earlierColumns: [String: EarlierColumn]?
     }
 
     /// What planning has found out for the user and for the report.

@@ -32,7 +32,7 @@ struct CutPlanner {
     /// nil if all references are read as they are, or as a public protocol says.
     ///
     /// - Parameter files: `ReferenceLinks.files`.
-    /// - Parameter needsClips: false if no metric reads them, also of an earlier command. Pictures then need only their sizes.
+    /// - Parameter needsClips: false if no metric reads them. Pictures then need only their sizes.
     mutating func plan(_ files: [String: String], _ variants: PlannedVariants, needsClips: Bool) throws
         -> Result?
     {

@@ -16,19 +16,9 @@ struct PlannedClips {
     var pairs: VideoPairs?
     /// The same, or those that only show whether distribution metrics have the right clips.
     var checkedPairs: VideoPairs?
-    /// These read files, so they are called only for a metric that needs them.
-    var matchPairs: @Sendable () throws -> VideoPairs
-    var findImageWindows: @Sendable () throws -> [ImageWindow?]
 }
 
 extension PlanResolver {
-    /// A report shows them if their clips are still the same.
-    private var hasEarlierScoresOfClips: Bool {
-        earlierStores.flatMap { (try? $0.runs()) ?? [] }.contains { run in
-            (try? run.decodedPlan())?.metrics.contains(where: \.readsReferences) ?? false
-        }
-    }
-
     func clips(
         _ sources: RunSources, _ variants: PlannedVariants, _ members: [SampleRecord], suiteHash: String,
         _ configuration: RunConfiguration
@@ -38,9 +28,7 @@ extension PlanResolver {
         var links = try ReferenceLinks(sources, members, frames, configuration)
         var planner = CutPlanner(sources, frames, configuration)
         let readsClips = sources.selection.reads(.realClip) || sources.selection.reads(.referenceSet)
-        let needsClips =
-            readsClips || sources.scoresRealClips || !sources.testSetVideos.isEmpty && hasEarlierScoresOfClips
-        var own = try planner.plan(links.files, variants, needsClips: needsClips)
+        var own = try planner.plan(links.files, variants, needsClips: readsClips || sources.scoresRealClips)
         if sources.scoresRealClips {
             let given = sources.testSetVideos.isEmpty ? sources.references.planned?.hash : nil
             let column = try RealClipColumn(
@@ -54,17 +42,14 @@ extension PlanResolver {
         var reference = reference(sources, variants.systems)
         if let own { reference.take(own.files, of: sources.samples) }
         let suite = sources.suite
-        let samples = sources.samples
-        let findImageWindows = { @Sendable [frames, systems = variants.systems] in
-            try frames.imageWindows(of: systems, members, in: suite)
-        }
-        let matchPairs = { @Sendable [matching = sources.matching, own, frames] in
-            try VideoPairs(
-                matching, own: own, for: samples, in: suite, hash: suiteHash, configuration, frames)
-        }
         let readsPairs = sources.selection.reads(.realClip)
         let mayCutSet = !suite.definition.prescribesClips && suite.definition.source != .procedural
-        let checked = readsPairs || readsClips && mayCutSet ? try matchPairs() : nil
+        var checked: VideoPairs?
+        if readsPairs || readsClips && mayCutSet {
+            checked = try VideoPairs(
+                sources.matching, own: own, for: sources.samples, in: suite, hash: suiteHash, configuration,
+                frames)
+        }
         try checked?.questions.requireAnswers(for: Self.named(sources.selection.metrics, in: configuration))
         if own == nil, let checked, checked.areReferenceSet, checked.areLinked {
             reference.thin(by: checked.stridesByTime(of: frames.videos))
@@ -72,8 +57,7 @@ extension PlanResolver {
         return PlannedClips(
             variants: variants, frames: frames, cuts: own?.cuts, reference: reference,
             otherInputFrames: readsClips ? try links.samplesWithOtherInputFrame() : [],
-            pairs: readsPairs ? checked : nil, checkedPairs: checked, matchPairs: matchPairs,
-            findImageWindows: findImageWindows)
+            pairs: readsPairs ? checked : nil, checkedPairs: checked)
     }
 
     /// The metrics that the user has asked for by their own names. Defaults and members of groups stop no command.

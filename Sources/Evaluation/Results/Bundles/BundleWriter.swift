@@ -127,7 +127,6 @@ package struct BundleWriter {
         for run in results.runs {
             let stored = try run.report()
             sent.runs.append(run.id)
-            sent.carriedRuns += stored.carried.flatMap(\.sources).filter { $0.folder == nil }.map(\.run)
             for (position, system) in stored.rows.enumerated() {
                 sent.videoFolders[run.id, default: [:]][position] = system.folder
             }
@@ -145,7 +144,7 @@ package struct BundleWriter {
     /// The files and folders that a run's command has read, as the bundle's commands name them.
     private func inputs(of run: ExperimentResults.Run, _ paths: ShortPaths) throws -> [String] {
         if let earlier = ResultsBundle(of: run.store) { return earlier.contents.inputs }
-        let stored = try StoredRun(alone: run.id, in: run.store)
+        let stored = try StoredRun(store: run.store, run: run.id, status: nil)
         let named = ProjectFolder(of: stored.plan, in: run.store)?.namedFiles(of: stored.plan) ?? []
         var inputs = named.map(paths.path)
 

@@ -96,12 +96,11 @@ public struct CellExplainer {
             ($0.sample, $0.category, $0.seed ?? 0) < ($1.sample, $1.category, $1.seed ?? 0)
         }.compactMap(\.value)
         let value = single ? values.first : group?.summary.mean
-        let (origin, row) = try run.origin(of: metric, system: system)
         let again =
             single
             ? nil
             : try againOnSharedVideos(system, metric)
-                ?? self.again(row, metric, in: origin, isSet: isSet && category == nil, values)
+                ?? self.again(system, metric, isSet: isSet && category == nil, values)
         func printed(_ value: Double?) -> String {
             NumberFormat.fixed(value, decimals: column.decimals, scale: column.scale)
         }
@@ -118,15 +117,17 @@ public struct CellExplainer {
                 "mean over \(values.count) of \(CountText.text(videos.count, "video"))"
                 + (isCommon ? " of samples that all ranked models have" : "") + (interval ?? "")
         }
+        let source = column.carriedFrom.map { ", computed by \($0)" } ?? ""
         var agreement: CellExplanation.Agreement?
         if let value, let again = again?.value {
             agreement = value == again ? .identical : printed(value) == printed(again) ? .printed : .differs
         }
         return CellExplanation(
-            address: address, value: value, printed: printed(value), rule: rule, recomputed: again?.value,
+            address: address, value: value, printed: printed(value), rule: rule + source,
+            recomputed: again?.value,
             recomputation: again?.text, agreement: agreement, metric: try self.metric(metric),
             generator: try generator(system, of: videos), suite: suite,
-            code: code(system, metric, in: origin),
+            code: code(system, metric),
             videos: videos)
     }
 
@@ -149,13 +150,13 @@ public struct CellExplainer {
 
     /// A number computed once more, with what it is made from; or why there is none.
     private func again(
-        _ row: Int, _ metric: String, in origin: StoredRun, isSet: Bool, _ values: [Double]
+        _ system: String, _ metric: String, isSet: Bool, _ values: [Double]
     ) throws -> (value: Double?, text: String)? {
-        guard isSet else {
+        guard isSet, let row = run.plan.systems.firstIndex(where: { $0.id == system }) else {
             return Summary(values).map { ($0.mean, "from the values of the videos") }
         }
         do {
-            let (value, source) = try SetRecomputation(origin, metrics: sets).value(of: metric, system: row)
+            let (value, source) = try SetRecomputation(run, metrics: sets).value(of: metric, system: row)
             return (value, source)
         } catch let obstacle as SetRecomputation.Obstacle {
             return (nil, "not possible: " + obstacle.text)
@@ -252,8 +253,8 @@ extension CellExplainer {
             settings: report.content.suite.protocolSettings.map { "\($0.name) \($0.value)" })
     }
 
-    private func code(_ system: String, _ metric: String, in origin: StoredRun) -> CellExplanation.Code {
-        let record = origin.record
+    private func code(_ system: String, _ metric: String) -> CellExplanation.Code {
+        let record = run.record
         let place = run.plan.systems.firstIndex { $0.id == system }
         let sets = run.sets.map(\.score).filter { $0.system == place && $0.metric == metric }.map(\.engine)
         let videos = run.units.filter { $0.system == place }.flatMap { unit in
@@ -263,7 +264,7 @@ extension CellExplainer {
         return CellExplanation.Code(
             run: record.id, planHash: record.planHash,
             version: (engines.isEmpty ? run.engines : engines).codes(orElse: record.codeVersion),
-            machine: origin.machine.description, started: record.started, finished: record.finished,
-            command: origin.plan.command, directory: origin.plan.directory)
+            machine: run.machine.description, started: record.started, finished: record.finished,
+            command: run.plan.command, directory: run.plan.directory)
     }
 }

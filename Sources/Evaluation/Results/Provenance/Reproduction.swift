@@ -71,35 +71,26 @@ package struct Reproduction: Sendable {
         if record.state != .finished {
             notices.append("the experiment is \(record.state.rawValue): missing results are not compared")
         }
+        let carried = plan.metrics.filter { $0.carriedFrom != nil }.map(\.id)
+        if !carried.isEmpty {
+            notices.append(
+                "results of other experiments are not repeated: \(carried.joined(separator: ", "))")
+        }
         self.notices = notices
     }
 
-    /// What repeats a run's report when all of it goes into one store: the earlier runs that rows come from, then the run itself.
-    package static func all(store: Store, run: Int64) throws -> [Reproduction] {
-        let report = try StoredRun(store: store, run: run)
-        var own = try Reproduction(store: store, run: run)
-        if case let rows = report.unrepeatedRows, !rows.isEmpty {
-            own.notices.append(
-                "results of other experiments are not repeated: \(rows.sorted().joined(separator: ", "))")
+    /// Repeats only some metrics of one variant.
+    ///
+    /// - Throws: `RunnerError.option` if the run's command has computed none of them.
+    package mutating func select(_ ids: [String], of variant: String) throws {
+        let chosen = plan.metrics.filter { ids.contains($0.id) }
+        if let source = chosen.first?.carriedFrom, chosen.allSatisfy({ $0.carriedFrom != nil }) {
+            throw RunnerError.option(
+                "cell", expected: "a number that the experiment computed", found: "one of \(source)",
+                advice: "Reproduce it there.")
         }
-        return try report.earlierRuns.map {
-            var earlier = try Reproduction(store: store, run: $0.id)
-            earlier.metrics = $0.metrics
-            return earlier
-        } + [own]
-    }
-
-    /// What repeats some numbers of a run's report: one for each run that computed any of them.
-    package static func all(of metrics: [String], system: String, store: Store, run: Int64) throws
-        -> [Reproduction]
-    {
-        let report = try StoredRun(store: store, run: run)
-        return try metrics.grouped { report.source(of: $0, system: system)?.run.name }.map { metrics in
-            let (origin, place) = try report.origin(of: metrics[0], system: system)
-            var reproduction = try Reproduction(store: origin.store, run: origin.record.id)
-            (reproduction.metrics, reproduction.row) = (metrics, origin.plan.systems[place].id)
-            return reproduction
-        }
+        metrics = chosen.filter { $0.carriedFrom == nil }.map(\.id)
+        row = variant
     }
 
     /// Where the command has to be given; nil if that is unknown.
@@ -241,7 +232,7 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
     ) throws {
         let before = try StoredRun(store: store, run: run)
         let after = try StoredRun(store: newStore, run: newRun)
-        let unrepeated = before.unrepeatedRows
+        let unrepeated = before.plan.metrics.filter { $0.carriedFrom != nil }.map(\.id)
         let (old, new) = (try before.ownContent(), try after.ownContent())
         func takesPart(_ metric: String, _ system: String) -> Bool {
             (metrics?.contains(metric) ?? !unrepeated.contains(metric)) && (row ?? system) == system
@@ -280,23 +271,18 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         videos = expected.count
         identicalVideos = expected.count { files[repeated($0.key)] == $0.value }
         let hashes = try [before, after].map { try $0.record.decodedPlan().version.key }
-        isSamePlan = metrics == nil && row == nil && presentNames.isEmpty ? hashes[0] == hashes[1] : nil
+        let isWhole = metrics == nil && row == nil && unrepeated.isEmpty
+        isSamePlan = isWhole && presentNames.isEmpty ? hashes[0] == hashes[1] : nil
     }
 
-    /// With the numbers of further metrics of the same system, or of another suite's videos.
-    package func adding(_ other: Self, areOtherVideos: Bool = false) -> Self {
+    /// With the numbers of another test set.
+    package func adding(_ other: Self) -> Self {
         var both = self
         both.values += other.values
         both.differences += other.differences
-        guard !areOtherVideos else {
-            both.videos += other.videos
-            both.identicalVideos += other.identicalVideos
-            if other.isSamePlan == false { both.isSamePlan = false }
-            return both
-        }
-        both.videos = max(videos, other.videos)
-        both.identicalVideos =
-            both.videos - max(videos - identicalVideos, other.videos - other.identicalVideos)
+        both.videos += other.videos
+        both.identicalVideos += other.identicalVideos
+        if other.isSamePlan == false { both.isSamePlan = false }
         return both
     }
 }

@@ -36,7 +36,6 @@ package struct JoinedReport {
             return
         }
         var reports = runs.map(\.report)
-        let trials = try Self.leaveOutTrials(&reports)
         let matching = Self.nameSamples(of: &reports)
         let systems = reports.indices.flatMap { run in
             reports[run].plan.systems.indices.map { (run: run, place: $0) }
@@ -62,8 +61,6 @@ package struct JoinedReport {
         }
         let contents = try reports.map { try $0.ownContent(withPublished: withPublished) }
         guard var content = try ReportContent.joined(contents)?.sharingSets(of: reports) else { return nil }
-        content.add(trials.map(Note.routine))
-        content.omissions += trials
         if let matching { content.add([.routine("Samples of the experiments were matched \(matching)")]) }
         // Commands take the names that a run has given itself.
         for (source, (run, place)) in systems.enumerated() {
@@ -115,31 +112,6 @@ package struct JoinedReport {
 }
 
 extension JoinedReport {
-    /// A row that a run shows from an earlier trial with other weights must not keep it from being joined.
-    ///
-    /// - Returns: what was left out, in words.
-    private static func leaveOutTrials(_ runs: inout [StoredRun]) throws -> [String] {
-        let metrics = runs.flatMap { run in
-            let computed = Set(
-                run.scores.values.joined().lazy.filter { $0.status == .finished }.map(\.metric))
-            return run.plan.metrics.filter { computed.contains($0.id) }
-        }.grouped(by: \.id)
-        let mixed = Set(metrics.filter { Set($0.map(\.identity)).count > 1 }.map { $0[0].id })
-        var notes: [String] = []
-        for (place, run) in runs.enumerated() {
-            let trials = run.carried.filter { !$0.sources.allSatisfy(\.hasSameWeights) }
-            let omitted = mixed.intersection(trials.map(\.metric.id))
-            guard !omitted.isEmpty else { continue }
-            runs[place] = try StoredRun(
-                store: run.store, run: run.record.id, status: run.status, without: omitted)
-            runs[place].suiteCount = run.suiteCount
-            notes += omitted.sorted().map {
-                "\($0) of \(run.experimentName) has other weights and is left out"
-            }
-        }
-        return notes
-    }
-
     /// Lists the samples of all runs in each of them, under the names of the first run that has them.
     ///
     /// - Returns: how samples with different names were recognised; nil where there are none.

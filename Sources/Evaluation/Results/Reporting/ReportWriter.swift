@@ -160,7 +160,7 @@ package struct ReportWriter {
 
     /// The commands of the runs, and the plan files as these commands read them.
     private func writePlans(of runs: [StoredRun], to folder: ReportFolder) throws {
-        let commands = runs.flatMap { $0.earlierRuns.map(\.command) + [$0.plan.command] }
+        let commands = runs.map(\.plan.command)
         let lines = commands.joined(separator: "\n") + "\n"
         try folder.write(shortPaths?.commands(lines) ?? lines, as: "command.txt", in: .plan)
         for (index, run) in runs.enumerated() {

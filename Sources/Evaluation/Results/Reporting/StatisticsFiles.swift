@@ -48,9 +48,7 @@ package struct StatisticsFiles {
         var (paths, gaps): ([String], [Gap]) = ([], [])
         for metric in metrics where report.videoSets.planned(metric) != nil {
             for (system, row) in report.plan.systems.enumerated() {
-                // Rows of one report may have other weights of the same network.
-                let (origin, own) = try report.origin(of: metric.descriptor.id, system: row.id)
-                let set = origin.videoSets.set(of: own, metric)
+                let set = report.videoSets.set(of: system, metric)
                 guard set.count > 1 else { continue }
                 let lacking = try set.lacking(metric.descriptor.features).count
                 guard lacking == 0 else {
@@ -62,7 +60,7 @@ package struct StatisticsFiles {
                 }
                 let path = "\(Self.folder)/\(name(system, metric))"
                 try folder.make(path, in: .npz) {
-                    try ReferenceStatistics.write([try statistics(set, metric, row, in: origin)], to: $0.path)
+                    try ReferenceStatistics.write([try statistics(set, metric, row)], to: $0.path)
                 }
                 paths.append(path)
             }
@@ -71,18 +69,18 @@ package struct StatisticsFiles {
     }
 
     private func statistics(
-        _ set: StoredFeatureSet, _ metric: any FrechetMetric, _ row: System, in origin: StoredRun
+        _ set: StoredFeatureSet, _ metric: any FrechetMetric, _ row: System
     ) throws
         -> ReferenceStatistics
     {
         var statistics = try metric.statistics(of: set)
         let weights = row.weightsLabel.map { " (\($0))" } ?? ""
         let suite = report.plan.suite
-        let planned = origin.videoSets.planned(metric)
+        let planned = report.videoSets.planned(metric)
         statistics.origin.weightClass = planned?.weights?.rawValue
-        statistics.origin.arithmetic = planned?.components?.first?.arithmetic ?? origin.plan.scoringArithmetic
+        statistics.origin.arithmetic = planned?.components?.first?.arithmetic ?? report.plan.scoringArithmetic
         statistics.origin.source =
-            "“\(row.id)”\(weights) on \(suite.id) version \(suite.version), run \(origin.record.id)"
+            "“\(row.id)”\(weights) on \(suite.id) version \(suite.version), run \(report.record.id)"
         return statistics
     }
 

@@ -6,13 +6,22 @@ import Store
 
 // What the scores of a run were computed from, and how its samples were taken.
 extension StoredRun {
+    /// What metrics have read beside a video. Earlier formats stored that for samples alone.
+    func inputs(of unit: RunUnit) -> RecordedInputs {
+        if let inputs = unit.inputs { return inputs }
+        guard let sample = samplesByID[unit.sample] else { return RecordedInputs(VideoInputs()) }
+        var values = VideoInputs(sample)
+        values.movement =
+            plan.movement(of: sample.sample) ?? CameraMovement(requestedBy: unit.file?.path ?? "")
+        values.clip = plan.realClips?[sample.id]
+        return RecordedInputs(values)
+    }
+
     func basis(of metric: MetricInfo, _ unit: RunUnit) -> ScoreBasis {
         let system = plan.systems[unit.system]
         let ownSample = ownNames[unit.sample]
         var inputs = inputs(of: unit).values
-        if let borrowed = carried.first(where: { $0.metric.id == metric.id })?.inputs[
-            ownSample ?? unit.sample]
-        {
+        if let borrowed = plan.inputs.earlierColumns?[metric.id]?.inputs[ownSample ?? unit.sample] {
             for input in metric.readInputs where borrowed.has(input) { inputs.take(input, from: borrowed) }
         }
         // Whatever a metric reads, a generated video depends on its prompt and its image.
@@ -170,7 +179,7 @@ extension StoredRun {
         }
         var found: [ReportContent.Column: SampleSequence] = [:]
         for metric in plan.metrics {
-            let row = carried.first { $0.metric.id == metric.id }
+            let row = plan.inputs.earlierColumns?[metric.id]
             let earlier = row?.stopping.map { stopping in
                 let rule = renamed(stopping.rule)
                 return (row?.origins ?? []).map { origin in

@@ -71,7 +71,7 @@ extension StoredRun {
 
     /// Ids of the metrics that were named, or that the suite has by default. Of `all`, only the suite's own count.
     var mainMetrics: [String] {
-        let requested = plan.metrics.filter { $0.carriedFrom == nil }.map(\.id)
+        let requested = plan.metrics.map(\.id)
         let all = Set(MetricRegistry.ids(named: "all"))
         guard all.isSubset(of: requested) else { return requested }
         // The user's own files and suites have no main metrics.
@@ -146,7 +146,6 @@ extension StoredRun {
     func column(_ metric: MetricInfo) -> MetricInfo {
         var column = metric.withRegisteredTraits
         (column.components, column.terms, column.describesSets) = (nil, nil, nil)
-        column.files = nil
         column.frameLayout = nil
         column.frameCurve = metric.declaredCurve
         return column
@@ -186,9 +185,6 @@ extension StoredRun {
         provenance.suiteCount = suiteCount > 1 ? suiteCount : nil
         provenance.weightChecks = machine.weightChecks
         provenance.deviceChecks = machine.deviceChecks
-        // A command of an earlier version may have a credential.
-        let earlier = earlierRuns.map { Secrets.masking(Secrets.found(inText: $0.command), in: $0.command) }
-        if !earlier.isEmpty { provenance.earlierCommands = earlier }
         return provenance
     }
 

@@ -82,7 +82,8 @@ extension StoredRun {
             let judged = results.sources.compactMap { source -> StoredRun? in
                 let store = URL(fileURLWithPath: source.store, relativeTo: folder).standardizedFileURL.path
                 // A run that is gone is none of these.
-                return try? StoredRun(alone: source.run, in: Store(path: store, access: .readOnly))
+                return try? StoredRun(
+                    store: Store(path: store, access: .readOnly), run: source.run, status: nil)
             }
             if judged.count == results.sources.count, files(judged) == files(runs) {
                 return results.people(in: content)

@@ -19,11 +19,10 @@ extension StoredRun {
         for metric in plan.metrics { curves[metric.id] = metric.declaredCurve }
         let parts = curves.values.map(\.part)
         let stored = Dictionary(grouping: try store.frameSeries(run: record.id, parts: parts), by: \.video)
-        let unlinked = try unlinkedSeries(parts: parts)
         return videoUnits.compactMap { unit in
             guard let file = unit.file, file.framesPerSecond > 0 else { return nil }
             var series: [String: FrameSeries] = [:]
-            for found in (unlinked[file.sha256] ?? []) + (stored[RunVideo(unit)] ?? []) {
+            for found in stored[RunVideo(unit)] ?? [] {
                 guard let curve = curves[found.metric], curve.part == found.series.part,
                     shows(found.metric, of: unit)
                 else { continue }
@@ -35,31 +34,6 @@ extension StoredRun {
                 video: key(unit), frames: file.frames, framesPerSecond: file.framesPerSecond,
                 events: events[RunVideo(unit)], series: series)
         }
-    }
-
-    /// The series of carried metrics in a run of a format before `11-keys`, by the hash of the video. The store links them only
-    /// to the runs that computed them, so the scores that were carried tell which of those fit.
-    private func unlinkedSeries(parts: [String]) throws -> [String: [Store.StoredSeries]] {
-        guard !carried.isEmpty, try store.carriedMetrics(run: record.id) == nil else { return [:] }
-        var result: [String: [Store.StoredSeries]] = [:]
-        for source in Set(carried.flatMap(\.sources).map(\.run)).sorted() {
-            let metrics = carried.filter { $0.sources.contains { $0.run == source } }.map(\.metric.id)
-            let sourceScores = try store.scores(run: source)
-            let stored = Dictionary(grouping: try store.frameSeries(run: source, parts: parts), by: \.video)
-            let own = Dictionary(grouping: videoUnits) { $0.file?.sha256 }
-            for unit in try store.units(run: source) {
-                guard let hash = unit.file?.sha256 else { continue }
-                let shown = (own[hash] ?? []).flatMap { scores[$0.video] ?? [] }
-                for found in stored[RunVideo(unit)] ?? [] where metrics.contains(found.metric) {
-                    let value = sourceScores[unit.video]?.first { $0.metric == found.metric }?.value
-                    guard shown.contains(where: { $0.metric == found.metric && $0.value == value }) else {
-                        continue
-                    }
-                    result[hash, default: []].append(found)
-                }
-            }
-        }
-        return result
     }
 
     private func shows(_ metric: String, of unit: RunUnit) -> Bool {

@@ -16,7 +16,12 @@ extension StoredRun {
 
         var notes = [Note](texts: ofPlan, facts: planned)
         notes += (referenceClips?.notes ?? []).map(renamed)
-        notes += unverifiedWeights + fileTraits + notesOfSets + unevenSeeds + carriedNotes
+        notes += unverifiedWeights + fileTraits + notesOfSets + unevenSeeds
+        for metrics in plan.metrics.grouped(by: \.carriedFrom) {
+            guard let source = metrics[0].carriedFrom else { continue }
+            notes.append(
+                .routine("\(metrics.map(\.id).joined(separator: ", ")): carried over from \(source)"))
+        }
         notes += metricAdvice.map(Note.routine) + programNotes + repeatedVideos + (try packageNotes)
         notes +=
             FrameOptionEffects(plan).notes + [Note](texts: plan.findings.frameNotes ?? [], facts: planned)

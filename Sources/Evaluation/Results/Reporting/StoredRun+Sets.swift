@@ -89,9 +89,9 @@ extension StoredRun {
     )
         throws -> SharedSets.Column?
     {
-        // The run that has computed a carried value may be in a folder that is gone.
-        guard let (owner, system) = try? origin(of: value.metric, system: value.system) else { return nil }
-        let source = owner.ownNames.isEmpty ? owner : try StoredRun(alone: owner.record.id, in: owner.store)
+        guard let system = plan.systems.firstIndex(where: { $0.id == value.system }) else { return nil }
+        // The cached features go by the run's own names of the samples.
+        let source = ownNames.isEmpty ? self : try StoredRun(store: store, run: record.id, status: nil)
         let sets = source.videoSets
         let stored = source.sets.first { $0.score.system == system && $0.score.metric == value.metric }
         guard let stored, source.plan.hashed.stopping == nil, !sets.areImages(system) else { return nil }

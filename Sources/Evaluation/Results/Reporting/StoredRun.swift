@@ -33,10 +33,6 @@ package struct StoredRun {
     var engines: [EngineRecord]
     var sets: [(score: SetScore, details: SetEvaluation.Details)]
     var setFailures: [SetFailure]
-    /// The rows of earlier commands that it shows.
-    var carried: [CarriedMetric] = []
-    /// Why videos have no value in those rows, by metric and video.
-    var carriedGaps: [String: [Int64: Reason]] = [:]
     /// As the run itself was given them, which tells what they lack.
     var samplesByID: [String: SampleRecord]
     /// The run's own names of samples that have another one in a report of several runs, by the names there.
@@ -58,25 +54,15 @@ package struct StoredRun {
     /// The only part that is read with every score. Per-frame values are read when they are needed.
     static let loadedPart = CameraMotionMetric.displacementsPart
 
-    /// With the rows that it has carried over from earlier commands.
-    ///
-    /// - Parameter status: nil for a run that is not shown as part of its folder's last experiment.
-    /// - Parameter omitted: carried metrics that are not shown.
-    /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
-    package init(store: Store, run: Int64, status: SuiteStatus?, without omitted: Set<String> = []) throws {
-        try self.init(alone: run, in: store)
-        self.status = status
-        try showCarriedRows(without: omitted)
-        if referenceClips == nil { try findReferenceClips() }
-    }
-
-    /// The same with the status that the run has in the store's last experiment.
+    /// With the status that the run has in the store's last experiment.
     package init(store: Store, run: Int64) throws {
         try self.init(store: store, run: run, status: store.lastExperiment()?.status(of: run))
     }
 
-    /// With the run's own rows. Throws: as the other.
-    package init(alone run: Int64, in store: Store, withKeys: Bool = false) throws {
+    /// - Parameter status: nil for a run that is not shown as part of its folder's last experiment.
+    /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
+    package init(store: Store, run: Int64, status: SuiteStatus?) throws {
+        self.status = status
         self.store = store
         record = try store.run(run)
         experiment = try store.experiment(with: run)
@@ -92,8 +78,7 @@ package struct StoredRun {
         samplesByID = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         units = try store.units(run: run)
         scores = try store.scores(
-            run: run, terms: plan.metrics.reduce(into: [:]) { $0[$1.id] = $1.terms }, part: Self.loadedPart,
-            carried: false, withKeys: withKeys)
+            run: run, terms: plan.metrics.reduce(into: [:]) { $0[$1.id] = $1.terms }, part: Self.loadedPart)
         engines = try store.engines(run: run)
         sets = try store.setScores(run: run).map {
             ($0, try CanonicalJSON.value(SetEvaluation.Details.self, $0.details))
@@ -114,6 +99,19 @@ package struct StoredRun {
         videosWithAssumedRate = Set(units.filter(hasAssumedRate).map(\.video))
         rateFactors = readRateFactors()
         try findReferenceClips()
+        showInputsOfEarlierColumns()
+    }
+
+    private mutating func showInputsOfEarlierColumns() {
+        for column in plan.metrics.compactMap({ plan.inputs.earlierColumns?[$0.id] }) {
+            for index in samples.indices {
+                guard let inputs = column.inputs[samples[index].id] else { continue }
+                samples[index].sample.prompt = inputs.prompt ?? samples[index].prompt
+                samples[index].imageHash = inputs.image ?? samples[index].imageHash
+                samples[index].sample.scene = inputs.scene ?? samples[index].scene
+                if !inputs.objects.isEmpty { samples[index].sample.objects = inputs.objects }
+            }
+        }
     }
 
     private mutating func findReferenceClips() throws {
@@ -306,8 +304,8 @@ extension StoredRun {
                 (.skipped, .noVideo(system: plan.systems[unit.system].id, number: unit.seed))
             } else if let lack = lack(of: metric, on: unit) {
                 (.skipped, lack)
-            } else if let gaps = carriedGaps[metric.id] {
-                (.skipped, gaps[unit.video] ?? .unscored(metric: metric.id))
+            } else if metric.carriedFrom != nil {
+                (.skipped, .unscored(metric: metric.id))
             } else if [.running, .interrupted].contains(record.state), unit.status != .failed {
                 (.skipped, .plain(.pending))
             } else {

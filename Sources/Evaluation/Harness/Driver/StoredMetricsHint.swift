@@ -1,0 +1,50 @@
+import Files
+import Planning
+import Store
+
+/// Names the metrics that earlier commands have computed for all videos of a run, and that its report does not show.
+struct StoredMetricsHint {
+    /// A stored score is found again only with the same values of these.
+    private static let inputOptions = [
+        "--prompts", "--images", "--reference", "--weights", "--fps", "--crop", "--conditioning-frames",
+    ]
+
+    private let shown: [MetricInfo]
+    private var stored: [MetricInfo] = []
+    private var differingOptions: [String] = []
+
+    init(for plan: RunPlan, run: Int64, in store: Store) throws {
+        shown = plan.metrics
+        let command = ShellWords(plan.invocation.words)
+        for (other, ids) in try store.otherMetrics(ofVideosOf: run) {
+            let earlier = try store.run(other).decodedPlan()
+            guard earlier.invocation.reportFolder == plan.invocation.reportFolder else { continue }
+            let known = Set(stored.map(\.id))
+            let further = earlier.metrics.filter {
+                ids.contains($0.id) && !known.contains($0.id) && $0.canBeNamed
+            }
+            guard !further.isEmpty else { continue }
+
+            stored += further
+            let earlierCommand = ShellWords(earlier.invocation.words)
+            differingOptions += Self.inputOptions.filter {
+                earlierCommand.value(of: $0) != command.value(of: $0)
+            }
+        }
+    }
+
+    /// nil if there are none.
+    var text: String? {
+        guard !stored.isEmpty else { return nil }
+        let names = (shown + stored).map { $0.program ?? $0.id }.joined(separator: ",")
+        let options = differingOptions.uniqued().joined(separator: " and ")
+        let condition = options.isEmpty ? "" : ", given the \(options) of the earlier command"
+        return "note: these videos also have scores of \(stored.map(\.id).joined(separator: ", ")); "
+            + "`--metrics \(ShellText.quoted(names))` adds them without computing\(condition)"
+    }
+}
+
+extension MetricInfo {
+    /// False for the scores of a table, and for a column that its own command did not ask for.
+    fileprivate var canBeNamed: Bool { carriedFrom == nil && (program != nil || !id.hasSuffix("@external")) }
+}

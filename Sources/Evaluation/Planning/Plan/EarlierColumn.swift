@@ -1,0 +1,23 @@
+import Analysis
+import Store
+
+/// What a metric was computed with, if another command has computed it. Only plans of migrated databases have such metrics.
+package struct EarlierColumn: Sendable, Hashable, Codable {
+    package struct Stopping: Sendable, Hashable, Codable {
+        package var rule: StoppingRule
+        /// The ids of that command's variants.
+        package var systems: [String]
+    }
+
+    package struct Origin: Sendable, Hashable, Codable {
+        /// The position of a variant among those of that command.
+        package var system: Int
+    }
+
+    /// By sample: the prompts, images and labels that only that command had.
+    package var inputs: [String: VideoInputs]
+    /// nil unless that command stopped early. The column then needs a sequential test.
+    package var stopping: Stopping?
+    /// For each variant; nil for one without scores.
+    package var origins: [Origin?]?
+}

@@ -1,0 +1,11 @@
+/// SQL that takes a new database back to an earlier format.
+package enum FormerFormat {
+    package static let origins = """
+        ALTER TABLE run ADD COLUMN has_carried INTEGER NOT NULL DEFAULT 1;
+        ALTER TABLE run_score ADD COLUMN is_carried INTEGER NOT NULL DEFAULT 0;
+        ALTER TABLE recorded_suite ADD COLUMN carried TEXT;
+        CREATE TABLE carried_metric (run INTEGER, position INTEGER, metric TEXT, details TEXT);
+        UPDATE grdb_migrations SET identifier = '19-origins';
+        PRAGMA user_version = 20;
+        """
+}
