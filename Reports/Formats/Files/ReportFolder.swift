@@ -38,6 +38,8 @@ package final class ReportFolder {
         var origin: Origin?
         /// True for a file that is never removed: an edited one that was set aside, a picture that it shows, or a database.
         var isKept: Bool?
+        /// True if `report` has exported it from a trial, so that another trial may replace it.
+        var isTrial: Bool?
     }
 
     /// What has asked for an excerpt. Several plans and commands can share a folder, and each removes only its own files.

@@ -8,7 +8,7 @@ extension Store {
         /// Relative to that folder.
         package var path: String
         package var sha256: String
-        /// Whether the last experiment of any results folder needs it, or a run has read it as a reference or as one of the user's videos.
+        /// Whether one of `experimentsInUse` needs it, or a run has read it as a reference or as one of the user's videos.
         package var isUsed: Bool
     }
 
@@ -39,8 +39,7 @@ extension Store {
         try fetch(
             """
             WITH entry AS MATERIALIZED (
-                SELECT * FROM (\(Schema.suitesWithStatus)) 
-                WHERE experiment IN (SELECT max(id) FROM recorded_experiment GROUP BY folder)
+                SELECT * FROM (\(Schema.suitesWithStatus)) WHERE experiment IN (SELECT value FROM json_each(?))
             ), used AS MATERIALIZED (
                 SELECT path FROM entry JOIN run_video USING (run) JOIN video ON video.id = run_video.video
                 UNION
@@ -57,7 +56,7 @@ extension Store {
             SELECT DISTINCT path, sha256, coalesce(path IN used, 0) AS is_used
             FROM video JOIN generator ON generator.id = video.generator
             WHERE generator.name <> 'external' AND path NOT GLOB '*/../*' ORDER BY path
-            """
+            """, arguments: [try CanonicalJSON.text(experimentsInUse())]
         ) { OwnVideo(path: $0["path"], sha256: $0["sha256"], isUsed: $0["is_used"]) }
     }
 

@@ -107,8 +107,10 @@ struct ReportCommand: ShortHelpCommand {
 
         let export = try ReportExport(results, request: request, by: self)
         if excerpt.isSingle { return try export.deliverExcerpt() }
-        if let outputFile { return try export.write(to: outputFile) }
-        try export.writeFolder(formats: formats)
+        if let outputFile {
+            return try export.guarding([ExportTarget(outputFile)]) { try export.write(to: outputFile) }
+        }
+        try export.guarding(export.reportFolders) { try export.writeFolder(formats: formats) }
     }
 
     private func excerptRequest() throws -> ExcerptRequest {

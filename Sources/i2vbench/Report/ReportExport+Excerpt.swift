@@ -61,14 +61,19 @@ extension ReportExport {
         let command = "i2vbench report --\(request.kind.rawValue) \(request.subject)"
         if let file = options.outputFile {
             let target = ReportFile(file, givenAs: out, by: command)
-            return try target.write(Array(files[0].text.utf8), pictures: files[0].images)
+            return try guarding([ExportTarget(file)]) {
+                try target.write(Array(files[0].text.utf8), pictures: files[0].images)
+            }
         }
 
         let folder = URL(fileURLWithPath: out, isDirectory: true)
         // The origin has the files' names, so that other tables, figures and formats stay.
         let origin = ReportFolder.Origin("`\(command)` for \(files.map(\.path).joined(separator: ", "))")
-        let written = try ReportFolder.write(files, to: folder, origin: origin, note: printToStandardError)
-        guard written.blocked.isEmpty else { throw ExitCode.failure }
+        try guarding([ExportTarget(files.map(\.path), in: folder)]) {
+            let written = try ReportFolder.write(
+                files, to: folder, origin: origin, note: printToStandardError)
+            guard written.blocked.isEmpty else { throw ExitCode.failure }
+        }
         for file in files {
             print("\(request.kind.rawValue): \(folder.appendingPathComponent(file.path).relativePath)")
         }

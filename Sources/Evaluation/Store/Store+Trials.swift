@@ -1,0 +1,43 @@
+internal import GRDB
+
+extension Store {
+    /// The options with which a command takes only some samples of its test sets.
+    private static let selectingOptions = ["--limit", "--skip", "--categories", "--include", "--exclude"]
+
+    /// A *trial* is a command whose options leave out samples that an earlier experiment of its folder has.
+    /// Leaving them out in the plan file is no trial.
+    ///
+    /// - Returns: the number of the last such experiment; nil if `experiment` is no trial.
+    package func original(ofTrial experiment: ExperimentRecord) throws -> Int64? {
+        guard let command = ShellWords(parsing: experiment.command),
+            Self.selectingOptions.contains(where: { command.value(of: $0) != nil })
+        else { return nil }
+
+        let originals: [Int64] = try fetch(
+            """
+            WITH chosen AS MATERIALIZED (
+                SELECT coalesce(entry.name, '') AS test_set, sample.name FROM recorded_suite AS entry
+                JOIN run_sample USING (run) JOIN sample ON sample.id = run_sample.sample
+                WHERE experiment = :trial)
+            SELECT experiment FROM recorded_suite AS entry
+            JOIN recorded_experiment ON recorded_experiment.id = experiment
+            JOIN run_sample USING (run) JOIN sample ON sample.id = run_sample.sample
+            WHERE experiment < :trial AND folder IS :folder
+                AND coalesce(entry.name, '') IN (SELECT test_set FROM chosen)
+                AND (coalesce(entry.name, ''), sample.name) NOT IN chosen
+            ORDER BY experiment DESC LIMIT 1
+            """, arguments: ["trial": experiment.id, "folder": experiment.folder]
+        ) { $0["experiment"] }
+        return originals.first
+    }
+
+    /// The numbers of each results folder's last experiment and, as long as one is a trial, of its original.
+    func experimentsInUse() throws -> [Int64] {
+        let all = try experiments()
+        var used = all.grouped(by: \.folder).compactMap(\.last?.id)
+        for experiment in all.reversed() where used.contains(experiment.id) {
+            if let original = try original(ofTrial: experiment) { used.append(original) }
+        }
+        return used
+    }
+}

@@ -1,0 +1,47 @@
+import Foundation
+import I2VBenchKit
+import Store
+
+// A quick trial must not replace the exported results of a whole sweep.
+extension ReportExport {
+    private struct Trial {
+        var folder: String
+        var number: Int64
+        var original: Int64
+    }
+
+    /// Where a whole report can have its files: in the folder of `--out`, and in a subfolder for each test set.
+    var reportFolders: [ExportTarget] {
+        guard let out else { return [] }
+        let folder = URL(fileURLWithPath: out, isDirectory: true)
+        let subfolders = found.map(\.name).uniqued().map { ExperimentResults.folder(ofSuite: $0, in: folder) }
+        return ([folder] + subfolders).map { ExportTarget(reportIn: $0) }
+    }
+
+    /// Lets `write` export to `targets`, unless a trial would replace full results there.
+    func guarding(_ targets: [ExportTarget], _ write: () throws -> Void) throws {
+        guard options.out != nil, let trial = try unnamedTrial() else { return try write() }
+
+        if let file = targets.compactMap(\.fileWithFullResults).first {
+            throw RunnerError.option(
+                "--out", expected: "another place for a trial with only some samples",
+                found: "\(file.relativePath), which has full results",
+                advice: "Choose another name, or report \(trial.folder)@\(trial.original) with all samples. "
+                    + "To replace the file with the trial, report \(trial.folder)@\(trial.number).")
+        }
+        try write()
+        for target in targets { try target.markAsTrial() }
+    }
+
+    /// Whoever names an experiment or a run by its number means that one.
+    private func unnamedTrial() throws -> Trial? {
+        for (reference, results) in zip(options.runs.flatMap(\.experiments), results) {
+            guard reference.experiment == nil, reference.number == nil,
+                let experiment = try results.experiment ?? results.store.experiment(with: results.runs[0].id),
+                let original = try results.store.original(ofTrial: experiment)
+            else { continue }
+            return Trial(folder: results.folder.relativePath, number: experiment.id, original: original)
+        }
+        return nil
+    }
+}
