@@ -32,6 +32,16 @@ import Testing
         #expect(shortened(command) == command)
     }
 
+    @Test func inputsOutsideTheProjectKeepTheirFolders() {
+        var paths = ShortPaths(projects: ["/scratch/me/project"], commands: ["sweep plan.yaml"])
+        paths.keep(relativeName: "../clips", of: "/scratch/me/clips")
+        let files = [
+            "/scratch/me/clips/boats/0.mp4", "/data/sets/real/boats/0.mp4", "/data/sets/real/cars/0.mp4",
+        ]
+        paths.tellApart(files)
+        #expect(files.map(paths.path) == ["../clips/boats/0.mp4", "boats/0.mp4", "cars/0.mp4"])
+    }
+
     @Test func namesAndPromptsStayInAPlan() {
         let paths = ShortPaths(
             projects: ["/scratch/project"], commands: ["sweep plan.yaml"],

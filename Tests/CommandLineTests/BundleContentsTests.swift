@@ -50,6 +50,16 @@ struct BundleContentsTests {
         #expect(files.filter { $0.hasSuffix(".sqlite") } == ["store.sqlite"])
     }
 
+    @Test func inputsBesideTheProjectKeepTheirFolders() throws {
+        try sender.project.write("", to: "inner/empty.txt")
+        for arguments in ["score ../clips \(options)", "report runs/clips --bundle --out ../sent"] {
+            let words = ["/usr/bin/env", "-C", sender.project.path("inner"), Tool.path]
+            let result = try ChildProcess.run(words + arguments.components(separatedBy: " "))
+            try #require(result.status == 0, "\(result.errors)")
+        }
+        #expect(try sender.project.text("sent/scores.csv").contains("../clips/boats/0.npy"))
+    }
+
     @Test func aVideoThatWasReplacedIsNotSentAsTheScoredOne() throws {
         try sender.run("score clips \(options)")
         try sender.project.put("clips/boats/0.npy", 77, frames: 4)

@@ -35,6 +35,21 @@ extension Store {
         "program_file": ["name", "path", "full_path"],
     ]
 
+    /// The user's images and videos that a run has read, as they are recorded.
+    package func inputPaths(run: Int64) throws -> [String] {
+        try fetch(
+            """
+            SELECT path FROM (
+                SELECT source AS path FROM run_video WHERE run = :run
+                UNION SELECT image_path FROM run_video WHERE run = :run
+                UNION SELECT clip_path FROM run_video WHERE run = :run
+                UNION SELECT path FROM run_reference WHERE run = :run
+                UNION SELECT path FROM run_video JOIN video ON video.id = run_video.video WHERE run = :run)
+            WHERE path IS NOT NULL
+            """, arguments: ["run": run]
+        ) { $0["path"] }
+    }
+
     /// Writes a database with only these results, without cached features and without the paths of this machine.
     ///
     /// - Parameter shorten: removes the paths from a text.

@@ -64,6 +64,34 @@ package struct ShortPaths: Sendable {
         roots.sort { $0.path.count > $1.path.count }
     }
 
+    /// Keeps a name such as `../data/clips`, which works wherever the project has the same neighbours.
+    package mutating func keep(relativeName name: String, of path: String) {
+        guard root(at: path[...]) == nil else { return }
+        add(Root(path: path, name: name))
+    }
+
+    /// Tells apart the files that no command has named, such as those below `$DATA`, by their paths in their common folder.
+    package mutating func tellApart(_ files: [String]) {
+        let unnamed = files.filter { $0.hasPrefix("/") && root(at: $0[...]) == nil }
+        let folder = Self.commonFolder(of: unnamed)
+        // Below a folder such as `/home` are the names of users.
+        guard folder.split(separator: "/").count > 1 else { return }
+        add(Root(path: folder, name: "."))
+    }
+
+    /// The deepest folder that contains all these full paths.
+    package static func commonFolder(of paths: [String]) -> String {
+        let folders = paths.map { $0.split(separator: "/").dropLast() }
+        let common = folders.reduce(folders.first ?? []) { common, folder in
+            common.prefix(zip(common, folder).prefix(while: ==).count)
+        }
+        return "/" + common.joined(separator: "/")
+    }
+
+    private mutating func add(_ root: Root) {
+        roots.insert(root, at: roots.firstIndex { $0.path.count < root.path.count } ?? roots.endIndex)
+    }
+
     /// A value that is one path.
     package func path(_ path: String) -> String {
         guard path.hasPrefix("/") else { return path }

@@ -2,6 +2,7 @@ import Analysis
 import Files
 import Foundation
 import Planning
+import Samples
 import Store
 
 extension ShortPaths {
@@ -11,6 +12,7 @@ extension ShortPaths {
         var commands: [String] = []
         var values: [String] = []
         var usersTexts: [String] = []
+        var neighbours: [(name: String, path: String)] = []
         for run in runs {
             let plan = try run.record.decodedPlan()
             projects += plan.projectFolders(in: run.store)
@@ -21,8 +23,17 @@ extension ShortPaths {
             values += settings.filter { !$0.isPrompt }.map(\.value)
             values += ProjectFolder.valuesInPlanFile(plan)
             values.append(URL(fileURLWithPath: run.store.path).standardizedFileURL.path.parentFolder)
+
+            guard let project = ProjectFolder(of: plan, in: run.store) else { continue }
+            for name in project.namedFiles(of: plan) where name.hasPrefix("../") {
+                neighbours += plan.projectFolders(in: run.store).map {
+                    (name, "\($0)/\(name)".standardizedPath)
+                }
+            }
         }
         self.init(projects: projects, commands: commands, values: values, usersTexts: usersTexts)
+        for neighbour in neighbours { keep(relativeName: neighbour.name, of: neighbour.path) }
+        tellApart(try runs.flatMap { try $0.store.inputPaths(run: $0.id) })
     }
 }
 

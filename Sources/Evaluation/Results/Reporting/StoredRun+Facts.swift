@@ -131,16 +131,10 @@ extension StoredRun {
         guard !files.isEmpty else { return row }
         row.contents = SHA256.hex(of: files.map(\.name).sorted().joined(separator: "\n").utf8)
         // Where a run's own videos lie says nothing about them.
-        if system.kind == .imported { row.folder = system.folder ?? Self.commonFolder(files.map(\.path)) }
-        return row
-    }
-
-    static func commonFolder(_ paths: [String]) -> String {
-        let folders = paths.map { $0.split(separator: "/").dropLast() }
-        let common = folders.dropFirst().reduce(folders[0]) { common, folder in
-            zip(common, folder).prefix { $0 == $1 }.map(\.0)[...]
+        if system.kind == .imported {
+            row.folder = system.folder ?? ShortPaths.commonFolder(of: files.map(\.path))
         }
-        return "/" + common.joined(separator: "/")
+        return row
     }
 
     func column(_ metric: MetricInfo) -> MetricInfo {
