@@ -48,7 +48,7 @@ CASES = [
     Case(f"score frames32 {DYNAMIC}", 0, 6, ("8 fps was assumed", "--fps")),
     Case(f"score frames32 {DYNAMIC} --fps 32", 100, 6),
     Case(f"score rates.csv {DYNAMIC}", 100, 6),
-    Case(f"score real real32 {FLICKER}", notes=("real 16 fps", "real32 32 fps")),
+    Case(f"score real real32 {FLICKER}", 98.68, 6, ("--reference",)),
     Case(f"score held {FLICKER}", 97.33, 6, ("6 of 6 videos",)),
     # Conditioning frames.
     Case(f"score given5 --reference real {PSNR}", notes=("--conditioning-frames 5",), status=64),
@@ -88,7 +88,7 @@ CASES = [
     Case(f"score ids --prompts videoid.csv {CLIPSIM}", RIGHT_PROMPTS, 4, ("videoid",)),
     Case(f"score ids --prompts webvid.csv {CLIPSIM}", RIGHT_PROMPTS, 4),
     Case(f"score ids --prompts webvid.csv --key-column 1 --prompt-column name {CLIPSIM}", RIGHT_PROMPTS, 4),
-    Case(f"score ids --prompts webvid.csv --key-column clip {CLIPSIM}", videos=0, notes=("no column “clip”",)),
+    Case(f"score ids --prompts webvid.csv --key-column clip {CLIPSIM}", notes=("no column “clip”",), status=64),
     Case(f"score msr --prompts sentence.csv {CLIPSIM}", RIGHT_PROMPTS, 4, ("video_id",)),
     *(
         Case(f"score numbered --prompts {file} {CLIPSIM}", RIGHT_PROMPTS, 4)
