@@ -1,4 +1,5 @@
 import Foundation
+import GRDB
 import Store
 import TestSupport
 import Testing
@@ -43,6 +44,17 @@ struct CarriedColumnTests {
         let store = try Store(path: project.path("three/store.sqlite"), access: .readOnly)
         #expect(try store.rows("SELECT count(*) FROM current_summary WHERE carried_from = 'run 2'") == ["6"])
         #expect(try store.rows("SELECT count(value) FROM current_scores") == ["72"])
+    }
+
+    @Test func theUsersOwnViewsSurvive() throws {
+        let path = project.path("three/store.sqlite")
+        try DatabaseQueue(path: path).write {
+            try $0.execute(
+                sql:
+                    "CREATE VIEW mine AS SELECT value FROM current_scores; CREATE VIEW stale AS SELECT * FROM gone"
+            )
+        }
+        #expect(try Store(path: path, access: .readOnly).rows("SELECT count(value) FROM mine") == ["72"])
     }
 
     @Test func repeatingTheCommandStartsAnExperimentWithItsOwnMetric() throws {

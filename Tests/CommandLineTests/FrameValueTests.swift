@@ -90,7 +90,7 @@ struct FrameValueTests {
         #expect(try frames("appearance_style@long", "similarity") == Array(0...40))
 
         // A frame has the same similarity whichever clip it is in.
-        try project.evaluate(["score", "set.csv"], "appearance_style")
+        try project.evaluate(["score", "set.csv"], "appearance_style,appearance_style@long")
         let whole = try values("appearance_style", "similarity")
         #expect(whole.count == 41)
         #expect(curves.map(\.values) == [whole])

@@ -62,8 +62,9 @@ struct HistoryTests {
         let hint = try project.run(line: "\(words) flicker").errors
         #expect(try project.printed(["show", "out"]).metrics == [Self.flicker])
 
-        let advised = try #require(hint.firstMatch(of: /`--metrics (\S+)`.*--images/)).1
-        let again = try project.run(line: "\(words) \(advised) --images images --verbose")
+        let advised = try #require(hint.firstMatch(of: /`--metrics '?(.+?)'?`.*--images/)).1
+        let again = try project.run(
+            words.components(separatedBy: " ") + [String(advised), "--images", "images", "--verbose"])
         #expect(try project.printed(["show", "out"]).metrics == [Self.flicker, Self.judge, "isim_average"])
         #expect(project.takeCalls() == 0)
         #expect(again.errors.contains(" 0 decoded"))

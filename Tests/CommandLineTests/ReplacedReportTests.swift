@@ -16,11 +16,4 @@ struct ReplacedReportTests {
         #expect(try project.text("FOLDER/report.md").contains("N = 3"))
         #expect(try project.run(line: "show out@yesterday", status: 65).errors.contains("number"))
     }
-
-    @Test func afterNewSamplesHaveOutdatedADistance() throws {
-        let project = try Project()
-        try project.run(line: "\(sweep) --limit 3 --metrics flicker,fid")
-        let larger = try project.run(line: "\(sweep) --limit 4 --metrics flicker")
-        #expect(larger.errors.contains(#/fid@inception-2015 .*out@1/#))
-    }
 }

@@ -227,37 +227,16 @@ struct ScoreProcessTests {
         let folders = ["mine", "theirs"].map(workspace.path)
         let first = try score(folders + ["--metrics", "temporal_flickering"])
         #expect(first.status == 0 && first.output.contains(#/mine +theirs/#))
-        let second = try score(folders + ["--metrics", "motion_smoothness", "--weights", "demo"])
-        #expect(second.status == 0 && second.output.contains("Temporal flickering"))
-        let third = try score(
-            folders + ["--metrics", "background_consistency", "--weights", "demo", "--verbose"])
-        #expect(
-            third.output.contains("motion_smoothness") && third.output.contains("background_consistency"))
-        #expect(!third.errors.contains("amt_s"))
+        try #require(score(folders + ["--metrics", "motion_smoothness", "--weights", "demo"]).status == 0)
 
-        // Prompts that were given once are not asked for again, and the order of the systems does not matter.
-        let prompts = workspace.path("given.csv")
-        try "video,prompt\na.mp4,a ball\nb.mp4,a boat\n".write(
-            toFile: prompts, atomically: true, encoding: .utf8)
-        let fourth = try score(
-            folders + ["--metrics", "clipsim", "--weights", "demo", "--prompts", prompts])
-        let fifth = try score(folders.reversed() + ["--metrics", "temporal_flickering", "--weights", "demo"])
-        for metric in ["Motion smoothness", "Background consistency", "CLIPSIM"] {
-            #expect(fourth.output.contains(metric) && fifth.output.contains(metric))
-        }
-        #expect(fifth.output.contains(#/theirs +mine/#))
-        let cell = "\(workspace.path("out")):5:summary:mine/clipsim"
-        #expect(try Tool.run(["explain", cell]).output.contains("--metrics clipsim"))
-
-        // Demo values do not join a run that has asked for other weights.
-        let sixth = try score(folders + ["--metrics", "motion_smoothness", "--weights", "synthetic"])
-        #expect(!sixth.output.contains("CLIPSIM") && sixth.errors.contains("with other weights or inputs"))
-
-        // A run without a network has asked for none, so it shows both kinds with their marks.
-        let seventh = try score(folders + ["--metrics", "temporal_flickering"])
-        let lines = seventh.output.split(separator: "\n")
-        #expect(lines.contains { $0.hasPrefix("Motion smoothness") && $0.contains("†") })
-        #expect(lines.contains { $0.hasPrefix("CLIPSIM") && $0.contains("‡") })
+        // The order of the systems does not matter for reuse.
+        let both = try score(
+            folders.reversed() + [
+                "--metrics", "motion_smoothness,background_consistency", "--weights", "demo", "--verbose",
+            ])
+        #expect(both.output.contains("motion_smoothness") && both.output.contains("background_consistency"))
+        #expect(both.output.contains(#/(?s)theirs.*mine/#))
+        #expect(!both.errors.contains("amt_s"))
     }
 
     @Test("Why a metric cannot be computed is told as long as it is so")

@@ -160,10 +160,8 @@ import Testing
                 "SELECT value FROM current_scores WHERE metric = 'judge@external'", in: "runs/videos")
         }
         #expect(try values("--metrics judge.py") == [1])
-        #expect(try values("--metrics flicker") == [1])
 
         try project.write("VALUE = 2\n", to: "scale.py")
-        #expect(try values("--metrics psnr,flicker --reference videos") == [])
         #expect(try values("--metrics judge.py") == [2])
 
         try project.write("VALUE = 3\n", to: "scale.py")

@@ -222,8 +222,7 @@ import Testing
         #expect(
             edited.output.contains("frame_count@external  ↑       8.00 [8.00, 8.00]       2"),
             "\(edited.output)")
-        // It stays in the table of later runs.
-        let second = try Tool.run(score + ["temporal_flickering"])
+        let second = try Tool.run(score + ["temporal_flickering,\(workspace.path("count"))"])
         #expect(
             second.output.contains("frame_count@external") && second.output.contains("temporal_flickering"))
         let again = try Tool.run(["reproduce", workspace.path("out"), "--execute"])

@@ -17,13 +17,29 @@ extension Migrations {
             }
             try add(table.columns, to: table.run, in: database)
         }
-        try database.execute(
+        try withoutViews(in: database) {
+            try database.execute(
+                sql: """
+                    DROP TABLE carried_metric;
+                    ALTER TABLE run DROP COLUMN has_carried;
+                    ALTER TABLE run_score DROP COLUMN is_carried;
+                    ALTER TABLE recorded_suite DROP COLUMN carried;
+                    """)
+        }
+    }
+
+    /// SQLite drops no column while a view is invalid, as the user's own are if they read one of ours.
+    private static func withoutViews(in database: Database, _ change: () throws -> Void) throws {
+        let views = try String.fetchAll(database, sql: "SELECT name FROM sqlite_master WHERE type = 'view'")
+        let definitions = try String.fetchAll(
+            database,
             sql: """
-                DROP TABLE carried_metric;
-                ALTER TABLE run DROP COLUMN has_carried;
-                ALTER TABLE run_score DROP COLUMN is_carried;
-                ALTER TABLE recorded_suite DROP COLUMN carried;
+                SELECT sql FROM sqlite_master
+                WHERE tbl_name IN (SELECT name FROM sqlite_master WHERE type = 'view') ORDER BY type = 'trigger'
                 """)
+        for view in views { try database.drop(view: view) }
+        try change()
+        for definition in definitions { try database.execute(sql: definition) }
     }
 
     /// Gives experiments a run of their own, because they have shown a shared one with other columns.

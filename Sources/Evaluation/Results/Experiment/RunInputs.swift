@@ -75,6 +75,10 @@ package struct RunInputs {
             inputs.samples.removeAll { metrics.isSubset(of: plan.suite.omits?[$0.category] ?? []) }
             inputs.plan.hashed.frames = part.plan.hashed.frames
             inputs.plan.hashed.ownInputsHash = part.plan.hashed.ownInputsHash
+            // The reference set may have come with the column of another command.
+            if plan.inputs.earlierColumns != nil, part.plan.reference == nil {
+                inputs.plan.hashed.reference = nil
+            }
         }
         return inputs
     }
