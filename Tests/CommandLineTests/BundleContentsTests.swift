@@ -52,12 +52,15 @@ struct BundleContentsTests {
 
     @Test func inputsBesideTheProjectKeepTheirFolders() throws {
         try sender.project.write("", to: "inner/empty.txt")
-        for arguments in ["score ../clips \(options)", "report runs/clips --bundle --out ../sent"] {
+        for arguments in [
+            "sweep ../clips --model still --frames 2 \(options)", "report runs/clips --bundle --out ../sent",
+        ] {
             let words = ["/usr/bin/env", "-C", sender.project.path("inner"), Tool.path]
             let result = try ChildProcess.run(words + arguments.components(separatedBy: " "))
             try #require(result.status == 0, "\(result.errors)")
         }
-        #expect(try sender.project.text("sent/scores.csv").contains("../clips/boats/0.npy"))
+        #expect(
+            try sender.column("SELECT source FROM run_video", in: "sent").contains("../clips/boats/0.npy"))
     }
 
     @Test func aVideoThatWasReplacedIsNotSentAsTheScoredOne() throws {

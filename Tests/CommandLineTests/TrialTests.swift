@@ -29,7 +29,7 @@ struct TrialTests {
 
     @Test(arguments: [
         ("--out OUT.md", "OUT.md"), ("--table main --out OUT.tex", "OUT.tex"),
-        ("--table main --format csv --out OUT", "OUT/main.csv"), ("--out OUT", "OUT/report.json"),
+        ("--table main --formats csv --out OUT", "OUT/main.csv"), ("--out OUT", "OUT/report.json"),
     ])
     func anExportIsReplacedOnlyOnRequest(options: String, file: String) throws {
         func export(_ results: String, as name: String, status: Int32 = 0) throws -> String {
