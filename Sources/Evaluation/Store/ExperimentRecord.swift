@@ -6,8 +6,6 @@ package struct ExperimentRecord: Sendable {
         /// nil if it has not been run.
         package var run: Int64?
         package var status: SuiteStatus
-        /// Hashes of the generators that its plan has; empty if they are unknown.
-        package var generators: [String]
     }
 
     package var id: Int64

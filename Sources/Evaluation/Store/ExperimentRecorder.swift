@@ -56,6 +56,8 @@ struct ExperimentRecorder {
     private func record(_ experiment: ExperimentRequest, run: Int64, plan: String, coverage: Coverage) throws
     {
         let name = try text(Schema.suiteOfRun, of: run)
+        if try hasRecorded(experiment, suite: name, run: run, plan: plan, coverage) { return }
+
         var entries = try experiment.suites.map(entry)
         for index in entries.indices where entries[index].name == name {
             // A run of some variants never takes the place of one that has all.
@@ -75,6 +77,27 @@ struct ExperimentRecorder {
         for (position, entry) in entries.enumerated() where !continuesLast || entry != last[position] {
             try save(entry, at: position)
         }
+        let number = try database.number("SELECT \(Schema.lastExperiment)", [])
+        store.recordedRequest.withLock { $0 = (experiment, number) }
+    }
+
+    /// Whether an earlier suite of the command has recorded this one as it is. Reading all suites for each would take quadratic time.
+    private func hasRecorded(
+        _ experiment: ExperimentRequest, suite name: String?, run: Int64, plan: String, _ coverage: Coverage
+    ) throws -> Bool {
+        guard let recorded = store.recordedRequest.withLock({ $0 }), recorded.request == experiment,
+            let position = experiment.suites.firstIndex(where: { $0.name == name })
+        else { return false }
+
+        let row = try Row.fetchOne(
+            database,
+            sql: """
+                SELECT run, coverage, run_plan FROM recorded_suite
+                WHERE experiment = ? AND experiment = \(Schema.lastExperiment) AND position = ?
+                """, arguments: [recorded.experiment, position])
+        guard let row else { return false }
+        return row["run"] as Int64? == run && row["coverage"] as String == coverage.rawValue
+            && row["run_plan"] as String? == plan
     }
 
     private func continues(_ old: Entry, _ new: Entry) throws -> Bool {

@@ -56,12 +56,11 @@ extension Store {
 
     private func suites(of experiment: Int64) throws -> [ExperimentRecord.Suite] {
         try fetch(
-            "SELECT * FROM (\(Schema.suitesWithStatus)) WHERE experiment = ? ORDER BY position",
+            "SELECT name, run, status FROM (\(Schema.suitesWithStatus)) WHERE experiment = ? ORDER BY position",
             arguments: [experiment]
         ) { row in
             ExperimentRecord.Suite(
-                name: row["name"], run: row["run"], status: SuiteStatus(rawValue: row["status"]) ?? .outdated,
-                generators: try CanonicalJSON.value([String].self, row["generators"]))
+                name: row["name"], run: row["run"], status: SuiteStatus(rawValue: row["status"]) ?? .outdated)
         }
     }
 

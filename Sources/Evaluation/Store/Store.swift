@@ -32,6 +32,8 @@ public final class Store: Sendable {
     package let shownExperiment: Int64?
     /// The last experiment that was started through this object.
     let startedExperiment = Mutex<Int64?>(nil)
+    /// The last request that was recorded through this object, and the experiment that it has started or continued.
+    let recordedRequest = Mutex<(request: ExperimentRequest, experiment: Int64?)?>(nil)
     let unsavedSubsets: UnsavedSubsets
 
     /// Opens the store at `path`.

@@ -15,8 +15,9 @@ extension EvaluationDriver {
             ExperimentResults.folder(ofSuite: $0.configuration.reportFolder, in: home)
         }
         let unselected = sweep?.suites.compactMap(\.requests.first) ?? []
+        let reports = ([home] + suiteFolders).map(\.path.realFolder)
         for configuration in (requests + unselected).map(\.configuration) {
-            try checkInputs(of: configuration, against: [home] + suiteFolders)
+            try checkInputs(of: configuration, against: reports)
         }
 
         guard !part.isShard else { return }
@@ -24,8 +25,8 @@ extension EvaluationDriver {
         for folder in suiteFolders { try ReportFolder(folder).requireFree(ReportFolder.mainFiles) }
     }
 
-    private func checkInputs(of configuration: RunConfiguration, against reports: [URL]) throws {
-        var outputs = reports.map { $0.path.realFolder }
+    private func checkInputs(of configuration: RunConfiguration, against reports: [String]) throws {
+        var outputs = reports
         var inputs = configuration.reference + configuration.folders
         var testSet: String?
         switch configuration.task {

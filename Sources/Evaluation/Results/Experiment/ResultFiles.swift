@@ -19,6 +19,8 @@ package final class ResultFiles {
     private let observer: any RunObserver
     /// The pages that this command has built, by their subjects.
     private var pages: [String: ReportPages] = [:]
+    /// The experiment as it was when superseded reports were last removed.
+    private var retiredFor: ExperimentRecord?
 
     private static let tableMark =
         "Outdated: the experiment of this folder has changed since this table was written."
@@ -68,6 +70,11 @@ package final class ResultFiles {
     ///
     /// - Parameter pending: the suites whose reports the command will write when their work is done.
     package func retire(pending: [String?]) throws {
+        // This comes before each suite, and reads the reports of all.
+        let last = try store.lastExperiment(in: home)
+        if let retiredFor, retiredFor.id == last?.id, retiredFor.suites == last?.suites { return }
+        retiredFor = last
+
         let results = try ExperimentResults(in: store, folder: home)
         try removeLeftovers(beside: results)
         if results.isSweep { try retire(home, unless: subject(of: results), results.statusText) }
