@@ -329,7 +329,9 @@ private final class SweepHistory {
         let found = try project.printed(["show", "out"])
         let fresh = try project.printed(["show", freshFolder])
         #expect(found.metrics == metrics, context)
-        #expect(try project.differences(between: "out/mine", and: "\(freshFolder)/mine") == [], context)
+        // The hash covers the files that a script was known to read when the command began.
+        let changed = try project.differences(between: "out/mine", and: "\(freshFolder)/mine")
+        #expect(changed.filter { !$0.contains("provenance.plan_hash") } == [], context)
         for metric in metrics {
             #expect(found.numbers(metric).count == (metric == fid ? variants.count : videos.count), context)
             #expect(found.numbers(metric) == fresh.numbers(metric), "\(metric): \(context)")

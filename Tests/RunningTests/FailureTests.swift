@@ -95,7 +95,7 @@ struct FailureTests {
         bench.unavailable.insert(.spread, at: 0)
         let second = try bench.run()
         #expect(second.planHash == first.planHash && second.exitCode == 2 && second.work.scored == 0)
-        #expect(try values(first.run) == before && values(second.run) == before)
+        #expect(try values(first.run) == before && values(second.run).isEmpty)
         #expect(try bench.run().run == second.run)
     }
 
