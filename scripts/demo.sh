@@ -11,7 +11,7 @@ results="$(mktemp)"
 trap 'rm -f "$results"' EXIT
 # Progress goes to the log, and the results are printed after it.
 I2VBENCH_PROGRESS_SECONDS=2 "$(dirname "${BASH_SOURCE[0]}")/stage.sh" demo 'Running the ablation with demo weights' \
-    bash -c '"${@:2}" >"$1"' demo "$results" "$program" ablate demo-56 --out "$folder" --store "$folder/demo.sqlite"
+    bash -c '"${@:2}" >"$1"' demo "$results" "$program" ablate demo-56 --out "$folder"
 cat "$results" >&2
 [[ -s "$folder/report.md" ]] || {
     printf 'demo: the run ended without %s/report.md\n' "$folder" >&2
