@@ -25,7 +25,7 @@ with server("view", runs, "--port", "0") as lines:
     driver = browser()
     wait = waiting(driver, 120)
     driver.get(address)
-    click(wait, By.PARTIAL_LINK_TEXT, "live")
+    click(wait, By.XPATH, "//td/a[contains(., 'live')]")
     # The page brings itself up to date: videos appear and play without a reload.
     wait.until(lambda _: len(driver.find_elements(By.CSS_SELECTOR, ".clip video")) >= 3)
     if pictures:
