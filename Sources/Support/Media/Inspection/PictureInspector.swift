@@ -151,7 +151,7 @@ private struct Panels {
         let length = isRow ? frame.width : frame.height
         let breadth = isRow ? frame.height : frame.width
         return (0...widestGap).flatMap { gap in
-            [0, gap].uniqued().compactMap { border -> Panels? in
+            (gap == 0 ? [0] : [0, gap]).compactMap { border -> Panels? in
                 let room = length - (count - 1) * gap - 2 * border
                 let side = room / count
                 let across = breadth - 2 * border

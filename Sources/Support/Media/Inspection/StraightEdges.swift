@@ -41,22 +41,40 @@ struct StraightEdges: Sendable {
     private mutating func addEdges(in sums: [Int16], lines: Int, lineStep: Int, step: Int) {
         let points = sums.count / lines
         let shortest = max(6, points / 12)
-        func change(at index: Int) -> Int16 { abs(sums[index] - sums[index - lineStep]) }
+        let isEdge = Self.edges(in: sums, lineStep: lineStep)
         var total = 0
         for line in 2..<lines - 1 {
             var run = 0
             var steps = 0
-            for index in stride(from: line * lineStep, to: line * lineStep + points * step, by: step) {
-                // A texture or a blurred edge changes as much in the lines beside it. A block is plain on one side.
-                let one = change(at: index - lineStep)
-                let other = change(at: index + lineStep)
-                let least = 24 + min(3 * max(one, other) / 2, 4 * min(one, other))
-                run = change(at: index) > least ? run + 1 : 0
-                if run > 0 { steps += 1 }
+            for point in 0..<points {
+                guard isEdge[line * lineStep + point * step] else {
+                    run = 0
+                    continue
+                }
+                run += 1
+                steps += 1
                 if run >= shortest { total += run == shortest ? run : 1 }
             }
             seams.append(Float(steps) / Float(points))
         }
         length += Float(total) / Float(points)
+    }
+
+    /// Whether each pixel differs sharply from the line before it. Without checks of overflow and bounds, the loop is vectorised.
+    private static func edges(in sums: [Int16], lineStep: Int) -> [Bool] {
+        var isEdge = [Bool](repeating: false, count: sums.count)
+        sums.withUnsafeBufferPointer { sums in
+            isEdge.withUnsafeMutableBufferPointer { isEdge in
+                func change(at index: Int) -> UInt16 { (sums[index] &- sums[index &- lineStep]).magnitude }
+                for index in 2 * lineStep..<sums.count - lineStep {
+                    // A texture or a blurred edge changes as much in the lines beside it. A block is plain on one side.
+                    let one = change(at: index &- lineStep)
+                    let other = change(at: index &+ lineStep)
+                    let least = 24 &+ min(3 &* max(one, other) / 2, 4 &* min(one, other))
+                    isEdge[index] = change(at: index) > least
+                }
+            }
+        }
+        return isEdge
     }
 }
