@@ -83,6 +83,20 @@ struct PrecisionTests {
         Set(try rows("SELECT sha256 FROM video WHERE sha256 IS NOT NULL"))
     }
 
+    @Test func shardsAndThreadsChangeNoVideo() throws {
+        try writeModel()
+        try run("--seeds 0,1,2 --threads 2")
+        let whole = try videoHashes()
+        #expect(whole.count == 3)
+
+        try project.move("out", to: "whole")
+        for shard in 1...2 { try run("--seeds 0,1,2 --threads 1 --shard \(shard)/2") }
+        let merge = Self.sweep.replacing("sweep", with: "merge")
+        try project.run(line: merge + "--generator-weights wide --metrics flicker --seeds 0,1,2")
+        #expect(try latestRun().decodedPlan().arithmetic == "int16")
+        #expect(try videoHashes() == whole)
+    }
+
     @Test func generatingAndScoringHaveTheirOwnPrecision() throws {
         try writeModel()
         try run(metric: "subject_consistency")
