@@ -85,13 +85,21 @@ struct PrecisionTests {
 
     @Test func shardsAndThreadsChangeNoVideo() throws {
         try writeModel()
+        #expect(try run("--dry-run").output.contains("videos in int16, metrics in fp32"))
         try run("--seeds 0,1,2 --threads 2")
         let whole = try videoHashes()
         #expect(whole.count == 3)
 
         try project.move("out", to: "whole")
-        for shard in 1...2 { try run("--seeds 0,1,2 --threads 1 --shard \(shard)/2") }
-        let merge = Self.sweep.replacing("sweep", with: "merge")
+        for shard in 1...2 {
+            try run("--seeds 0,1,2 --threads 1 --shard \(shard)/2")
+            try project.move("out", to: "part\(shard)")
+        }
+        // The videos of the other shard have not failed.
+        try project.run(line: "report part1 --out part1.csv")
+        #expect(try !project.text("part1.csv").contains("failed"))
+
+        let merge = Self.sweep.replacing("sweep set", with: "merge set part1 part2")
         try project.run(line: merge + "--generator-weights wide --metrics flicker --seeds 0,1,2")
         #expect(try latestRun().decodedPlan().arithmetic == "int16")
         #expect(try videoHashes() == whole)

@@ -268,7 +268,9 @@ extension ReportContent {
                 found: isReference
                     ? "\(Phrase.quoted(references)), which differ"
                     : "a difference in \(difference.text)",
-                advice: "Score all models with the same \(isReference ? "--reference" : "weights").")
+                advice:
+                    "Score all models with the same \(isReference ? "--reference" : "weights and --precision")."
+            )
         }
     }
 

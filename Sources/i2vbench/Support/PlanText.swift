@@ -81,6 +81,7 @@ struct PlanText {
             Fact("seeds", [isGenerating ? plannedSeeds : foundSeeds]),
             Fact("reference", [reference]),
             Fact("encoding", [isGenerating ? plan.encoding : nil]),
+            Fact("precision", [precision(isGenerating: isGenerating)]),
             Fact("size", [sizes]),
             Fact("metrics", plan.metrics.map { $0.id + label($0) }),
             Fact("download", [preview.flatMap { $0.downloads.isEmpty ? nil : $0.downloads.summary }]),
@@ -130,6 +131,13 @@ struct PlanText {
             return nil
         }
         return (fewest == most ? "\(most)" : "\(fewest) to \(most)") + " for each sample"
+    }
+
+    /// nil if everything is computed in fp32.
+    private func precision(isGenerating: Bool) -> String? {
+        let generating = isGenerating ? plan.arithmetic : "fp32"
+        guard generating != "fp32" || plan.scoringArithmetic != "fp32" else { return nil }
+        return (isGenerating ? "videos in \(generating), " : "") + "metrics in \(plan.scoringArithmetic)"
     }
 
     private var reference: String? {

@@ -22,7 +22,7 @@ package struct BasisDifference: Sendable, Hashable, Codable {
         package var title: String {
             switch self {
             case .version: "the metric's version"
-            case .weights: "the metric's weights"
+            case .weights: "the metric's weights or precision"
             case .frames: "frame options"
             case .images: "input images"
             case .reference: "reference videos"

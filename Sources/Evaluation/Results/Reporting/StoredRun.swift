@@ -308,6 +308,9 @@ extension StoredRun {
                 (.skipped, .unscored(metric: metric.id))
             } else if [.running, .interrupted].contains(record.state), unit.status != .failed {
                 (.skipped, .plain(.pending))
+            } else if record.state == .partial, unit.status == .planned {
+                // Another shard makes this video.
+                (.skipped, .plain(.pending))
             } else {
                 (.failed, unit.cause ?? .plain(.unfinished))
             }
