@@ -16,9 +16,7 @@ import Testing
     @Test func referencesAreCutWithoutNewVideosAndOldScoresStayApart() throws {
         let model = try PerfectModel(scenes: [])
         let project = model.project
-        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-66060c53.tar.gz").path
-        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", project.path("")])
-        try #require(unpacked.status == 0)
+        try Fixture.unpack("stores-66060c53.tar.gz", into: project.path(""))
         let table = try project.text("results/main.tex")
 
         let worst = try project.run(["report", "out", "--table", "worst-cases", "--formats", "csv"]).output

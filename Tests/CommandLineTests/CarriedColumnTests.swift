@@ -15,9 +15,7 @@ struct CarriedColumnTests {
 
     init() throws {
         project = try Project()
-        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/carried-703767c1.tar.gz").path
-        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", project.path("")])
-        try #require(unpacked.status == 0)
+        try Fixture.unpack("carried-703767c1.tar.gz", into: project.path(""))
     }
 
     private func means(in file: String) throws -> [[String]] {

@@ -132,9 +132,7 @@ struct DatabaseTests {
     }
 
     @Test func anUpgradeAddsTheViewsAndKeepsThoseOfTheUser() throws {
-        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-5eafb50e.tar.gz").path
-        try #require(
-            try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", project.path("")]).status == 0)
+        try Fixture.unpack("stores-5eafb50e.tar.gz", into: project.path(""))
         let folder = "5eafb50e/dataset"
         try DatabaseQueue(path: project.path("\(folder)/store.sqlite")).write {
             try $0.execute(sql: "CREATE VIEW current_scores AS SELECT 'mine'")

@@ -19,9 +19,7 @@ struct EventsFormatTests {
 
     init() throws {
         workspace = try Workspace()
-        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-b520f533.tar.gz").path
-        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", workspace.folder])
-        try #require(unpacked.status == 0)
+        try Fixture.unpack("stores-b520f533.tar.gz", into: workspace.folder)
     }
 
     @discardableResult

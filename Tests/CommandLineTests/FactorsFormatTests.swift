@@ -17,9 +17,7 @@ import Testing
 
     init() throws {
         script = try ScriptProject(samples: 0)
-        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-253a9bb3.tar.gz").path
-        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", project.path("")])
-        try #require(unpacked.status == 0)
+        try Fixture.unpack("stores-253a9bb3.tar.gz", into: project.path(""))
     }
 
     @Test func resultsStayCurrent() throws {

@@ -18,9 +18,7 @@ struct OldStoreTests {
     }
 
     private func unpack(_ fixture: String) throws {
-        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/\(fixture)").path
-        #expect(
-            try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", workspace.folder]).status == 0)
+        try Fixture.unpack(fixture, into: workspace.folder)
     }
 
     private func tool(_ arguments: [String]) throws -> ChildProcess {

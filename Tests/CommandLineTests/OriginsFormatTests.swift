@@ -18,9 +18,7 @@ import Testing
 
     init() throws {
         project = try Project()
-        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-703767c1.tar.gz").path
-        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", project.path("")])
-        try #require(unpacked.status == 0)
+        try Fixture.unpack("stores-703767c1.tar.gz", into: project.path(""))
     }
 
     /// The videos' bytes depend on the encoder of the machine, so the numbers are not compared with the stored ones.

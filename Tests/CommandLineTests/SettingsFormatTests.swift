@@ -19,9 +19,7 @@ struct SettingsFormatTests {
 
     init() throws {
         project = try Project()
-        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-bc124dff.tar.gz").path
-        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", project.path("")])
-        try #require(unpacked.status == 0)
+        try Fixture.unpack("stores-bc124dff.tar.gz", into: project.path(""))
     }
 
     @discardableResult

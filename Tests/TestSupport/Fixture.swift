@@ -12,4 +12,12 @@ package enum Fixture {
     package static func data(_ name: String, of target: String) throws -> Data {
         try Data(contentsOf: URL(fileURLWithPath: path(name, of: target)))
     }
+
+    /// Unpacks one of the archives of `CommandLineTests`, which hold what earlier versions have stored.
+    package static func unpack(_ name: String, into folder: String) throws {
+        struct Failure: Error { var reason: String }
+        let archive = path(name, of: "CommandLineTests")
+        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", folder])
+        guard unpacked.status == 0 else { throw Failure(reason: unpacked.errors) }
+    }
 }

@@ -19,9 +19,7 @@ struct ReleasedStoreTests {
 
     init() throws {
         workspace = try Workspace()
-        let archive = Fixture.path("stores-5eafb50e.tar.gz", of: "CommandLineTests")
-        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", workspace.folder])
-        try #require(unpacked.status == 0)
+        try Fixture.unpack("stores-5eafb50e.tar.gz", into: workspace.folder)
     }
 
     @discardableResult
