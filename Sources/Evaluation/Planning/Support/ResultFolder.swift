@@ -124,13 +124,14 @@ public struct ResultFolder: Sendable {
         while true {
             let path = path
             try RunnerError.makeFolder(path)
-            guard !inputs.isEmpty, owner(of: path) == nil else { return path }
+            if inputs.isEmpty || isClaimed(path) { return path }
             do {
                 let file = try PartialFile(for: "\(path)/\(Self.note)")
                 let text = inputs.map { Self.portable($0) + "\n" }.joined()
                 try Array(text.utf8).withUnsafeBytes(file.write)
-                // Somebody else may have been faster.
+                // Another command may have taken the folder since `path` found it free.
                 try file.commit(replacing: false)
+                return path
             } catch let failure as PartialFile.Failure where failure.number != EEXIST {
                 throw RunnerError.unwritable(path: path, found: failure.reason)
             } catch is PartialFile.Failure {
