@@ -58,8 +58,8 @@ func cards(in folder: String) -> [String] {
 let layers: KeyValuePairs<String, Set<String>> = [
     "Interface": ["i2vbench", "i2vbench-benchmark", "I2VBenchKit"],
     "Evaluation": [
-        "Analysis", "Planning", "Running", "Reports", "Results", "Harness", "Experiments", "Samples", "Store",
-        "Studies", "Server", "Benchmarks", "DemoClips", "Metrics",
+        "Analysis", "Planning", "StoredWork", "Running", "Reports", "Results", "Harness", "Experiments",
+        "Samples", "Store", "Studies", "Server", "Benchmarks", "DemoClips", "Metrics",
     ],
     "Models": ["Networks", "Generators", "Workers", "Tokenizers", "Checkpoints", "Downloads"],
     "Support": ["Records", "Media", "Files", "Hashing", "SourceCommit"],
@@ -198,7 +198,7 @@ let package = Package(
             "Store",
             [
                 "Records", "Files", "Hashing", "CProcess", .product(name: "GRDB", package: "GRDB.swift"),
-                .product(name: "GRDBSQLite", package: "GRDB.swift"),
+                .product(name: "GRDBSQLite", package: "GRDB.swift"), .product(name: "Yams", package: "Yams"),
             ]),
 
         // The stages, each of which may use only those before it. A module also gets the dependencies of its dependencies.
@@ -209,10 +209,10 @@ let package = Package(
             "Planning",
             [
                 "Analysis", "Accelerator", "Benchmarks", "Downloads", "Generators", "Metrics", "SourceCommit",
-                "Store",
                 .product(name: "Yams", package: "Yams"),
             ]),
-        module("Running", ["Planning", "KernelCases", "CZlib"]),
+        module("StoredWork", ["Planning", "Store"]),
+        module("Running", ["StoredWork", "KernelCases", "CZlib"]),
         module(
             "Reports", path: "Reports", ["Analysis", "Hashing"],
             resources: [
@@ -220,10 +220,8 @@ let package = Package(
                 .copy("Pages/Gallery/explain.js"), .copy("Pages/Gallery/timeline.js"),
             ]),
         module("Studies", ["Analysis", "Store"]),
-        module(
-            "Results",
-            ["Running", "Reports", "Studies", .product(name: "Yams", package: "Yams")]),
-        module("Harness", ["Results"]),
+        module("Results", ["StoredWork", "Reports", "Studies"]),
+        module("Harness", ["Results", "Running"]),
 
         module(
             "Experiments",

@@ -54,7 +54,7 @@ package struct SystemImport: Sendable {
             importing: videos, as: name, of: suite.samples, by: rule,
             patterns: suite.patternsForVideos(of: input))
         let starts = try InputImageCheck(match.table.rows, of: suite, isByOrder: rule == .order)
-        let advice = try starts.require(match, writingTo: folder) {
+        let advice = try starts.require(match, saving: { try $0.writeCorrection(into: folder) }) {
             "Import it in place of the videos: \($0)"
         }
         match.table = starts.check.table

@@ -98,10 +98,10 @@ package struct InputImageCheck {
     /// - Returns: how to correct the guesses, and to add the videos that only their frames match.
     /// - Throws: `SuiteError` if the first frames know better than the names, or if neither fit.
     package func require(
-        _ match: VideoMatch, needsPartners: Bool = true, writingTo folder: @autoclosure () throws -> String?,
+        _ match: VideoMatch, needsPartners: Bool = true, saving save: (VideoTable) throws -> String?,
         use: (String) -> String
     ) throws -> String? {
-        let advice = try check.advice(writingTo: folder(), use: use)
+        let advice = try check.advice(saving: save, use: use)
         let mayStop = match.failure != nil || needsPartners && !check.areSamplesSettled
         if let advice, check.hasWrongGuesses, mayStop { throw SuiteError.unmatched(advice) }
         if let failure = match.failure { throw failure }

@@ -238,9 +238,9 @@ package struct TableCheck {
 
     /// Says what is wrong with some guesses, and how to go on; nil if there is nothing to correct.
     ///
-    /// - Parameter folder: where the corrected table is written; nil in a dry run.
+    /// - Parameter save: writes the corrected table, and returns its path; nil in a dry run.
     /// - Parameter use: says what to do with the table at a path.
-    package func advice(writingTo folder: @autoclosure () throws -> String?, use: (String) -> String) throws
+    package func advice(saving save: (VideoTable) throws -> String?, use: (String) -> String) throws
         -> String?
     {
         let faults = correctable
@@ -252,11 +252,11 @@ package struct TableCheck {
             ? "\(count) can be matched by their first frames, but not by their names"
             : "the first frames of \(count) contradict what was guessed from their names"
         let text = "\(problem): \(example.text). "
-        guard let folder = try folder() else {
+        let correction = correction
+        guard let path = try save(correction) else {
             return text + "Without --dry-run, a corrected table of the videos is written"
         }
 
-        let correction = correction
         let open = correction.rows.count { $0.sample.id.hasPrefix(Self.undecided) }
         var parts = ["A corrected table was written"]
         if open > 0 {
@@ -283,7 +283,7 @@ package struct TableCheck {
                 "a repeated job, such as \(repeats.suffix(2).map(\.video).joined(separator: " and ")), gives a sample a seed that the "
                     + "others lack, so keep one row, with the lower seed")
         }
-        return text + parts.joined(separator: "; ") + ". " + use(try correction.writeCorrection(into: folder))
+        return text + parts.joined(separator: "; ") + ". " + use(path)
     }
 
     /// The videos of a model whose links their frames contradict; nil if there are none.

@@ -47,14 +47,15 @@ package struct OutputFile {
     }
 
     /// A warning if a new folder has the ending of a file that we cannot write, such as `table.pdf`.
-    package static func warning(aboutFolder path: String) -> String? {
+    package static func warning(aboutFolder path: String) -> Note? {
         let others = ["pdf", "png", "jpg", "gif", "mp4", "txt", "tsv", "docx", "xls", "zip", "npz", "yaml"]
         guard let ending = others.first(where: { path.lowercased().hasSuffix("." + $0) }),
             PathKind(at: path) == nil
         else { return nil }
         let endings = OutputFormat.allCases.map(\.ending).joined(separator: ", ")
         return
-            "warning: \(path) becomes a folder, because --out writes no .\(ending) file; it writes \(endings)"
+            .warning(
+                "\(path) becomes a folder, because --out writes no .\(ending) file; it writes \(endings)")
     }
 
     /// A document without scores and pictures; nil for a format that cannot hold it.

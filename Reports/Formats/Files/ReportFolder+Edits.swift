@@ -20,7 +20,7 @@ extension ReportFolder {
         try Self.translating(file(copy)) { try FileManager.default.moveItem(at: file(path), to: file(copy)) }
         if [".md", ".tex", ".html"].contains(where: path.hasSuffix) { try keepPictures(shownBy: copy) }
         recordAsKept(copy)
-        note?("note: \(file(path).relativePath) was edited; that version is kept as \(copy)")
+        note?(.routine("\(file(path).relativePath) was edited; that version is kept as \(copy)"))
     }
 
     /// Git can change the line endings of a text, which is no edit.

@@ -33,7 +33,7 @@ extension ReportFolder {
     /// - Parameter spared: the names of excerpts whose earlier files stay.
     package static func write(
         _ excerpts: [ExcerptFiles], to url: URL, origin: Origin, sparing spared: [String] = [],
-        note: @escaping (String) -> Void
+        note: @escaping (Note) -> Void
     ) throws -> WrittenExcerpts {
         try update(url, replacing: [.excerpts], origin: origin, note: note) { folder in
             folder.adoptEarlierRecord(ofPlanThatWrote: excerpts.map(\.path))
@@ -48,7 +48,7 @@ extension ReportFolder {
     /// - Throws: `ReportError.incomparable` if the file is the user's, `ReportError.unwritable`.
     package static func write(
         _ bytes: [UInt8], to output: OutputFile, pictures: [ExcerptFiles.File] = [], by command: String,
-        note: @escaping (String) -> Void
+        note: @escaping (Note) -> Void
     ) throws -> WrittenExcerpts {
         let name = output.url.lastPathComponent
         let contents = output.format == .markdown ? StandalonePage.marked(bytes) : bytes
@@ -114,7 +114,7 @@ extension ReportFolder {
                 adopt(picture, isEdited: true)
             } else {
                 recordAsKept(picture)
-                note?("note: \(file(picture).relativePath) is kept, because it may have been edited")
+                note?(.routine("\(file(picture).relativePath) is kept, because it may have been edited"))
             }
         }
     }
@@ -143,8 +143,9 @@ extension ReportFolder {
                 let gone = left.filter { !$0.contains("/") }
                 if !gone.isEmpty {
                     note?(
-                        "note: \(url.relativePath): removed \(WrittenExcerpts.list(gone)), which the plan no longer lists"
-                    )
+                        .routine(
+                            "\(url.relativePath): removed \(WrittenExcerpts.list(gone)), which the plan no longer lists"
+                        ))
                 }
                 continue
             }
@@ -158,13 +159,15 @@ extension ReportFolder {
             let source = plan ?? other.name
             if !replaced.isEmpty {
                 note?(
-                    "warning: \(url.relativePath): replaced \(WrittenExcerpts.list(replaced)), which came from \(source); "
-                        + "to keep both, give one of them another name")
+                    .warning(
+                        "\(url.relativePath): replaced \(WrittenExcerpts.list(replaced)), which came from \(source); "
+                            + "to keep both, give one of them another name"))
             }
             if !left.isEmpty {
                 note?(
-                    "warning: \(url.relativePath): \(WrittenExcerpts.list(left)) came from \(source), and may be outdated"
-                )
+                    .warning(
+                        "\(url.relativePath): \(WrittenExcerpts.list(left)) came from \(source), and may be outdated"
+                    ))
             }
         }
     }

@@ -7,7 +7,7 @@ extension ReportFolder {
     private static let webPage = "report.html"
 
     /// Links each file of the report in a subfolder under the same name here, unless this folder has its own.
-    package static func linkReport(in subfolder: String, from url: URL, note: @escaping (String) -> Void)
+    package static func linkReport(in subfolder: String, from url: URL, note: @escaping (Note) -> Void)
         throws
     {
         let report = ReportFolder(url.appendingPathComponent(subfolder, isDirectory: true))

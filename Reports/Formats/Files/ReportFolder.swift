@@ -86,7 +86,7 @@ package final class ReportFolder {
     /// The paths that the update in progress has written or kept.
     var renewed: Set<String> = []
     private var newSource: String?
-    private(set) var note: ((String) -> Void)?
+    private(set) var note: ((Note) -> Void)?
 
     let origin: Origin?
     private var recordName: String { origin == nil ? Self.recordName : ExportRecord.excerptsName }
@@ -189,7 +189,7 @@ extension ReportFolder {
     /// - Parameter note: is told about the user's files that are in the way. Without it, they are errors.
     package static func update<Result>(
         _ url: URL, replacing groups: Set<Group>, subject: String? = nil, origin: Origin? = nil,
-        note: ((String) -> Void)? = nil,
+        note: ((Note) -> Void)? = nil,
         _ body: (ReportFolder) throws -> Result
     ) throws -> Result {
         try translating(url) {
@@ -250,7 +250,7 @@ extension ReportFolder {
     }
 
     func noteForeignFile(_ path: String) {
-        note?("warning: \(file(path).relativePath) is not updated, because i2vbench did not write it")
+        note?(.warning("\(file(path).relativePath) is not updated, because i2vbench did not write it"))
     }
 
     /// Has `body` create or replace a file that no later update removes.

@@ -9,6 +9,7 @@ import Reports
 import Running
 import Statistics
 import Store
+import StoredWork
 import Tensor
 
 /// Scores or generates videos and writes a report.

@@ -4,3 +4,4 @@
 @_exported import Reports
 @_exported import Results
 @_exported import Running
+@_exported import StoredWork

@@ -8,6 +8,7 @@ import Reports
 import Results
 import Running
 import Store
+import StoredWork
 import Tensor
 
 /// Keeps numbers of other tools and people as a run, so that reports, intervals and tests treat them like the program's own.

@@ -5,6 +5,7 @@ import Hashing
 import Media
 import Planning
 import Running
+import StoredWork
 
 /// Makes one video from an image and a prompt.
 ///

@@ -3,7 +3,6 @@ import Files
 import Foundation
 import Generators
 import Metrics
-import Store
 import Synchronization
 import Workers
 import Yams
@@ -30,46 +29,10 @@ public final class ExternalPrograms: Sendable {
 
     public init() {}
 
-    /// The databases that tell which code has made the stored results.
-    package struct Sources: Sendable {
-        /// Paths. The first is the command's own. Others are passed over if they are damaged, and so are their results.
-        package var stores: [String]
-        package var declaresEdits = false
-        /// Whether the user has said which results are of the present models, as with the shards of a merge.
-        package var acceptsOtherPaths = false
-        /// Reads the records of other results folders whose videos the command may take.
-        package var neighbours: @Sendable () -> [ProgramRecord] = { [] }
-
-        package init(stores: [String], declaresEdits: Bool = false) {
-            self.stores = stores
-            self.declaresEdits = declaresEdits
-        }
-
-        fileprivate func read() throws -> ProgramHistory {
-            var records: [ProgramRecord] = []
-            var edits: [HarmlessEdit] = []
-            var readable: [String] = []
-            for (index, path) in stores.uniqued().enumerated() where PathKind(at: path) == .file {
-                do {
-                    let store = try Store(path: path, access: .readOnly)
-                    defer { try? store.close() }
-                    records += try store.programs()
-                    edits += try store.harmlessEdits()
-                    readable.append(path)
-                } catch is StoreError where index > 0 {
-                    continue
-                }
-            }
-            return ProgramHistory(
-                records, edits: edits, keepingVideos: declaresEdits ? StoredEvidence(stores: readable) : nil,
-                acceptsOtherPaths: acceptsOtherPaths || declaresEdits, neighbours: neighbours)
-        }
-    }
-
     /// Read once, and only by commands that have a custom model or metric.
-    private func history(in sources: Sources) throws -> ProgramHistory {
+    private func history(of host: any PlanningHost) throws -> ProgramHistory {
         try history.withLock { history in
-            let known = try history ?? sources.read()
+            let known = try history ?? host.programHistory()
             history = known
             return known
         }
@@ -77,7 +40,7 @@ public final class ExternalPrograms: Sendable {
 
     /// - Throws: `WorkerError`.
     func generator(
-        _ program: WorkerProgram, _ processes: ExternalGenerator.Processes, _ sources: Sources,
+        _ program: WorkerProgram, _ processes: ExternalGenerator.Processes, _ host: any PlanningHost,
         reference: ReferenceSetup? = nil
     )
         throws
@@ -87,7 +50,7 @@ public final class ExternalPrograms: Sendable {
         if let known = generators.withLock({ $0[key] }) { return known }
         let others = described.withLock { $0 }
         let generator = try ExternalGenerator(
-            program, processes, pool: pool, history: history(in: sources), others: others,
+            program, processes, pool: pool, history: history(of: host), others: others,
             reference: reference)
         if !others.contains(where: { $0.model == generator.model }) {
             described.withLock { $0.append(generator) }
@@ -106,7 +69,7 @@ public final class ExternalPrograms: Sendable {
     /// options. nil for anything else.
     ///
     /// - Throws: `SuiteError` for a file that is no such YAML, `WorkerError`.
-    func judge(_ name: String, timeLimit: Double, _ sources: Sources) throws -> ExternalJudge? {
+    func judge(_ name: String, timeLimit: Double, _ host: any PlanningHost) throws -> ExternalJudge? {
         guard let path = WorkerProgram.path(named: name) else { return nil }
         let program =
             ["yaml", "yml"].contains((path as NSString).pathExtension.lowercased())
@@ -116,7 +79,7 @@ public final class ExternalPrograms: Sendable {
         let full = URL(fileURLWithPath: name).standardizedFileURL.path
         let judge = try ExternalJudge(
             program, named: FileManager.default.fileExists(atPath: full) ? full : name, timeLimit: timeLimit,
-            history: history(in: sources))
+            history: history(of: host))
         judges.withLock { $0[key] = judge }
         return judge
     }

@@ -2,7 +2,6 @@ import Benchmarks
 import Generators
 import Hashing
 import Media
-import Store
 
 /// What the generators of a plan will be given, and what is wrong with it.
 package struct GeneratorInputs {

@@ -2,7 +2,6 @@ import Benchmarks
 import Foundation
 import Hashing
 import Media
-import Store
 
 /// The image that videos of a sample are made from. Reading it may take decoding a whole video, so that is done once at most,
 /// and not again by a later run. Of an image that cannot be read nothing is known; its sample fails later, with the reason.

@@ -1,5 +1,4 @@
 import Benchmarks
-import Store
 
 // Rejects plans that exceed the limits, before anything is hashed, loaded or started.
 extension Limits {

@@ -2,7 +2,7 @@ import Analysis
 import Downloads
 import Foundation
 
-extension Notice {
+extension Note {
     /// The one line about metrics whose weights are not on this machine; nil if there are none.
     package init?(missingWeightsOf metrics: [MetricInfo]) {
         let ids = metrics.filter { $0.unavailable != nil && $0.unavailable?.cause != .otherWeights }.map(\.id)
@@ -12,8 +12,7 @@ extension Notice {
         // The command names them all.
         let names = ids.count > 3 ? "\(ids.count) metrics" : ids.joined(separator: ", ")
         self.init(
-            note:
-                "not computed, weights missing: \(names). \(verb) them with `i2vbench weights fetch --metrics \(ids.joined(separator: ","))`."
+            "not computed, weights missing: \(names). \(verb) them with `i2vbench weights fetch --metrics \(ids.joined(separator: ","))`."
         )
     }
 }

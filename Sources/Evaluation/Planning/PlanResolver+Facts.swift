@@ -11,21 +11,24 @@ extension PlanResolver {
         let systems = clips.variants.systems
         let altered = try alterations(of: sources.suite, about: sources.samples)
         let caution = (sources.suite as? DatasetSuite)?.caution
-        plan.findings.datasetWarnings =
-            (altered + ([caution] + systems.map(\.wrongStarts?.warning)).compactMap(\.self)).unlessEmpty
+        let others = ([caution] + systems.map(\.wrongStarts?.warning)).compactMap(\.self)
+        plan.findings.notes += altered.map {
+            Note.fact(ScoreFact(.alteredDataset, note: $0.withoutFullStop)).at(.warning)
+        }
+        plan.findings.notes += others.map { .warning($0.withoutFullStop) }
         var misnamed: [Int: [String]] = [:]
         for (position, system) in systems.enumerated() { misnamed[position] = system.wrongStarts?.samples }
         plan.findings.wrongStarts = misnamed.keys.sorted().unlessEmpty
         plan.findings.misnamedSamples = misnamed.unlessEmpty
         try addStorage(to: &plan, clips.frames)
 
-        var facts = altered.map { ScoreFact(.alteredDataset, note: $0.withoutFullStop) }
+        var facts: [ScoreFact] = []
         if let subset = sources.selection.subset { facts.append(ScoreFact(subset, note: subset.text())) }
         for var fact in clips.pairs?.alignment.facts ?? [] {
             fact.metrics = plan.metricIDs(reading: .realClip)
             facts.append(fact)
         }
-        plan.findings.facts = facts + Self.misfits(of: clips, in: plan)
+        plan.findings.notes += (facts + Self.misfits(of: clips, in: plan)).map { Note.fact($0).at(.detail) }
     }
 
     /// Reference clips that are not what the models are asked to make.
@@ -57,7 +60,7 @@ extension PlanResolver {
     /// How the copy of a dataset differs from its release; empty for other suites.
     private func alterations(of suite: any Suite, about samples: [Sample]) throws -> [String] {
         guard let dataset = suite as? DatasetSuite else { return [] }
-        let decoder = try guardedDecoder()
+        let decoder = try host.guardedDecoder()
         return dataset.alterations(of: samples) { path in
             func read() throws -> MediaProperties { try suite.decoder.head(of: path).properties }
             return try decoder?.decode(path, content: FileHash.of(path), read) ?? read()

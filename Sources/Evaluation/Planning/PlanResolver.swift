@@ -7,7 +7,6 @@ import Generators
 import Hashing
 import Media
 import Metrics
-import Store
 import Tensor
 
 /// Turns a configuration into a plan, in four steps: sources, variants, reference clips, and the plan itself.
@@ -15,29 +14,21 @@ public struct PlanResolver: Sendable {
     let suites: SuiteRegistry
     let locator: WeightLocator
     let programs: ExternalPrograms
-    let store: String?
-    package var programSources: ExternalPrograms.Sources
+    let host: any PlanningHost
     /// Networks of an earlier plan with the same weights, which may be loaded.
     package var networks: FeatureExtractors?
     /// Takes the place of a missing dataset in a dry run.
     package var outline: DatasetOutline?
-    /// The results folder that `store` belongs to.
-    package var folder: ResultFolder?
     /// Whether random weights take the place of the generators' official ones, which are still to be downloaded.
     package var hasStandInGenerators = false
-    /// The ids that an experiment has selected with its limit, while it is being reproduced.
-    package var recordedSamples: (@Sendable () throws -> [String])?
-
-    /// - Parameters:
-    ///   - programs: those of the user's that have been asked already what they are.
-    ///   - store: path of the store that remembers a video on which the program crashes while its first frame is cut out;
-    ///     nil where nothing may be written.
-    public init(
-        suites: SuiteRegistry, locator: WeightLocator, programs: ExternalPrograms = ExternalPrograms(),
-        store: String? = nil
+    /// - Parameter programs: those of the user's that have been asked already what they are.
+    package init(
+        suites: SuiteRegistry, locator: WeightLocator, programs: ExternalPrograms, host: any PlanningHost
     ) {
-        (self.suites, self.locator, self.programs, self.store) = (suites, locator, programs, store)
-        programSources = .init(stores: [store].compactMap(\.self))
+        self.suites = suites
+        self.locator = locator
+        self.programs = programs
+        self.host = host
     }
 
     /// - Throws: `RunnerError.unknown` with the nearest names, `SuiteError`, `GeneratorError` and
@@ -110,9 +101,8 @@ public struct PlanResolver: Sendable {
         for note in sources.selection.notes + matching + sources.matching.warnings { plan.files?.note(note) }
         if let summary = sources.matchSummary { plan.files?.replaceExplanations(with: summary) }
         try addFacts(to: &plan, sources, clips)
-        let notes = sources.notes + clips.variants.notes
-        plan.findings.add(designNotes: notes)
-        plan.findings.notices = try versionNotices(for: sources.suite) + notes.texts
+        plan.findings.notes += sources.notes + clips.variants.notes
+        plan.findings.hasRecordedFactors = true
 
         if columns.contains(where: \.readsImageWindow) {
             let windows = try clips.frames.imageWindows(
@@ -132,9 +122,7 @@ public struct PlanResolver: Sendable {
     ) throws -> ResolvedPlan {
         var plan = plan
         var reference = clips.reference
-        clips.frames.complete(
-            &plan, reference: &reference.source,
-            pairNotes: clips.pairs?.alignment.facts.compactMap(\.note) ?? [])
+        clips.frames.complete(&plan, reference: &reference.source)
         let referenceClips = try ClipTable(plan, planner: clips.frames)
         if let referenceClips { reference.cut(to: referenceClips) }
         plan.reference = reference.planned
@@ -147,7 +135,7 @@ public struct PlanResolver: Sendable {
             reference: reference.source)
         resolved.settingWarnings =
             (sources.generators?.warnings ?? []) + resolved.programWarnings + clips.frames.unusedOptions
-            + FrameOptionEffects(plan).unused
+            + FrameOptionEffects(plan).unused + (try versionWarnings(for: sources.suite))
         resolved.clipWarnings = try sources.warnings + plan.avoidableFacts + foreseenDoubts(in: plan, clips)
         resolved.cutWarnings = referenceClips?.warnings ?? []
         resolved.hasShortReferences = referenceClips?.hasShortVideos ?? false
@@ -186,10 +174,9 @@ public struct PlanResolver: Sendable {
     }
 
     /// After a suite's version was raised, the same command starts a new run. This says how to continue the old one.
-    private func versionNotices(for suite: any Suite) throws -> [String] {
-        guard suite.definition.clipStride != nil, let store, PathKind(at: store) != nil else { return [] }
-        let versions = try Store(path: store).runs().map(\.suite).filter { $0.name == suite.id }.map(
-            \.version)
+    private func versionWarnings(for suite: any Suite) throws -> [String] {
+        guard suite.definition.clipStride != nil else { return [] }
+        let versions = try host.storedVersions(ofTestSet: suite.id)
         guard let earlier = versions.last, !versions.contains(suite.version) else { return [] }
         return [
             "the results folder has a run of \(suite.id) \(earlier), which keeps its protocol. This is a new run of "
@@ -197,19 +184,6 @@ public struct PlanResolver: Sendable {
         ]
     }
 
-    /// The databases of the same results that exist. One that cannot be read is reported when the run opens it.
-    var earlierStores: [Store] {
-        programSources.stores.compactMap { try? Store(path: $0, access: .readOnly) }
-    }
-
-    /// nil where nothing may be written.
-    func guardedDecoder() throws -> GuardedDecoder? {
-        guard let store else { return nil }
-        // A folder with a store but without its list of inputs would count as somebody else's.
-        _ = try folder?.make()
-        if !store.parentFolder.isEmpty { try RunnerError.makeFolder(store.parentFolder) }
-        return try GuardedDecoder(storePath: store)
-    }
 }
 
 extension RunConfiguration {

@@ -3,7 +3,6 @@ import Benchmarks
 import Foundation
 import Media
 import Metrics
-import Store
 
 /// Everything that a plan would skip or fail on, as far as that is known before the first video.
 package struct PlanWarnings {
@@ -21,15 +20,15 @@ package struct PlanWarnings {
         self.decoder = decoder
     }
 
-    package var notices: [Notice] {
+    package var notes: [Note] {
         get throws {
             let inputs =
                 try GeneratorInputs(resolved, decoder: decoder).warnings + missingVideos
                 + resolved.questionWarnings + cutWarnings + resolved.clipWarnings
-            var notices = missingWeights + inputs.map(Notice.init(note:))
-            notices += Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
-            notices += fewSamples.map(Notice.init(note:)) + Self.sentences(smallSets)
-            return notices + (unusedMargins + metricAdvice + ignoredGroups).map(Notice.init(note:))
+            var notes = missingWeights + inputs.map(Note.warning)
+            notes += Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
+            notes += fewSamples.map(Note.warning) + Self.sentences(smallSets)
+            return notes + (unusedMargins + metricAdvice + ignoredGroups).map(Note.warning)
         }
     }
 
@@ -55,14 +54,14 @@ package struct PlanWarnings {
     private struct Problem {
         var metric: String
         var text: String
-        var topic: Notice.Topic?
+        var topic: Note.Topic?
     }
 
     /// One sentence for all metrics that have the same problem.
-    private static func sentences(_ problems: [Problem]) -> [Notice] {
+    private static func sentences(_ problems: [Problem]) -> [Note] {
         problems.grouped(by: \.text).map { group in
             let metrics = group.map(\.metric).uniqued().joined(separator: ", ")
-            return Notice("\(metrics) \(group[0].text)", about: group[0].topic)
+            return Note("\(metrics) \(group[0].text)", .warning, about: group[0].topic)
         }
     }
 
@@ -82,13 +81,13 @@ package struct PlanWarnings {
 
     private var computed: [MetricInfo] { metrics.filter { !lacksWeights($0) } }
 
-    private var missingWeights: [Notice] {
+    private var missingWeights: [Note] {
         let absent = metrics.filter(lacksWeights)
         let misfits = absent.compactMap { metric -> Problem? in
             guard let gap = metric.unavailable, gap.cause == .otherWeights else { return nil }
             return Problem(metric: metric.id, text: "will not be computed: \(gap.reason) \(gap.remedy)")
         }
-        return Self.sentences(misfits) + [Notice(missingWeightsOf: absent)].compactMap(\.self)
+        return Self.sentences(misfits) + [Note(missingWeightsOf: absent)?.at(.warning)].compactMap(\.self)
     }
 
     private func missingInputs(of metric: MetricInfo) -> [Problem] {

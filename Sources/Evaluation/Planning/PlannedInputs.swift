@@ -3,7 +3,6 @@ import Files
 import Foundation
 import Hashing
 import Media
-import Store
 
 /// What metrics read beside each video of a plan.
 ///

@@ -1,6 +1,5 @@
 import Generators
 import Metrics
-import Store
 
 /// A variant of a custom model, or a custom metric, as a stored plan has it.
 package struct PlannedProgram: Sendable, Hashable, Codable {
@@ -18,11 +17,11 @@ extension ResolvedPlan {
         package var user: String
         package var code: ProgramCode
         /// `videos` or `scores`
-        var results: String
+        package var results: String
         var warnings: [String]
 
         /// What it calls itself, which all its variants share.
-        var name: String { code.settings["name"] ?? user }
+        package var name: String { code.settings["name"] ?? user }
 
         fileprivate var notes: [String] {
             var notes = warnings
@@ -80,27 +79,4 @@ extension ResolvedPlan {
         return edits.uniqued()
     }
 
-    /// Whether the scores of custom metrics in another database were made by the code that this plan runs.
-    package func hasSameJudges(asStoreAt path: String) -> Bool {
-        guard !judges.isEmpty else { return true }
-        guard let records = try? Store(path: path, access: .readOnly).programs() else { return false }
-        return judges.allSatisfy { $0.code.adopt(records) }
-    }
-}
-
-extension Store {
-    /// Records what a program has loaded. This comes before any of its results.
-    package func save(_ code: ProgramCode) throws {
-        try code.save { try save($0.record, packages: $0.packages) }
-    }
-
-    /// Records which stored results a plan's programs go on with.
-    package func saveCode(of resolved: ResolvedPlan) throws {
-        let codes = resolved.programs.map(\.code)
-        guard let edits = codes.first?.harmlessEdits else { return }
-        try together {
-            try save(edits)
-            for code in codes where code.hasResults { try save(code) }
-        }
-    }
 }

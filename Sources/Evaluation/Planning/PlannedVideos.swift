@@ -1,5 +1,3 @@
-import Store
-
 /// The videos that the plans of one command generate, so that estimates count a shared video once.
 package struct PlannedVideos {
     /// The videos of a plan that earlier plans generate, and the scores that those compute for them.

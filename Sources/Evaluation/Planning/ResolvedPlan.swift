@@ -5,7 +5,6 @@ import Generators
 import Hashing
 import Media
 import Metrics
-import Store
 import Tensor
 import Workers
 
@@ -131,7 +130,7 @@ package struct SystemVideos: Sendable {
     }
 
     /// Throws: `Reason.noVideo` where the system has no such video.
-    func path(sample: String, number: Int) throws -> String {
+    package func path(sample: String, number: Int) throws -> String {
         guard let video = video(of: sample, number: number) else {
             throw Reason.noVideo(system: name, number: number)
         }
@@ -205,8 +204,6 @@ public struct ResolvedPlan: Sendable {
     var referenceObstacle: String?
     /// Whether some of them are too short, which a warning says before the first video.
     package var hasShortReferences = false
-    /// How `Runner` records the plan when a program runs it by itself. The plans of a `Sweep` belong to one experiment.
-    package var role = ExperimentRole.alone
     package init(
         plan: RunPlan, suite: any Suite, members: [SampleRecord], sources: [PlannedSystem],
         metrics: [any Metric], features: FeatureExtractors, encoding: VideoEncoding,
@@ -232,24 +229,6 @@ extension ResolvedPlan {
     /// Whether any videos are made, not found.
     package var makesVideos: Bool { plan.systems.contains { $0.kind != .imported } }
 
-    /// Where the file of a video is. Throws: `Reason.noVideo`.
-    package func path(of unit: RunUnit, in store: Store) throws -> String {
-        guard case .files(let videos) = sources[unit.system].producer else {
-            return unit.file.map { store.absolute($0.path) } ?? ""
-        }
-        return try videos.path(sample: unit.sample, number: unit.seed)
-    }
-
-    /// Whether a video was generated, and has to be generated again.
-    ///
-    /// - Parameter spareFolders: other folders of the same results, from which a deleted video is restored.
-    package func hasLost(_ unit: RunUnit, in store: Store?, spareFolders: [String]) throws -> Bool {
-        guard plan.systems[unit.system].kind != .imported, let file = unit.file,
-            try store?.lacksFile(of: unit) == true
-        else { return false }
-        return !spareFolders.contains { (try? FileHash.of("\($0)/\(file.path)")) == file.sha256 }
-    }
-
     /// SHA-256 of a video's file, as far as it is known without reading it.
     package func content(of unit: RunUnit) -> String? {
         guard case .files(let videos) = sources[unit.system].producer else { return unit.file?.sha256 }
@@ -271,20 +250,6 @@ extension ResolvedPlan {
 
     package var customModels: [ExternalGenerator] { sources.compactMap(\.custom) }
 
-    package func request(_ environment: RunEnvironment) throws -> RunRequest {
-        var machine = environment.machine
-        machine.accelerator = Compute.current.device.runner?.details
-        return RunRequest(
-            planHash: try plan.hash, plan: try CanonicalJSON.text(plan),
-            suite: SuiteRecord(
-                name: plan.suite.id, version: plan.suite.version, hash: plan.suite.hash,
-                title: plan.suite.title, frames: plan.suite.settings.frames,
-                width: plan.suite.settings.width, height: plan.suite.settings.height,
-                framesPerSecond: plan.suite.settings.framesPerSecond),
-            samples: members, systems: plan.systems, encoding: plan.encoding,
-            arithmetic: plan.arithmetic, metrics: plan.metrics,
-            codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))
-    }
 }
 
 extension VideoGenerator {

@@ -4,7 +4,6 @@ import Foundation
 import Generators
 import Media
 import Metrics
-import Store
 import Tensor
 import Workers
 
@@ -95,6 +94,8 @@ public struct RunConfiguration: Sendable {
     package var suiteCount = 1
     /// The text of a sweep's plan file.
     package var planText: String?
+    /// The values in that file that may be paths.
+    package var planValues: [String]?
     package var reportSettings = ReportSettings()
 
     public init(_ task: Task) { self.task = task }

@@ -38,7 +38,7 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
         var variants: [Variant]?
         var reportSettings: ReportSettings?
         var declaredGroups: [String: String]?
-        var designNotes: [String]?
+        var hasRecordedFactors: Bool?
     }
 
     /// - Parameter text: the JSON of a plan.
@@ -49,8 +49,7 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
         allowed = plan.reportSettings?.allowed
         sampleGroups = plan.declaredGroups
 
-        let hasRecordedFactors = plan.designNotes != nil
-        guard hasRecordedFactors else { return }
+        guard plan.hasRecordedFactors == true else { return }
         variants = plan.variants?.map { variant in
             var levels: [String: String] = [:]
             for setting in variant.settings ?? [] { levels[setting.name] = setting.level }

@@ -1,9 +1,8 @@
 internal import Foundation
 
-/// Records beside a database which files are being decoded, so that the next process knows the one that caused a crash.
-package struct DecodingLog: Sendable {
-    /// Those of earlier processes, by the SHA-256 of the file.
-    package let crashes: [String: Store.Crash]
+/// The journal beside a database.
+package struct DecodingLog: DecodingJournal {
+    package let crashes: [String: DecoderCrash]
     private let claims: ClaimFile?
 
     package init(_ store: Store) throws {
@@ -17,7 +16,7 @@ package struct DecodingLog: Sendable {
         self.claims = claims
         let deaths = try claims.join(store: storePath)
         guard FileManager.default.fileExists(atPath: storePath) else {
-            let found = deaths.map { ($0.content, Store.Crash(signal: $0.signal, code: $0.code)) }
+            let found = deaths.map { ($0.content, DecoderCrash(signal: $0.signal, code: $0.code)) }
             crashes = Dictionary(found) { _, later in later }
             return
         }

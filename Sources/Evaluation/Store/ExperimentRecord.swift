@@ -6,6 +6,8 @@ package struct ExperimentRecord: Sendable {
         /// nil if it has not been run.
         package var run: Int64?
         package var status: SuiteStatus
+        /// The number of the ConsistI2V paper's table that it fills.
+        package var paperTable: Int?
     }
 
     package var id: Int64
@@ -59,8 +61,10 @@ package struct ExperimentRequest: Sendable, Hashable {
         var name: String?
         /// The first one that has a run counts. Empty if the suite was not resolved.
         var versions: [Version]
+        var paperTable: Int?
 
-        package init(name: String?, versions: [Version]) {
+        package init(name: String?, versions: [Version], paperTable: Int? = nil) {
+            self.paperTable = paperTable
             self.name = name
             self.versions = versions
         }

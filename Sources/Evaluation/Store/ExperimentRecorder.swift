@@ -18,6 +18,7 @@ struct ExperimentRecorder {
         /// nil if the suite was not resolved.
         var analysis: AnalysisSettings?
         var runPlan: String?
+        var paperTable: Int?
     }
 
     private enum Coverage: String { case all, some, outdated }
@@ -145,6 +146,7 @@ struct ExperimentRecorder {
             name: suite.name, key: version?.key,
             generators: try CanonicalJSON.text(version?.generators ?? []),
             run: run, coverage: coverage, analysis: try version.map { try AnalysisSettings(plan: $0.plan) })
+        entry.paperTable = suite.paperTable
         guard let run, let known = try text(Schema.planOfRun, of: run) else { return entry }
         entry.runPlan = known
 
@@ -189,7 +191,7 @@ struct ExperimentRecorder {
                 analysis: try (row["analysis"] as String?).map {
                     try CanonicalJSON.value(AnalysisSettings.self, $0)
                 },
-                runPlan: row["run_plan"])
+                runPlan: row["run_plan"], paperTable: row["paper_table"])
         }
     }
 
@@ -225,6 +227,7 @@ struct ExperimentRecorder {
                 "position": position,
                 "name": entry.name, "plan_key": entry.key, "generators": entry.generators, "run": entry.run,
                 "coverage": entry.coverage.rawValue, "run_plan": entry.runPlan,
+                "paper_table": entry.paperTable,
                 "analysis": try entry.analysis.map { try CanonicalJSON.text($0) },
             ])
         if let run = entry.run, entry.coverage != .outdated { try Store.markRequested(run, in: database) }

@@ -33,6 +33,11 @@ extension Migrations {
 
     /// Fills in what takes more than SQL: the settings of each experiment, and its folder.
     static func completeAnalysis(in database: Database) throws {
+        try database.execute(
+            sql: """
+                UPDATE recorded_suite SET run_plan = json_set(run_plan, '$.hasRecordedFactors', json('true'))
+                WHERE json_type(run_plan, '$.designNotes') IS NOT NULL
+                """)
         let entries = try Row.fetchCursor(
             database,
             sql: "SELECT experiment, position, coverage, run_plan FROM recorded_suite WHERE run IS NOT NULL")

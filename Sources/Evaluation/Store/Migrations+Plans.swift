@@ -1,5 +1,6 @@
 internal import Foundation
 internal import GRDB
+internal import Yams
 
 // Rewrites the stored plans in today's form, so that no reader has to know which version wrote one. Their hashes stay.
 extension Migrations {
@@ -33,6 +34,21 @@ extension Migrations {
         }
     }
 
+    /// Only the text of a sweep's plan said which test set fills which table of the paper.
+    static func recordPaperTables(in database: Database) throws {
+        for row in try Row.fetchAll(
+            database, sql: "SELECT id, plan FROM recorded_experiment WHERE plan IS NOT NULL")
+        {
+            guard let root = try? compose(yaml: row["plan"]), let listed = root["test_sets"] ?? root["suites"]
+            else { continue }
+            for (position, entry) in (listed.sequence.map(Array.init) ?? [listed]).enumerated() {
+                try database.run(
+                    "UPDATE recorded_suite SET paper_table = ? WHERE experiment = ? AND position = ?",
+                    [entry["table"]?.string.flatMap { Int($0) }, row["id"] as Int64, position])
+            }
+        }
+    }
+
     /// Whether the models of a run have made videos of several sizes or lengths.
     private static func hasUnlikeVideos(run: Int64, in database: Database) throws -> Bool {
         let forms = try database.number(
@@ -49,13 +65,17 @@ extension Migrations {
 /// New values at some paths of a JSON text. SQLite sets them, and leaves all other digits as they are.
 private struct JSONChanges {
     private var values: [(path: String, json: String)] = []
+    var removed: [String] = []
 
     mutating func set(_ path: String, to value: some Encodable) throws {
         values.append((path, try CanonicalJSON.text(value)))
     }
 
     func applied(to text: String, in database: Database) throws -> String {
-        try values.reduce(text) { text, change in
+        let kept = try removed.reduce(text) { text, path in
+            try String.fetchOne(database, sql: "SELECT json_remove(?, ?)", arguments: [text, path]) ?? text
+        }
+        return try values.reduce(kept) { text, change in
             try String.fetchOne(
                 database, sql: "SELECT json_set(?, ?, json(?))", arguments: [text, change.path, change.json])
                 ?? text
@@ -114,7 +134,8 @@ private struct EarlierPlan: Decodable {
     var metrics: [Metric]
     var arithmetic: String
     var metricArithmetic: String?
-    var facts: Present?
+    var facts: [ScoreFact]?
+    var designNotes: [String]?
     var datasetWarnings: [String]?
     var frameNotes: [String]?
     var wrongStarts: [Int]?
@@ -123,6 +144,7 @@ private struct EarlierPlan: Decodable {
     var omittedMetrics: String?
     var command: String
     var words: [String]?
+    var planText: String?
 
     func invocation(hasUnlikeVideos: Bool) -> (command: String, words: [String]) {
         let recorded = words ?? ShellWords(parsing: command)?.words ?? []
@@ -145,7 +167,12 @@ private struct EarlierPlan: Decodable {
         if metricArithmetic == nil, ["fp16-cuda", "fp16-exact-cuda"].contains(arithmetic) {
             try changes.set("$.metricArithmetic", to: arithmetic.replacing("fp16", with: "fp32"))
         }
-        if facts == nil { try changes.set("$.facts", to: factsInSentences) }
+        try changes.set("$.notes", to: notes)
+        changes.removed = ["$.facts", "$.datasetWarnings", "$.designNotes", "$.frameNotes"]
+        if designNotes != nil { try changes.set("$.hasRecordedFactors", to: true) }
+        if let root = planText.flatMap({ try? compose(yaml: $0) }) {
+            try changes.set("$.planValues", to: Self.values(in: root).uniqued())
+        }
         if omittedMetrics == nil, let note = defaultMetrics?.note {
             try changes.set("$.omittedMetrics", to: note)
         }
@@ -178,6 +205,26 @@ private struct EarlierPlan: Decodable {
         }
         if metric.frameLayout == nil, let layout = EarlierFrameLayouts.layout(of: metric.id) {
             try changes.set("\(path).frameLayout", to: layout)
+        }
+    }
+
+    /// Plans had a list of texts for each kind of note, and one of the facts behind them.
+    private var notes: [Note] {
+        let facts = facts ?? factsInSentences
+        let warnings = (datasetWarnings ?? []).map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
+        var notes = [Note](texts: warnings, facts: facts).map { $0.at(.warning) }
+        notes += [Note](texts: designNotes ?? [], facts: facts)
+        notes += [Note](texts: frameNotes ?? [], facts: facts).map { $0.at(.detail) }
+        let named = notes.facts
+        return notes + facts.filter { !named.contains($0) }.map { Note.fact($0).at(.detail) }
+    }
+
+    private static func values(in node: Node) -> [String] {
+        if let items = node.sequence { return items.flatMap(values) }
+        guard let mapping = node.mapping else { return [node.string ?? ""].filter { !$0.isEmpty } }
+        return mapping.flatMap { key, value -> [String] in
+            let name = key.string ?? ""
+            return name == "paper" || name.hasSuffix("prompt") ? [] : values(in: value)
         }
     }
 

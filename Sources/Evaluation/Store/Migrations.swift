@@ -43,6 +43,7 @@ enum Migrations {
             if version < analysisVersion { try completeAnalysis(in: database) }
             if (firstVersion..<plansVersion).contains(version) {
                 try completePlans(in: database)
+                try recordPaperTables(in: database)
                 try adoptCarriedColumns(in: database)
             }
             try database.execute(sql: Schema.views)
@@ -63,7 +64,7 @@ extension Migrations {
 
     /// `completePlans(in:)` rewrites the plans, and `adoptCarriedColumns(in:)` changes the tables. The views that are made anew have
     /// the means of the reports.
-    static let plans = ""
+    static let plans = "ALTER TABLE recorded_suite ADD COLUMN paper_table INTEGER"
 
     /// What made a number, what files were like, and results of ended runs that stay as they are.
     static let history = """

@@ -16,7 +16,7 @@ extension Schema {
 
     /// The one definition of `SuiteStatus`, for the program and for the views.
     static let suitesWithStatus = """
-        SELECT experiment, position, name, generators, run, coverage, analysis, CASE
+        SELECT experiment, position, name, generators, run, coverage, analysis, paper_table, CASE
             WHEN run.id IS NULL THEN 'not run'
             WHEN coverage = 'outdated' THEN 'outdated'
             WHEN coverage = 'some' OR state IN ('running', 'interrupted') THEN 'unfinished'

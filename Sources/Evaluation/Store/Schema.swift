@@ -71,7 +71,8 @@ enum Schema {
 
         -- All suites of an experiment, selected or not. `plan_key` identifies the resolved plan, if that is known. `coverage` says
         -- whether `run` has all variants of that plan, some of them, or another plan. `analysis` has the `AnalysisSettings` of the
-        -- whole plan, and `run_plan` is the run's plan with these settings and the experiment's command.
+        -- whole plan, and `run_plan` is the run's plan with these settings and the experiment's command. `paper_table` is the
+        -- number of the ConsistI2V paper's table that the suite fills.
         CREATE TABLE recorded_suite (
             experiment INTEGER NOT NULL REFERENCES recorded_experiment ON DELETE CASCADE,
             position INTEGER NOT NULL,
@@ -82,6 +83,7 @@ enum Schema {
             coverage TEXT NOT NULL CHECK (coverage IN ('all', 'some', 'outdated')),
             analysis TEXT CHECK (analysis IS NULL OR json_valid(analysis)),
             run_plan TEXT CHECK (run_plan IS NULL OR json_valid(run_plan)),
+            paper_table INTEGER,
             PRIMARY KEY (experiment, position)
         ) STRICT, WITHOUT ROWID;
 

@@ -56,11 +56,12 @@ extension Store {
 
     private func suites(of experiment: Int64) throws -> [ExperimentRecord.Suite] {
         try fetch(
-            "SELECT name, run, status FROM (\(Schema.suitesWithStatus)) WHERE experiment = ? ORDER BY position",
+            "SELECT name, run, status, paper_table FROM (\(Schema.suitesWithStatus)) WHERE experiment = ? ORDER BY position",
             arguments: [experiment]
         ) { row in
             ExperimentRecord.Suite(
-                name: row["name"], run: row["run"], status: SuiteStatus(rawValue: row["status"]) ?? .outdated)
+                name: row["name"], run: row["run"], status: SuiteStatus(rawValue: row["status"]) ?? .outdated,
+                paperTable: row["paper_table"])
         }
     }
 

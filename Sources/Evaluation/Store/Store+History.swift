@@ -94,20 +94,11 @@ extension Store {
 
 extension Store {
     /// Files whose decoding crashed a process, by SHA-256.
-    package func crashes() throws -> [String: Crash] {
+    package func crashes() throws -> [String: DecoderCrash] {
         let crashes = try fetch("SELECT * FROM crash") {
-            ($0["content_sha256"] as String, Crash(signal: $0["signal"], code: $0["code"]))
+            ($0["content_sha256"] as String, DecoderCrash(signal: $0["signal"], code: $0["code"]))
         }
         return Dictionary(uniqueKeysWithValues: crashes)
-    }
-
-    /// A crash while a file was decoded.
-    package struct Crash: Sendable, Hashable {
-        /// The signal that ended the process; nil if it was killed from outside, for example because memory ran out, or
-        /// if it was decoding other files as well.
-        package var signal: Int32?
-        /// Version of the program.
-        package var code: String
     }
 
     /// Deletes the list of crashes of a store, if there is one, so that these files are decoded again.

@@ -373,7 +373,7 @@ private struct AttachedRows {
                 INSERT INTO main.recorded_suite
                 SELECT :new, theirs.position, theirs.name, theirs.plan_key, theirs.generators, coalesce(own, earlier.run),
                     CASE WHEN own IS NULL THEN 'outdated' ELSE theirs.coverage END, theirs.analysis,
-                    CASE WHEN own IS NULL THEN earlier.run_plan ELSE theirs.run_plan END
+                    CASE WHEN own IS NULL THEN earlier.run_plan ELSE theirs.run_plan END, theirs.paper_table
                 FROM other.recorded_suite AS theirs
                 LEFT JOIN temp.same ON kind = 'run' AND number = theirs.run
                 LEFT JOIN main.recorded_suite AS earlier ON earlier.experiment = :new - 1 AND earlier.name = theirs.name

@@ -235,9 +235,11 @@ extension Store {
     }
 
     /// Tells people that this version has upgraded the store; nil where it has not, or has finished a run since.
-    package var upgradeNote: String? {
+    package var upgradeNote: Note? {
         copyBeforeUpgrade.map {
-            "note: \(path) was upgraded from an earlier version; the old file is kept as \($0) until a run has finished"
+            .routine(
+                "\(path) was upgraded from an earlier version; the old file is kept as \($0) until a run has finished"
+            )
         }
     }
 

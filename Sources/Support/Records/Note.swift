@@ -1,12 +1,85 @@
-/// Something that planning or scoring has found, for the readers of the results.
+/// Something that the program has to tell, from planning through the database to the terminal and the reports.
 ///
-/// A note cannot be made without saying what it affects. One that changes numbers reaches the terminal, the first page and every
-/// table that shows those numbers. A routine one is listed in the report's details.
-package enum Note: Sendable, Hashable {
+/// A note that changes numbers reaches the terminal, the first page and every table that shows those numbers. Any other is listed in
+/// the report's details.
+package struct Note: Sendable, Hashable, Codable {
+    package enum Level: String, Sendable, Codable {
+        /// What a command is doing.
+        case progress
+        /// For the readers of the results. Nobody has to know it before the first video.
+        case detail
+        case note, warning, failure
+    }
+
+    /// What a note is about. The terminal says one thing about each topic.
+    package enum Topic: Sendable, Hashable {
+        case text(String)
+        /// A video could not be generated or read.
+        case failure(Reason)
+        /// A metric skips some videos.
+        case skip(Reason)
+        /// The work on a test set, by its name.
+        case plan(String)
+        /// The work does not fit into memory.
+        case memory
+    }
+
+    /// Empty for a fact whose caveat says everything.
+    package var text: String
+    package var level: Level
+    /// The models and metrics whose numbers it changes; nil if it changes none.
+    package var fact: ScoreFact?
+    /// nil if only notes with the same text are about the same thing.
+    private var sharedTopic: Topic?
+
+    private enum CodingKeys: String, CodingKey { case text, level, fact }
+
+    package init(_ text: String, _ level: Level = .progress, about topic: Topic? = nil) {
+        self.text = text
+        self.level = level
+        sharedTopic = topic
+    }
+
+    package var topic: Topic { sharedTopic ?? .text(text) }
+
+    /// As the terminal shows it.
+    package var line: String {
+        switch level {
+        case .progress: text
+        case .detail, .note: "note: \(text)"
+        case .warning: "warning: \(text)"
+        case .failure: "failed: \(text)"
+        }
+    }
+
+    package func at(_ level: Level) -> Note {
+        var note = self
+        note.level = level
+        return note
+    }
+
+    /// The same note with the names of the test sets that it concerns, if any are given.
+    package func inTestSets(_ names: [String]) -> Note {
+        guard !names.isEmpty else { return self }
+        return Note("\(names.joined(separator: ", ")): \(text)", level, about: topic)
+    }
+}
+
+extension Note {
     /// No number means anything else because of it, as with "array read as T×H×W×C".
-    case routine(String)
-    /// The fact names the models and metrics whose numbers it changes.
-    case fact(ScoreFact)
+    package static func routine(_ text: String) -> Note { Note(text, .note) }
+
+    package static func warning(_ text: String) -> Note { Note(text, .warning) }
+
+    package static func failure(of video: String, _ reason: Reason) -> Note {
+        Note("\(video): \(reason)", .failure, about: .failure(reason))
+    }
+
+    package static func fact(_ fact: ScoreFact) -> Note {
+        var note = routine(fact.note ?? "")
+        note.fact = fact
+        return note
+    }
 
     /// A note that changes numbers, and needs no `ScoreFact.Kind` of its own.
     ///
@@ -24,22 +97,10 @@ package enum Note: Sendable, Hashable {
     package static func changingAll(_ text: String, brief: String? = nil) -> Note {
         .changing(nil, of: [], text, brief: brief)
     }
-
-    /// The note without a full stop. A fact has none if its caveat says everything.
-    package var text: String? {
-        switch self {
-        case .routine(let text): text
-        case .fact(let fact): fact.note
-        }
-    }
-
-    package var fact: ScoreFact? {
-        if case .fact(let fact) = self { fact } else { nil }
-    }
 }
 
 extension [Note] {
-    /// Joins notes that were stored as a list of texts and a list of facts.
+    /// Joins the texts that JSON and the library's public types have with the facts behind them.
     package init(texts: [String], facts: [ScoreFact]) {
         self = texts.map { text in
             facts.first { $0.note == text }.map(Note.fact) ?? .routine(text)
@@ -47,7 +108,7 @@ extension [Note] {
     }
 
     /// The list of strings that JSON and the library's public types have.
-    package var texts: [String] { compactMap(\.text).uniqued() }
+    package var texts: [String] { map(\.text).filter { !$0.isEmpty }.uniqued() }
 
     package var facts: [ScoreFact] { compactMap(\.fact) }
 }

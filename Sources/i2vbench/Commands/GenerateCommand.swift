@@ -119,7 +119,7 @@ struct GenerateCommand: ExampleCommand {
         let format = generation.generator.settings.format
         let cost = generation.generator.cost
         messages.note("\(cost.frames) frames of \(format.width)×\(format.height), \(generation.weightsLabel)")
-        for warning in try generation.warnings { messages.note("warning: \(warning)") }
+        for warning in try generation.warnings { messages.note(.warning(warning)) }
         let seconds = try generation.generator.abilities.generating { try PlanEstimate.seconds(of: cost) }
         if seconds > PlanText.longWork {
             messages.note("generating takes about \(ProgressReporter.duration(seconds)) on this machine")

@@ -75,7 +75,7 @@ struct ImportCommand: ExampleCommand {
         progress.finish("\(outcome.system.videos.count) imported")
         try messages.show(outcome.json, outcome.text(testSet: suite, all: messages.verbose))
         for case let warning? in [outcome.system.warning, outcome.advice] {
-            printToStandardError("warning: \(warning)")
+            printToStandardError(.warning(warning))
         }
         if !outcome.isComplete { throw ExitStatus.partial.exit }
     }

@@ -57,7 +57,7 @@ struct PruneCommand: ExampleCommand {
         ]
         if json { return print(try jsonText(record)) }
 
-        for note in unused.notes { printToStandardError("note: \(note)") }
+        for note in unused.notes { printToStandardError(.routine(note)) }
         guard !unused.items.isEmpty else { return print("nothing to delete") }
         var table = ConsoleTable(["unused in"], numbers: ["videos", "size"])
         table.rows = unused.items.map { [$0.folder, "\($0.videos)", ByteText.text($0.bytes)] }

@@ -62,7 +62,7 @@ struct ReproduceCommand: ExampleCommand {
             return try Job(reproduction, out: out, writesReports: !reports.noReport)
         }
         for notice in jobs.flatMap(\.reproduction.notices).uniqued() {
-            printToStandardError("note: \(notice)")
+            printToStandardError(.routine(notice))
         }
         guard execute else {
             for job in jobs { print(try job.command()) }

@@ -37,7 +37,7 @@ struct RunsCommand: ExampleCommand {
             let folder = path.hasSuffix("/store.sqlite") ? String(path.dropLast("/store.sqlite".count)) : path
             var history = try ExperimentHistory(of: store, folder: location.reportFolder)
             if let last = history.steps.indices.last, let shards = try UnmergedShards(in: folder) {
-                printToStandardError("note: the shards in \(folder) are not merged yet")
+                printToStandardError(.routine("the shards in \(folder) are not merged yet"))
                 try shards.outdate(&history.steps[last].results)
             }
 

@@ -113,7 +113,7 @@ extension SlurmCommand {
             let scripts = try SlurmScripts(self, sweep)
             let device = sweep.plan.run.compute.device
             if device != .cpu, gres == nil, !sbatch.contains(where: { $0.contains("gpu") }) {
-                messages.note("note: the tasks use \(device.name) but reserve no GPU; add --gres gpu:1")
+                messages.note(.routine("the tasks use \(device.name) but reserve no GPU; add --gres gpu:1"))
             }
             try SlurmCluster.check(tasks: array)
             if dryRun {
@@ -132,8 +132,9 @@ extension SlurmCommand {
             let submission = try SlurmCluster.submit(request, for: scripts.folder)
             if let earlier = submission.waitsFor, !earlier.isEmpty {
                 messages.note(
-                    "note: the tasks start after the earlier jobs of this folder; `\(submission.cancelCommand(earlier))` ends those, "
-                        + "and their finished videos are kept")
+                    .routine(
+                        "the tasks start after the earlier jobs of this folder; `\(submission.cancelCommand(earlier))` ends those, "
+                            + "and their finished videos are kept"))
             }
             let missing = previews.map(\.estimate.missingVideos).reduce(0, +)
             try messages.show(
@@ -154,7 +155,7 @@ extension SlurmCommand {
             try sweep.plan.run.checkSharding()
             let previews = try sweep.driver().preview()
             for warning in previews.flatMap({ PlanText($0).problems }).uniqued() {
-                messages.note("warning: \(warning)")
+                messages.note(.warning(warning))
             }
             let needed = NeededWeights(joining: previews.map(\.downloads))
             let canRun = needed.isEmpty || offline && !previews.contains(where: \.hasStandInGenerator)

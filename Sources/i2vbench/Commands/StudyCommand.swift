@@ -139,7 +139,7 @@ extension StudyCommand {
                 out.map { URL(fileURLWithPath: $0, isDirectory: true) }
                 ?? StoredRun.studyFolder(store: first.report.store, run: first.report.record.id)
             let (study, notes) = try maker.make(found, in: folder)
-            notes.forEach { printToStandardError("note: \($0)") }
+            notes.forEach { printToStandardError(.routine($0)) }
             let shown = Set(study.clips.filter { $0.system != nil }.map(\.sample)).count
             let pages = study.raters.map(\.count)
             let range = Set([pages.min() ?? 0, pages.max() ?? 0]).sorted().map(String.init)

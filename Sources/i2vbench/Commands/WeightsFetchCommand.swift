@@ -71,7 +71,7 @@ struct WeightsFetchCommand: ExampleCommand {
                     "path": fetched.path, "size": fetched.size, "source": fetched.source,
                     "sha256": fetched.sha256,
                 ])
-                for warning in fetched.warnings { console.note("warning: \(warning)") }
+                for warning in fetched.warnings { console.report(.warning(warning)) }
                 messages.noteDisplaced([fetched.displacedFile])
                 if !messages.json { print(fetched.path) }
             } catch let error as DownloadError {

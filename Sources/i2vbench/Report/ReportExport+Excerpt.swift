@@ -8,7 +8,7 @@ import Store
 extension ReportExport {
     private func files() throws -> [ExcerptFiles] {
         for name in results.flatMap(\.missingSuites) {
-            printToStandardError("note: \(name) has not been run yet")
+            printToStandardError(.routine("\(name) has not been run yet"))
         }
         if try !options.paper && isBySuite() {
             let suites = try found.grouped(by: \.name).map {
@@ -49,7 +49,7 @@ extension ReportExport {
     func deliverExcerpt() throws {
         let files = try files()
         for warning in files.flatMap(\.warnings).uniqued() {
-            printToStandardError("warning: \(request.title): \(warning)")
+            printToStandardError(.warning("\(request.title): \(warning)"))
         }
         guard let out else {
             try require(

@@ -87,8 +87,9 @@ struct ReportExport {
                 }
             } catch let error as ReportError {
                 printToStandardError(
-                    "note: the experiments on \(own[0].report.record.suite.name) are not ranked together: \(error)"
-                )
+                    .routine(
+                        "the experiments on \(own[0].report.record.suite.name) are not ranked together: \(error)"
+                    ))
             }
             return try own.map { try suite(JoinedReport($0.report, home: $0.home, withPublished: true)) }
         }

@@ -37,6 +37,6 @@ struct AblationOptions: ParsableArguments {
         // The components of a custom model are not known yet.
         let pair = removed.isEmpty ? AblationRows.standard : ShellText.quoted("full," + rows)
         messages.note(
-            "warning: this is a single variant; to compare one with the full model, use --rows \(pair)")
+            .warning("this is a single variant; to compare one with the full model, use --rows \(pair)"))
     }
 }

@@ -17,12 +17,12 @@ enum FolderHints {
         let parents = Set(words.map(\.parentFolder))
         let files = Set(content.scores.map(\.video.sample))
         if isEachAModel, parents.count == 1, areSamples(words.map(\.fileName), holding: files) {
-            return "note: each folder was scored as a model.\n"
+            return "each folder was scored as a model.\n"
                 + samplesAdvice(words[0].parentFolder, words[0])
         }
         guard content.systems.count > 1, report.design.factors.isEmpty, let pattern = PatternSuggestion(words)
         else { return nil }
-        return "note: the folders were scored as separate models, under their own names.\n"
+        return "the folders were scored as separate models, under their own names.\n"
             + "      To make \(pattern.factors.joined(separator: " and ")) \(pattern.factors.count == 1 ? "a factor" : "factors"): "
             + "i2vbench score \(ShellText.quoted(pattern.text))"
     }
@@ -41,7 +41,7 @@ enum FolderHints {
         guard !subfolders.isEmpty, subfolders.allSatisfy({ isFolder("\(folder)/\($0)") }) else { return nil }
 
         let note =
-            "note: these values pool the \(subfolders.count) subfolders of \(folder) as categories of one model.\n"
+            "these values pool the \(subfolders.count) subfolders of \(folder) as categories of one model.\n"
         if haveSameNames, areSamples(subfolders, holding: names[subfolders[0]] ?? []) {
             return note + samplesAdvice(folder, "\(folder)/\(subfolders[0])")
         }
@@ -76,7 +76,7 @@ enum FolderHints {
         let models = Dictionary(grouping: scored, by: \.sample).values.map { Set($0.map(\.system)).count }
         guard models.max() == 1 else { return nil }
         let patterns = folders.prefix(2).map { pattern($0, "*" + videoExtension(in: $0)) }
-        return "note: the folders have no video in common, and each is scored as a separate model.\n"
+        return "the folders have no video in common, and each is scored as a separate model.\n"
             + "      To score them as one model, give the files: i2vbench score "
             + (patterns + (folders.count > 2 ? ["…"] : [])).joined(separator: " ")
     }

@@ -157,7 +157,7 @@ struct WorkOptions: ParsableArguments {
         _ driver: inout EvaluationDriver, on devices: DeviceList, _ messages: OutputOptions,
         endsWithResults: Bool, printsList: Bool = false,
         _ body: (EvaluationDriver, ConsoleObserver, Interruption) throws -> Results
-    ) throws -> Results? {
+    ) throws -> (results: Results, announced: Set<Note.Topic>)? {
         if let checkInputs {
             try checkInputs.checkInputs(of: driver, messages)
             return nil
@@ -186,7 +186,7 @@ struct WorkOptions: ParsableArguments {
         let watch = console.watch(interruption)
         defer { withExtendedLifetime(watch) {} }
         return try PlanningProgress.$current.withValue(PlanningProgress(messages)) {
-            try body(driver, console, interruption)
+            (try body(driver, console, interruption), console.announced)
         }
     }
 }
@@ -291,10 +291,10 @@ extension HarnessOptions {
     ) throws {
         let evaluation = try self.evaluation(configuration, folder: folder)
         var driver = evaluation.driver
-        let done = try work.perform(&driver, on: devices, messages, endsWithResults: !messages.json) {
+        let performed = try work.perform(&driver, on: devices, messages, endsWithResults: !messages.json) {
             try $0.run(observer: $1, interruption: $2)
         }
-        guard let done else { return }
+        guard let (done, announced) = performed else { return }
         if let interrupted = done.interrupted {
             messages.note(interrupted, in: store ?? evaluation.folder.path)
             throw ExitStatus.interrupted.exit
@@ -304,11 +304,13 @@ extension HarnessOptions {
         messages.noteWork(of: [found.outcome])
         try messages.show(
             JSONResult(found, perVideo: work.values.perVideo),
-            messages.text(of: found, store: evaluation.context.storePath, perVideo: work.values.perVideo))
+            messages.text(
+                of: found, store: evaluation.context.storePath, perVideo: work.values.perVideo,
+                after: announced))
         if case .score(let videos, _, _) = configuration.task,
             let hint = FolderHints.hint(for: found.report, words: videos)
         {
-            messages.note(hint)
+            messages.note(.routine(hint))
         }
         if found.outcome.exitCode != 0 { throw ExitCode(found.outcome.exitCode) }
     }

@@ -47,12 +47,13 @@ struct OptionCheck {
     }
 
     /// The parser keeps only the last value, where people expect a second `--metrics` to add to the first.
-    var repeatedLists: [String] {
+    var repeatedLists: [Note] {
         ["--metrics", "--model"].compactMap { option in
             let lists = options.filter { $0.option == option }.compactMap(\.value).uniqued()
             guard lists.count > 1 else { return nil }
-            return
-                "warning: only the last \(option) counts; for all of them, write \(option) \(lists.joined(separator: ","))"
+            return .warning(
+                "only the last \(option) counts; for all of them, write \(option) \(lists.joined(separator: ","))"
+            )
         }
     }
 

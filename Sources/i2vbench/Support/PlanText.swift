@@ -28,7 +28,7 @@ struct PlanText {
         self.isNamed = isNamed
     }
 
-    private var planNotes: [String] { preview?.notes ?? plan.findings.notices }
+    private var planNotes: [String] { preview?.notes ?? plan.noteTexts(at: .note) }
 
     /// Several texts stand below each other; a name without any is left out.
     struct Fact {
@@ -184,7 +184,8 @@ struct PlanText {
     /// What would be skipped or fail.
     var problems: [String] {
         [emptyAblation.map { _ in ScoreFact.Kind.emptyAblation.text() }].compactMap(\.self)
-            + (preview?.warnings ?? []) + plan.warnings + [plan.stoppingNote].compactMap(\.self)
+            + (preview?.warnings ?? []) + plan.noteTexts(at: .warning)
+            + [plan.stoppingNote].compactMap(\.self)
     }
 
     private static func open(_ count: Int) -> String { count == 0 ? "" : ", \(count) still to do" }
@@ -251,20 +252,16 @@ struct PlanText {
     }
 
     /// What somebody wants to know before the work begins.
-    var notices: [Notice] {
-        let warnings = zip(plan.warnings, plan.warningNotes).map {
-            Notice("warning: \($0)", about: .note($1))
-        }
-        let notes = (fileNotes + planNotes).map { Notice(note: $0).prefixed("note: ") }
-        return warnings + notes + advice.map(Notice.init(note:))
+    var notes: [Note] {
+        plan.noteTexts(at: .warning).map(Note.warning) + (fileNotes + planNotes + advice).map(Note.routine)
     }
 
     private var isAblation: Bool { Set(plan.systems.compactMap(\.toggles)).count > 1 }
 
     /// An ablation of the small model is in vain, which comes before anything else.
-    var emptyAblation: Notice? {
+    var emptyAblation: Note? {
         guard plan.systems.standInFacts.contains(where: { $0.kind == .emptyAblation }) else { return nil }
-        return Notice(note: ScoreFact.Kind.emptyAblation.text()).prefixed("warning: ")
+        return .warning(ScoreFact.Kind.emptyAblation.text())
     }
 
     private var advice: [String] {
@@ -272,11 +269,11 @@ struct PlanText {
         if !DemoSuites.ids.contains(plan.suite.id), !isAblation,
             plan.systems.contains(where: { $0.standIn == .demo })
         {
-            lines.append("note: for photographs, use --model small instead of the demo model")
+            lines.append("for photographs, use --model small instead of the demo model")
         }
         if let rule = plan.hashed.stopping, rule.order.count <= SequentialTest.samplesForEstimatedBound {
             lines.append(
-                "note: with \(CountText.text(rule.order.count, "sample")), --until-decided finds only large differences; "
+                "with \(CountText.text(rule.order.count, "sample")), --until-decided finds only large differences; "
                     + "it is meant for test sets of more than \(SequentialTest.samplesForEstimatedBound)")
         }
         return lines

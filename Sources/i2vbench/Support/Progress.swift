@@ -167,7 +167,7 @@ extension PlanningProgress {
     }
 }
 
-final class ConsoleObserver: NoticeObserver {
+final class ConsoleObserver: NoteObserver {
     private struct State {
         var reporter: ProgressReporter?
         var done = 0
@@ -207,13 +207,12 @@ final class ConsoleObserver: NoticeObserver {
     private let unit: String
     private let endsWithResults: Bool
     private let state = Mutex(State())
-    /// What this process has printed messages about. Neither further suites nor the results repeat it.
-    private static let announced = Mutex<Set<Notice.Topic>>([])
+    private let topics = Mutex<Set<Note.Topic>>([])
 
-    static func hasAnnounced(_ topic: Notice.Topic?) -> Bool {
-        guard let topic else { return false }
-        return announced.withLock { $0.contains(topic) }
-    }
+    /// What has been printed. Neither further test sets nor the results repeat it.
+    var announced: Set<Note.Topic> { topics.withLock(\.self) }
+
+    private func hasAnnounced(_ topic: Note.Topic) -> Bool { topics.withLock { $0.contains(topic) } }
 
     /// - Parameter endsWithResults: whether the command will list the failed videos with its results. Until then, it
     ///   says only why generating fails, once for each reason.
@@ -236,10 +235,10 @@ final class ConsoleObserver: NoticeObserver {
     @Sendable func announce(_ plan: RunPlan, _ estimate: PlanEstimate, awaitsDownload: Bool) {
         var text = PlanText(plan: plan, estimate: estimate)
         text.awaitsDownload = awaitsDownload
-        if let warning = text.emptyAblation, !Self.hasAnnounced(warning.topic) { receive(warning) }
+        if let warning = text.emptyAblation, !hasAnnounced(warning.topic) { receive(warning) }
         announceHeadline(text)
-        if let warning = estimate.memoryWarning(), !Self.hasAnnounced(.memory) {
-            receive(Notice("warning: \(warning)", about: .memory))
+        if let warning = estimate.memoryWarning(), !hasAnnounced(.memory) {
+            receive(Note(warning, .warning, about: .memory))
         }
     }
 
@@ -247,27 +246,28 @@ final class ConsoleObserver: NoticeObserver {
         let plan = text.plan
         // If the official model cannot be downloaded, a list of weights may put a built-in one in its place.
         let builtInModels = plan.systems.count { $0.weights == .demo }
-        let topic = Notice.Topic.plan("\(plan.suiteName) with \(builtInModels) built-in models")
-        guard !Self.hasAnnounced(topic), let headline = text.headline else { return }
-        receive(Notice(headline, about: topic))
+        let topic = Note.Topic.plan("\(plan.suiteName) with \(builtInModels) built-in models")
+        guard !hasAnnounced(topic), let headline = text.headline else { return }
+        receive(Note(headline, about: topic))
 
         let seconds = secondsOnCPU.withLock { seconds in
             seconds += text.secondsOfNetworksOnCPU
             return seconds
         }
         let advice = PlanText.gpuAdvice(secondsOnCPU: seconds, smallModel: text.optionForSmallModel)
-        guard let advice, !Self.hasAnnounced(.note(advice)) else {
+        guard let advice, !hasAnnounced(.text(advice)) else {
             return
         }
-        receive(Notice(note: advice))
+        receive(Note(advice))
     }
 
     func plan(_ plan: RunPlan, _ estimate: PlanEstimate) {
         if let seconds = estimate.generationSeconds, estimate.missingVideos > 0 {
             secondsPerVideo.withLock { $0 = max($0 ?? 0, seconds / Double(estimate.missingVideos)) }
         }
-        for notice in PlanText(plan: plan, estimate: estimate).notices where !Self.hasAnnounced(notice.topic)
-        { receive(notice) }
+        for note in PlanText(plan: plan, estimate: estimate).notes where !hasAnnounced(note.topic) {
+            receive(note)
+        }
     }
 
     func begin(_ stage: RunStage, total: Int, done: Int) {
@@ -311,16 +311,15 @@ final class ConsoleObserver: NoticeObserver {
         step(.generate, unit: progress.label, step: progress.step, of: progress.steps)
     }
 
-    func note(_ text: String) { receive(Notice(text)) }
+    func note(_ text: String) { receive(Note(text)) }
 
-    func receive(_ notice: Notice) {
+    func receive(_ note: Note) {
         guard !messages.quiet else { return }
-        if endsWithResults, case .failure? = notice.topic, stage == .score || Self.hasAnnounced(notice.topic)
-        {
-            return detail(notice.text)
+        if endsWithResults, case .failure = note.topic, stage == .score || hasAnnounced(note.topic) {
+            return detail(note.line)
         }
-        if let topic = notice.topic { Self.announced.withLock { _ = $0.insert(topic) } }
-        write(notice.text)
+        topics.withLock { _ = $0.insert(note.topic) }
+        write(note.line)
     }
 
     private func write(_ text: String) {

@@ -16,12 +16,16 @@ struct ResultScreen {
     var table: MainTable?
     var listsFailures = false
     var perVideo = false
+    /// What the command has said before the results.
+    var announced: Set<Note.Topic> = []
 
     /// The remarks and the legend say these in full.
     private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .defect]
 
     var text: String {
-        let tables = runs.map { RunTables(report: $0.report, listsFailures: listsFailures) }
+        let tables = runs.map {
+            RunTables(report: $0.report, listsFailures: listsFailures, announced: announced)
+        }
         let scores =
             perVideo ? zip(runs, tables).map { ($0.name.map { $0 + "\n\n" } ?? "") + $1.perVideo } : []
         let isDetailed = table != nil
@@ -32,7 +36,8 @@ struct ResultScreen {
             }
         }
         let results =
-            [SummaryTable(table ?? page.table, isDetailed: isDetailed).text] + once(tables.map(\.totals))
+            [SummaryTable(table ?? page.table, isDetailed: isDetailed, announced: announced).text]
+            + once(tables.map(\.totals))
         let remarks = once(tables.map(newRemarks)).map { $0.fitted(to: STDOUT_FILENO) }
         let paragraphs = [remarks, results, page.mainEffects.map(Self.text(of:)), findings]
         let parts = scores + paragraphs.map { $0.joined(separator: "\n") }
@@ -49,8 +54,7 @@ struct ResultScreen {
 
     /// The remarks that no warning has made before the videos.
     private func newRemarks(of tables: RunTables) -> [String] {
-        tables.remarks(isDetailed: table != nil).filter { !ConsoleObserver.hasAnnounced($0.topic) }.map(
-            \.text)
+        tables.remarks(isDetailed: table != nil).filter { !announced.contains($0.topic) }.map(\.line)
     }
 
     /// Each line once, after the names of its suites unless all have it.
@@ -81,15 +85,20 @@ extension OutputOptions {
     /// The results of a run, and where its database and its report are.
     ///
     /// - Parameter store: nil for the database in its folder.
-    func text(of run: EvaluationReport, store: String? = nil, perVideo: Bool = false) -> String {
-        screen(of: run, perVideo: perVideo) + "\n\n"
+    func text(
+        of run: EvaluationReport, store: String? = nil, perVideo: Bool = false,
+        after announced: Set<Note.Topic> = []
+    ) -> String {
+        screen(of: run, perVideo: perVideo, after: announced) + "\n\n"
             + Self.paths(of: run.folder, store: store, hasReport: run.isWritten)
     }
 
-    private func screen(of run: EvaluationReport, perVideo: Bool) -> String {
+    private func screen(of run: EvaluationReport, perVideo: Bool, after announced: Set<Note.Topic>) -> String
+    {
         var screen = ResultScreen(run.report, isWhole: verbose)
         screen.listsFailures = verbose
         screen.perVideo = perVideo
+        screen.announced = announced
         return screen.text
     }
 
@@ -104,7 +113,9 @@ extension OutputOptions {
     ///
     /// - Parameters:
     ///   - asList: false to print the JSON record of the only test set alone.
-    func show(_ sweep: SweepReport, perVideo: Bool, asList: Bool = true) throws {
+    func show(_ sweep: SweepReport, perVideo: Bool, after announced: Set<Note.Topic>, asList: Bool = true)
+        throws
+    {
         let records = zip(sweep.names, sweep.runs).map { name, run in
             var record = JSONResult(run, perVideo: perVideo)
             record.summary["suite_name"] = name
@@ -118,7 +129,7 @@ extension OutputOptions {
         let paths = Self.paths(
             of: sweep.folder, hasReport: sweep.runs.contains(where: \.isWritten))
         let tables = sweep.paperTables == nil ? "" : "\ntables: \(sweep.folder.path)/table-*.md"
-        let screen = status + text(of: sweep, perVideo: perVideo) + "\n\n" + paths + tables
+        let screen = status + text(of: sweep, perVideo: perVideo, after: announced) + "\n\n" + paths + tables
         if asList { return try show(records, screen) }
 
         var record = records[0]
@@ -131,14 +142,14 @@ extension OutputOptions {
         try show(record, screen)
     }
 
-    private func text(of sweep: SweepReport, perVideo: Bool) -> String {
+    private func text(of sweep: SweepReport, perVideo: Bool, after announced: Set<Note.Topic>) -> String {
         guard sweep.runs.count > 1, !verbose, let page = sweep.page else {
             return zip(sweep.names, sweep.runs).map { name, run in
                 (sweep.runs.count > 1 ? name + "\n\n" : "")
-                    + screen(of: run, perVideo: perVideo)
+                    + screen(of: run, perVideo: perVideo, after: announced)
             }.joined(separator: "\n\n")
         }
         let runs = zip(sweep.names, sweep.runs).map { ResultScreen.Run(name: $0, report: $1.report) }
-        return ResultScreen(runs: runs, page: page, perVideo: perVideo).text
+        return ResultScreen(runs: runs, page: page, perVideo: perVideo, announced: announced).text
     }
 }

@@ -45,8 +45,9 @@ struct RunReference: ExpressibleByArgument, Hashable {
         if results.runs.count > 1 {
             let names = results.runs.map(\.name).joined(separator: ", ")
             printToStandardError(
-                "note: \(path ?? "") has the test sets \(names); this is \(run.name). For another, name its folder."
-                    .withoutControlCharacters)
+                .routine(
+                    "\(path ?? "") has the test sets \(names); this is \(run.name). For another, name its folder."
+                ))
         }
         run.noteStatus()
         return run
@@ -92,7 +93,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
         }
 
         if withShards, !location.isFile {
-            printToStandardError("note: \(shards.note)")
+            printToStandardError(.routine(shards.note))
             return try results(in: shards.open(), at: location)
         }
         let problem = "the shards in \(location.folder.relativePath) are not merged yet"
@@ -103,7 +104,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
                     "`i2vbench show` and `i2vbench view` have their results so far; `i2vbench merge PLAN` merges them."
             )
         }
-        printToStandardError("note: \(problem)")
+        printToStandardError(.routine(problem))
         var merged = try results(in: Store(path: location.file, access: .readOnly), at: location)
         try shards.outdate(&merged)
         return merged
@@ -162,6 +163,6 @@ extension ExperimentResults.Run {
     /// For outputs that have no place of their own to say that a suite is not current.
     func noteStatus() {
         guard let caution = status.caution else { return }
-        printToStandardError("note: \(name) is \(status.label): \(caution)".withoutControlCharacters)
+        printToStandardError(.routine("\(name) is \(status.label): \(caution)"))
     }
 }

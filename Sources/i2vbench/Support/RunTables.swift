@@ -7,9 +7,12 @@ struct RunTables {
     private let report: Report
     private let content: ReportContent
     private let listsFailures: Bool
+    /// What the command has said before the results.
+    private let announced: Set<Note.Topic>
 
     /// - Parameter listsFailures: whether every failed video is named, not the first few for each reason.
-    init(report: Report, listsFailures: Bool = false) {
+    init(report: Report, listsFailures: Bool, announced: Set<Note.Topic>) {
+        self.announced = announced
         self.report = report
         content = report.shown
         self.listsFailures = listsFailures
@@ -18,12 +21,12 @@ struct RunTables {
     /// What to know about the files and the failures of the run. It goes before the table.
     ///
     /// - Parameter isDetailed: whether it also has the routine notes and the events, and counts files of which none was skipped.
-    func remarks(isDetailed: Bool) -> [Notice] {
+    func remarks(isDetailed: Bool) -> [Note] {
         let files = (content.files ?? []).flatMap { files in
             (isDetailed || !files.leftOut.isEmpty ? ["\(files.subject): \(files.summary)"] : []) + files.notes
         }
         let others = isDetailed ? events : []
-        return files.map(Notice.init(note:)) + notes(isDetailed: isDetailed) + others.map { Notice($0) }
+        return files.map { Note($0) } + notes(isDetailed: isDetailed) + others.map { Note($0) }
     }
 
     private var events: [String] {
@@ -93,14 +96,14 @@ struct RunTables {
             + "If the experiment was interrupted, repeat its command to resume."
     }
 
-    private func notes(isDetailed: Bool) -> [Notice] {
+    private func notes(isDetailed: Bool) -> [Note] {
         let shown = content.typedNotes.filter { note in
-            isDetailed || note.fact.map(changesNumbers) == true || content.omissions.contains(note.text ?? "")
+            isDetailed || note.fact.map(changesNumbers) == true || content.omissions.contains(note.text)
         }
-        var notes = shown.texts.map { Notice(note: $0).prefixed("note: ") }
+        var notes = shown.texts.map(Note.routine)
         notes += unavailable + skips
-        if let pending { notes.append(Notice(pending)) }
-        return notes + failures.map { Notice($0) }
+        if let pending { notes.append(Note(pending)) }
+        return notes + failures.map { Note($0) }
     }
 
     /// False if all metrics that a fact is about lack their weights.
@@ -117,7 +120,7 @@ struct RunTables {
         let hasOneReason = Set(groups.map(\.cause)).subtracting([.plain(.unfinished)]).count == 1
 
         var lines = listed.map { group in
-            let isKnown = hasOneReason && ConsoleObserver.hasAnnounced(.failure(group.cause))
+            let isKnown = hasOneReason && announced.contains(.failure(group.cause))
             return "failed: \(group.stages.joined(separator: ", ")) of \(described(group))"
                 + (isKnown ? ", for the reason above" : ": \(group.reason)")
         }
@@ -129,7 +132,7 @@ struct RunTables {
     }
 
     /// Metrics without weights, by what helps: a download, which one command does for all of them, or another file.
-    private var unavailable: [Notice] {
+    private var unavailable: [Note] {
         func reason(_ metric: MetricInfo) -> String {
             metric.unavailable.map { "\($0.reason) \($0.remedy)" } ?? ""
         }
@@ -140,14 +143,14 @@ struct RunTables {
         let missing = absent.filter { $0.unavailable?.cause != .otherWeights }
 
         var lines = misfits.grouped(by: reason).map { alike in
-            Notice("not computed: \(alike.map(\.id).joined(separator: ", ")). \(reason(alike[0]))")
+            Note("not computed: \(alike.map(\.id).joined(separator: ", ")). \(reason(alike[0]))")
         }
-        if let line = Notice(missingWeightsOf: missing) { lines.append(line) }
-        return lines + (listsFailures ? missing.map(reason).uniqued().map { Notice($0) } : [])
+        if let line = Note(missingWeightsOf: missing) { lines.append(line) }
+        return lines + (listsFailures ? missing.map(reason).uniqued().map { Note($0) } : [])
     }
 
     /// Sets without a value, then scores that were skipped, by reason.
-    private var skips: [Notice] {
+    private var skips: [Note] {
         let gaps = content.metrics.compactMap { metric -> ReportContent.SetGap? in
             let own = content.setGaps.filter { $0.metric == metric.id }
             guard var gap = own.first(where: \.isFailure) ?? own.first else { return nil }
@@ -158,7 +161,7 @@ struct RunTables {
         }
         let sets = gaps.grouped { ["\($0.isFailure)"] + $0.cause.parts }.map { alike in
             let verb = alike[0].isFailure ? "failed" : alike.count == 1 ? "was skipped" : "were skipped"
-            return Notice("\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].cause)")
+            return Note("\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].cause)")
         }
         let skipped = content.scores.filter { $0.status == .skipped && $0.cause != .plain(.pending) }
             .filter { !content.leftOutDefaults.contains($0.metric) }
@@ -176,7 +179,7 @@ struct RunTables {
                 let lacksImages = content.suite.id != "videos" && group.cause == .lacks(.firstFrame)
                 let reason = lacksImages ? group.cause.descriptionForTestSet : group.reason
                 let verb = group.stages.count == 1 ? "was" : "were"
-                return Notice(
+                return Note(
                     "\(group.stages.joined(separator: ", ")) \(verb) skipped for \(videos): \(reason)",
                     about: .skip(group.cause))
             }

@@ -96,7 +96,9 @@ struct OutputOptions: ParsableArguments {
         ProgressReporter(title, total: total, doneAtStart: doneAtStart, isQuiet: quiet)
     }
 
-    func note(_ text: String) { if !quiet { printToStandardError(text) } }
+    func note(_ text: String) { note(Note(text)) }
+
+    func note(_ note: Note) { if !quiet { printToStandardError(note) } }
 
     /// Prints the result, as JSON or as text.
     func show(_ result: @autoclosure () throws -> some Encodable, _ text: @autoclosure () throws -> String)
@@ -168,6 +170,8 @@ func printToStandardError(_ line: String) {
     FileHandle.standardError.write(
         Data((line.withoutControlCharacters.fitted(to: STDERR_FILENO) + "\n").utf8))
 }
+
+func printToStandardError(_ note: Note) { printToStandardError(note.line) }
 
 extension String {
     /// For a terminal, which would act on an escape sequence in a user's file name or prompt. Line breaks and tabs stay.

@@ -8,6 +8,8 @@ struct SummaryTable {
     private let main: MainTable
     /// Whether it has the ids that commands take, the numbers of videos, and all caveats.
     private let isDetailed: Bool
+    /// What the command has said before the results.
+    private let announced: Set<Note.Topic>
     private let weights: WeightMarks
     /// The rows and columns of the table.
     private let measures: [MainTable.Measure]
@@ -26,7 +28,8 @@ struct SummaryTable {
         case variantRows
     }
 
-    init(_ table: MainTable, isDetailed: Bool) {
+    init(_ table: MainTable, isDetailed: Bool, announced: Set<Note.Topic>) {
+        self.announced = announced
         let main = isDetailed ? table : table.withMainDefaults
         self.isDetailed = isDetailed
         self.main = main
@@ -94,7 +97,7 @@ struct SummaryTable {
     private func isPrintedAsNote(_ kind: ScoreFact.Kind) -> Bool {
         let facts = main.measures.uniqued(by: \.suite).flatMap { main.report(of: $0).content.facts }
         return facts.contains { $0.kind == kind && $0.note != nil }
-            || ConsoleObserver.hasAnnounced(.note(kind.text()))
+            || announced.contains(.text(kind.text()))
     }
 
     private var omitted: [String] { main.omitted.map { ["\($0) in `i2vbench show FOLDER`."] } ?? [] }

@@ -56,14 +56,15 @@ struct SweepArguments: ParsableArguments {
         sweep.withPublished = published.withPublished
         sweep.backup = saveTo.map { .init(folder: SweepFolder($0), interval: saveEvery * 60) }
 
-        func perform() throws -> SweepReport? {
+        func perform() throws -> (results: SweepReport, announced: Set<Note.Topic>)? {
             var driver = try sweep.driver()
             return try work.perform(
                 &driver, on: sweep.plan.devices, messages, endsWithResults: !messages.json && shard == nil,
                 printsList: printsList, sweep.results)
         }
-        let results = try work.dryRun ? perform() : sweep.withClaimedFolder(perform)
-        if let results { try show(results, of: sweep, asList: printsList) }
+        let performed = try work.dryRun ? perform() : sweep.withClaimedFolder(perform)
+        guard let (results, announced) = performed else { return }
+        try show(results, of: sweep, after: announced, asList: printsList)
     }
 
     private func printText(of source: PlanSource) throws {
@@ -73,7 +74,9 @@ struct SweepArguments: ParsableArguments {
         print(text, terminator: "")
     }
 
-    private func show(_ results: SweepReport, of sweep: SweepEvaluation, asList: Bool) throws {
+    private func show(
+        _ results: SweepReport, of sweep: SweepEvaluation, after announced: Set<Note.Topic>, asList: Bool
+    ) throws {
         messages.noteWork(of: results.outcomes)
         let interrupted = results.outcomes.first(where: \.isInterrupted)
         if let interrupted {
@@ -90,7 +93,7 @@ struct SweepArguments: ParsableArguments {
             }
         } else if interrupted == nil {
             try messages.show(
-                results, perVideo: work.values.perVideo, asList: asList)
+                results, perVideo: work.values.perVideo, after: announced, asList: asList)
         }
         if results.exitCode != 0 { throw ExitCode(results.exitCode) }
     }

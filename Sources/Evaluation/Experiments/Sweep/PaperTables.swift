@@ -31,7 +31,7 @@ struct PaperTables {
     var markdown: String { documents.map { MarkdownRenderer().render($0.document) }.joined(separator: "\n") }
 
     /// Writes `table-N.md` and `table-N.tex`. Tables of earlier experiments keep their files, which are marked as outdated.
-    func write(to url: URL, note: @escaping (String) -> Void) throws {
+    func write(to url: URL, note: @escaping (Note) -> Void) throws {
         try ReportFolder.update(url, replacing: [], subject: ReportFolder(url).subject, note: note) {
             folder in
             for (number, document) in documents {

@@ -85,8 +85,19 @@ package struct PlanSource: Sendable {
     package func read(suites: SuiteRegistry, allowsMissingDatasets: Bool = false) throws -> SweepPlan {
         var plan = try reader(suites, allowsMissingDatasets: allowsMissingDatasets).read(root(suites))
         plan.run.planText = try originalText()
+        plan.run.planValues = try Self.possiblePaths(in: written()).uniqued()
         if overrides.ablations != nil { plan.name += ExperimentResults.ablationEnding }
         return plan
+    }
+
+    /// Without the values that describe the paper's files.
+    private static func possiblePaths(in node: Node) -> [String] {
+        if let items = node.sequence { return items.flatMap(possiblePaths) }
+        guard let mapping = node.mapping else { return [node.string ?? ""].filter { !$0.isEmpty } }
+        return mapping.flatMap { key, value -> [String] in
+            let name = key.string ?? ""
+            return name == "paper" || name.hasSuffix("prompt") ? [] : possiblePaths(in: value)
+        }
     }
 
     /// The same source without `--table`, which only selects work.

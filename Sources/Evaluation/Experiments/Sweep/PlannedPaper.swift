@@ -31,7 +31,7 @@ package struct PlannedPaper: Sendable {
         }
     }
 
-    func reasonToKeep(_ reason: String) -> String { "warning: \(shownFolder) was not refreshed: \(reason)" }
+    func reasonToKeep(_ reason: String) -> Note { .warning("\(shownFolder) was not refreshed: \(reason)") }
 
     /// Writes the files if all test sets are finished and current.
     ///
@@ -41,7 +41,7 @@ package struct PlannedPaper: Sendable {
     /// - Returns: false if an entry could not be made. Its earlier files stay.
     func refresh(
         from experiment: ExperimentResults, of driver: EvaluationDriver, name: String, options: [String],
-        note: @escaping (String) -> Void
+        note: @escaping (Note) -> Void
     ) throws -> Bool {
         let pending = experiment.suites.filter { $0.status != .current }.map {
             "\($0.name) is \($0.status.label)"
@@ -76,20 +76,22 @@ package struct PlannedPaper: Sendable {
             do {
                 let made = try maker.files(for: item.value)
                 for warning in made.flatMap(\.warnings).uniqued() {
-                    note("warning: \(item.value.title): \(warning)")
+                    note(.warning("\(item.value.title): \(warning)"))
                 }
                 files += made
             } catch {
-                note("warning: \(planFile):\(item.line): \(item.value.title) was not refreshed: \(error)")
+                note(.warning("\(planFile):\(item.line): \(item.value.title) was not refreshed: \(error)"))
                 failed.append(item.value.options.name)
             }
         }
 
         let written = try ReportFolder.write(files, to: url, origin: origin, sparing: failed, note: note)
         let changed = ReportFolder.WrittenExcerpts.list(written.changed)
-        note("paper: \(shownFolder) (\(changed.isEmpty ? "nothing has changed" : "changed: " + changed))")
+        note(
+            Note("paper: \(shownFolder) (\(changed.isEmpty ? "nothing has changed" : "changed: " + changed))")
+        )
         if contents.contains(where: { !$0.allFailures.isEmpty }) {
-            note("warning: some videos or scores have failed, and the paper's numbers lack them")
+            note(.warning("some videos or scores have failed, and the paper's numbers lack them"))
         }
         return failed.isEmpty && written.blocked.isEmpty
     }

@@ -53,10 +53,11 @@ struct ShardChoice {
     }
 
     /// Names the folders that were not chosen; nil if there are none.
-    var note: String? {
+    var note: Note? {
         guard !leftovers.isEmpty else { return nil }
         let names = leftovers.map { "shards/" + ($0 as NSString).lastPathComponent }
-        return
-            "note: left over from another plan or number of shards, and not merged: \(names.joined(separator: ", "))"
+        return .routine(
+            "left over from another plan or number of shards, and not merged: \(names.joined(separator: ", "))"
+        )
     }
 }

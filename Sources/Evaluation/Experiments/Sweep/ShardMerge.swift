@@ -70,7 +70,7 @@ public struct ShardMerge {
             libraries["shard \(part.shard.position)"] = Self.libraries(of: part.runs)
         }
         if let differences = LibraryVersions.differences(among: libraries) {
-            observer.note("warning: \(differences)")
+            observer.report(.warning(differences))
         }
         let store = try target.open(.joined)
         for part in parts {

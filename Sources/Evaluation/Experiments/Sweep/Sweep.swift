@@ -41,23 +41,12 @@ public struct Sweep: Sendable {
         if let device { plan.run.compute.device = device }
         plan.run.compute = plan.compute(threads: threads)
         self.plan = plan
-        var runs = try Compute.$current.withValue(plan.run.compute) { [plan] in
+        runs = try Compute.$current.withValue(plan.run.compute) { [plan] in
             try zip(plan.suites, plan.requests(part)).map { suite, request in
                 Run(name: suite.name, resolved: try request.resolve(request.configuration, resolver))
             }
         }
 
-        let suites = try whole.suites.map { suite in
-            ExperimentRequest.Suite(
-                name: suite.name,
-                versions: try runs.filter { $0.name == suite.name }.map { try $0.resolved.plan.version })
-        }
-        let last = whole.suites.lastIndex { $0.name == runs.last?.name } ?? 0
-        var experiment = ExperimentRequest(command: plan.run.command, suites: suites, lastSuite: last)
-        experiment.name = plan.name
-        experiment.plan = plan.run.planText
-        for index in runs.indices { runs[index].resolved.role = .suite(of: experiment, hasAllVariants: true) }
-        self.runs = runs
     }
 }
 

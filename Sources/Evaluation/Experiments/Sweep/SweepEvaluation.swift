@@ -205,7 +205,7 @@ public struct SweepEvaluation: Sendable {
             results.reportsBySuite[entry.name].map { PaperTables.Run(table: entry.table, report: $0) }
         }
         let home = URL(fileURLWithPath: folder.path, isDirectory: true)
-        try PaperTables(runs)?.write(to: home, note: observer.note)
+        try PaperTables(runs)?.write(to: home, note: observer.report)
 
         // A table that this command touches is filled from all its suites.
         let tables = PaperTables(runs.filter { entries.map(\.table).contains($0.table) })
@@ -224,12 +224,12 @@ public struct SweepEvaluation: Sendable {
         guard let paper = plan.paper, !part.isShard else { return true }
         if case .worker = context.role { return true }
         guard let experiment = results.experiment else {
-            observer.note(paper.reasonToKeep("the sweep has not finished"))
+            observer.report(paper.reasonToKeep("the sweep has not finished"))
             return true
         }
         let options = changingOptions + PlanFilter(metrics: filter.metrics).words(suite: nil)
         return try paper.refresh(
-            from: experiment, of: driver, name: plan.name, options: options, note: observer.note)
+            from: experiment, of: driver, name: plan.name, options: options, note: observer.report)
     }
 }
 
@@ -284,7 +284,7 @@ private struct MergedStorage: ResultStorage {
     func open(for resolved: [ResolvedPlan], observer: any RunObserver) throws -> Store {
         let plans = resolved.map(\.plan)
         let chosen = try shards.isEmpty ? ShardChoice(in: target, for: plans) : nil
-        if let note = chosen?.note { observer.note(note) }
+        if let note = chosen?.note { observer.report(note) }
         var merge = ShardMerge(plans, planFile: planFile, folders: chosen?.folders ?? shards)
         merge.inputs = resolved.map(RunInputs.init)
         merge.programs = ShardPrograms(plans, context)

@@ -89,7 +89,7 @@ final class SweepStorage: ResultStorage {
                 // Another task may replace its backup while it is read, which network disks report as an error.
                 do { try take() } catch is StoreError { try take() }
             } catch let error as StoreError {
-                observer.note("warning: the videos of \(source.path) cannot be reused: \(error)")
+                observer.report(.warning("the videos of \(source.path) cannot be reused: \(error)"))
             }
         }
         if count > 0 {
@@ -109,7 +109,7 @@ final class SweepStorage: ResultStorage {
         backup == nil ? observer : Saving(observer: observer, storage: self)
     }
 
-    private struct Saving: NoticeObserver {
+    private struct Saving: NoteObserver {
         let observer: any RunObserver
         let storage: SweepStorage
 
@@ -126,7 +126,7 @@ final class SweepStorage: ResultStorage {
             observer.step(stage, unit: unit, step: step, of: steps)
         }
         func note(_ text: String) { observer.note(text) }
-        func receive(_ notice: Notice) { observer.report(notice) }
+        func receive(_ note: Note) { observer.report(note) }
         func receive(_ progress: StepProgress) { observer.report(progress) }
         func detail(_ text: String) { observer.detail(text) }
         func end(_ stage: RunStage) { observer.end(stage) }

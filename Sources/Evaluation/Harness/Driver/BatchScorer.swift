@@ -5,6 +5,7 @@ import Reports
 import Results
 import Running
 import Store
+import StoredWork
 import Tensor
 
 /// Scores one batch of videos after another with networks that stay loaded, as in a training loop.

@@ -7,6 +7,7 @@ import Metrics
 import Planning
 import Running
 import Store
+import StoredWork
 import Tensor
 
 /// What the evaluations of one command share: the results folder, the store, the weights and the division of the work.
@@ -79,20 +80,16 @@ package struct EvaluationContext: Sendable {
         }
     }
 
-    /// - Parameter mayWrite: whether the store may record a file that crashes the program while the plan is made.
-    func resolver(mayWrite: Bool) -> PlanResolver {
-        var resolver = PlanResolver(
-            suites: suites, locator: locator, programs: programs, store: mayWrite ? storePath : nil)
+    func resolver(_ access: StoredResults.Access) -> PlanResolver {
+        var results = StoredResults(stores: stores, access: access)
+        results.folder = store == nil ? folder : nil
+        results.keepsVideos = keepsVideos
+        results.acceptsOtherPaths = !otherStores.isEmpty || originalStore != nil
+        results.neighbours = { [self] in survey.programRecords(in: neighbours) }
+        if let originalStore, let originalRun { results.original = (originalStore, originalRun) }
+
+        var resolver = PlanResolver(suites: suites, locator: locator, programs: programs, host: results)
         resolver.networks = networks
-        resolver.programSources = .init(stores: stores, declaresEdits: keepsVideos)
-        resolver.programSources.acceptsOtherPaths = !otherStores.isEmpty || originalStore != nil
-        resolver.programSources.neighbours = { [self] in survey.programRecords(in: neighbours) }
-        if let originalStore, let originalRun {
-            resolver.recordedSamples = {
-                try Store(path: originalStore, access: .readOnly).samples(run: originalRun).map(\.id)
-            }
-        }
-        resolver.folder = store == nil ? folder : nil
         return resolver
     }
 

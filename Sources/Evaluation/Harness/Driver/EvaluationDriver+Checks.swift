@@ -5,6 +5,7 @@ import Planning
 import Reports
 import Running
 import Store
+import StoredWork
 import Tensor
 
 /// A known answer that concerns the weights of a plan.
@@ -103,16 +104,18 @@ extension EvaluationDriver {
         let failed = results.filter { $0.verdict == .failed }
         guard failed.isEmpty else { throw FailedChecks(checks: failed) }
         for result in results where result.verdict == .warning {
-            observer.note(
-                "warning: the check \(result.id) differs (\(result.problem)); it has not been validated in this form, "
-                    + "so the command continues")
+            observer.report(
+                .warning(
+                    "the check \(result.id) differs (\(result.problem)); it has not been validated in this form, "
+                        + "so the command continues"))
         }
         let skipped = results.filter { $0.verdict == .notChecked }
         if let first = skipped.first {
-            observer.note(
-                "warning: could not check \(skipped.map(\.network).uniqued().joined(separator: ", ")). For \(first.network), \(first.problem). "
-                    + "`i2vbench weights check --quick` downloads the inputs on a machine with internet access."
-            )
+            observer.report(
+                .warning(
+                    "could not check \(skipped.map(\.network).uniqued().joined(separator: ", ")). For \(first.network), \(first.problem). "
+                        + "`i2vbench weights check --quick` downloads the inputs on a machine with internet access."
+                ))
         }
         let passed = results.filter { $0.verdict == .passed }
         if !passed.isEmpty {

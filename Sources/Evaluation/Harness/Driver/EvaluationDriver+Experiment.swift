@@ -3,6 +3,7 @@ import Hashing
 import Planning
 import Running
 import Store
+import StoredWork
 
 /// A sweep with all suites of its plan, also those that the command has not selected.
 package struct SweepOutline: Sendable {
@@ -71,14 +72,15 @@ extension EvaluationDriver {
         for request in suite.requests {
             do {
                 versions.append(
-                    try request.resolve(request.configuration, context.resolver(mayWrite: true)).plan.version)
+                    try request.resolve(request.configuration, context.resolver(.everything)).plan.version)
             } catch {
                 failure = error.readableDescription
             }
         }
         if versions.isEmpty {
-            observer.note(
-                "warning: \(suite.name) counts as outdated, because its inputs cannot be checked: \(failure)")
+            observer.report(
+                .warning("\(suite.name) counts as outdated, because its inputs cannot be checked: \(failure)")
+            )
         }
         return versions
     }

@@ -5,6 +5,7 @@ import Reports
 import Results
 import Running
 import Store
+import StoredWork
 
 extension EvaluationDriver {
     /// Rejects a results folder whose reports would replace the user's files or land among the inputs.

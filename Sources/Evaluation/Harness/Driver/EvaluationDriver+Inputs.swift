@@ -3,6 +3,7 @@ import Reports
 import Results
 import Running
 import Store
+import StoredWork
 import Tensor
 
 /// A run cannot be repeated, because its inputs are no longer those that it had.
@@ -41,6 +42,6 @@ extension EvaluationDriver {
         guard changes.allSatisfy({ $0.isAddition || $0.kind == .version }) else {
             throw ChangedInputs(suite: resolved.plan.suiteName, run: run, changes: changes)
         }
-        if !changes.isEmpty { observer.note("note: since the experiment: \(changes.summary)") }
+        if !changes.isEmpty { observer.report(.routine("since the experiment: \(changes.summary)")) }
     }
 }

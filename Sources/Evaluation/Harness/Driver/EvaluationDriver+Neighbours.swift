@@ -3,6 +3,7 @@ import Foundation
 import Planning
 import Running
 import Store
+import StoredWork
 
 // A command without `--out` takes finished work from the other results folders in `runs/`.
 extension EvaluationDriver {
@@ -48,7 +49,7 @@ extension EvaluationDriver {
         }
 
         if !skipped.isEmpty, missing.contains(where: \.lacksVideos) {
-            observer.note("note: not searched for finished videos: \(PlanWarnings.listed(skipped))")
+            observer.report(.routine("not searched for finished videos: \(PlanWarnings.listed(skipped))"))
         }
         return lenders
     }

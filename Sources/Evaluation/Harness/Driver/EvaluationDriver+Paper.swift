@@ -15,7 +15,7 @@ extension EvaluationDriver {
         if let request = sweep?.suites.first(where: { $0.name == run.name })?.requests.first {
             joined.resolvePlan = {
                 try context.withSettings(compute, isScoring: false) {
-                    try request.resolve(request.configuration, context.resolver(mayWrite: false))
+                    try request.resolve(request.configuration, context.resolver(.copies))
                 }
             }
         }

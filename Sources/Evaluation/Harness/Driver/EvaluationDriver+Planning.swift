@@ -9,6 +9,7 @@ import Planning
 import Results
 import Running
 import Store
+import StoredWork
 import Tensor
 
 extension EvaluationDriver {
@@ -26,7 +27,7 @@ extension EvaluationDriver {
     func plans(_ observer: any RunObserver, _ interruption: Interruption)
         throws -> [ResolvedPlan]
     {
-        let resolver = context.resolver(mayWrite: part != .joined)
+        let resolver = context.resolver(part == .joined ? .copies : .everything)
         guard !context.isOffline, part != .joined else {
             let plans = try requests.map { try $0.resolve($0.configuration, resolver) }
             try checkNamedMetrics(in: plans)
@@ -42,7 +43,7 @@ extension EvaluationDriver {
         if !downloads.isEmpty, mayDownload {
             let resultBytes = try announceBeforeDownload(drafts, resolver).reduce(0) { $0 + $1.disk }
             if let warning = diskWarning(for: downloads, resultBytes: resultBytes) {
-                observer.note("warning: \(warning)")
+                observer.report(.warning(warning))
             }
         }
         try downloads.download(settings: context.downloads, observer: observer, interruption: interruption)

@@ -7,6 +7,7 @@ import Planning
 import Results
 import Running
 import Store
+import StoredWork
 import Tensor
 import Workers
 
@@ -14,11 +15,11 @@ extension EvaluationDriver {
     /// Takes what other results have computed, and reports what will be skipped or fail and how long the work will take.
     ///
     /// - Parameter reuse: says which earlier videos are not used, and why.
-    func prepare(_ queue: inout [QueuedPlan], in store: Store, reuse: [String], _ observer: any RunObserver)
+    func prepare(_ queue: inout [QueuedPlan], in store: Store, reuse: [Note], _ observer: any RunObserver)
         throws -> [PlanEstimate]
     {
         let plans = queue.map(\.selected)
-        if let upgrade = store.upgradeNote { observer.note(upgrade) }
+        if let upgrade = store.upgradeNote { observer.report(upgrade) }
         var earlier = PlannedVideos()
         var estimates: [PlanEstimate] = []
         for (index, request) in requests.enumerated() {
@@ -37,27 +38,29 @@ extension EvaluationDriver {
             estimates.append(estimate)
         }
 
-        reuse.forEach(observer.note)
+        for note in reuse { observer.report(note) }
         noteSettings(of: plans, observer)
         for (index, request) in requests.enumerated() {
             let plan = plans[index]
             if plan.hasUnusedReference(request.configuration) {
-                observer.note("note: \(ResolvedPlan.unusedReferenceNote)")
+                observer.report(.routine(ResolvedPlan.unusedReferenceNote))
             }
             if !request.configuration.task.isGenerating { try noteChanges(in: store, plan, observer) }
-            let name = requests.count > 1 ? plan.plan.invocation.reportFolder.map { "\($0): " } ?? "" : ""
+            let names = requests.count > 1 ? [plan.plan.suiteName] : []
             let overwritten = try OverwrittenVideos(of: plan, in: store)
-            if let warning = overwritten.regenerationWarning { observer.note("warning: \(name)\(warning)") }
+            if let warning = overwritten.regenerationWarning {
+                observer.report(.warning(warning).inTestSets(names))
+            }
             PreviewFiles.remove(of: overwritten.units, in: reportFolder(of: plan.plan))
             if try !store.hasFinished(plan.request(RunEnvironment())) {
-                for notice in try PlanWarnings(plan, decoder: GuardedDecoder(store)).notices {
-                    observer.report(notice.prefixed("warning: \(name)"))
+                for note in try PlanWarnings(plan, decoder: GuardedDecoder(store)).notes {
+                    observer.report(note.inTestSets(names))
                 }
             }
             observer.plan(plan.plan, estimates[index])
         }
         let bytes = estimates.reduce(0) { $0 + $1.disk }
-        if !part.isShard, let warning = diskWarning(needed: bytes) { observer.note("warning: \(warning)") }
+        if !part.isShard, let warning = diskWarning(needed: bytes) { observer.report(.warning(warning)) }
         return estimates
     }
 
@@ -71,15 +74,15 @@ extension EvaluationDriver {
         return try ReuseDecision(work, stores: context.stores, keepsVideos: context.keepsVideos)
     }
 
-    func reuseNotes(for plans: [ResolvedPlan]) throws -> [String] {
+    func reuseNotes(for plans: [ResolvedPlan]) throws -> [Note] {
         let decision = try reuseDecision(for: plans, part: part)
         let reuse = context.originalStore == nil ? decision.notes : []
-        return decision.warnings.map { "warning: \($0)" } + reuse.map { "note: \($0)" }
+        return decision.warnings.map(Note.warning) + reuse.map(Note.routine)
     }
 
     func notePrograms(of plans: [ResolvedPlan], _ observer: any RunObserver) {
         for warning in plans.flatMap(\.programWarnings).uniqued() {
-            observer.report(Notice(note: warning).prefixed("warning: "))
+            observer.report(.warning(warning))
         }
     }
 
@@ -90,7 +93,7 @@ extension EvaluationDriver {
                 _ = try Store(path: path, access: .readOnly)
                 return true
             } catch {
-                observer.note("warning: earlier results of the same videos cannot be reused: \(error)")
+                observer.report(.warning("earlier results of the same videos cannot be reused: \(error)"))
                 return false
             }
         }
@@ -101,10 +104,7 @@ extension EvaluationDriver {
         for warning in plans.flatMap(\.settingWarnings).uniqued() {
             let concerned = plans.filter { $0.settingWarnings.contains(warning) }.compactMap(
                 \.plan.invocation.reportFolder)
-            let names =
-                concerned.isEmpty || concerned.count == plans.count
-                ? "" : concerned.joined(separator: ", ") + ": "
-            observer.report(Notice(note: warning).prefixed("warning: \(names)"))
+            observer.report(.warning(warning).inTestSets(concerned.count == plans.count ? [] : concerned))
         }
     }
 
@@ -130,7 +130,7 @@ extension EvaluationDriver {
         guard !others.isEmpty else { return [] }
         let findings = plan.cachedContents
         let contents = findings.keys.sorted()
-        let ofImages = plan.members.compactMap(\.imageHash).map(StoredFindings.key(ofPicture:))
+        let ofImages = plan.members.compactMap(\.imageHash).map(PictureFindings.key(of:))
         let extractors = FeatureCache(store, plan.plan).extractors(
             of: plan.metrics.map(\.descriptor).frameFeatures)
         var own = try store.features(of: contents, by: extractors)
@@ -178,10 +178,11 @@ extension EvaluationDriver {
         }
         guard !changed.isEmpty else { return }
         let names = changed.prefix(3).map { ($0.path as NSString).lastPathComponent }.joined(separator: ", ")
-        observer.note(
-            "note: \(changed.count) video\(changed.count == 1 ? " has" : "s have") changed since the last experiment and "
-                + "\(changed.count == 1 ? "is" : "are") scored again: \(names)\(changed.count > 3 ? ", …" : "")"
-        )
+        observer.report(
+            .routine(
+                "\(changed.count) video\(changed.count == 1 ? " has" : "s have") changed since the last experiment and "
+                    + "\(changed.count == 1 ? "is" : "are") scored again: \(names)\(changed.count > 3 ? ", …" : "")"
+            ))
     }
 
     /// Says how to see earlier results that the new report replaces without showing them. Every command has the same rule: the
@@ -193,9 +194,10 @@ extension EvaluationDriver {
         guard replacesReport || !context.writesReports else { return }
         func note(_ what: String, _ run: Int64) throws {
             let name = ShellText.quoted(try ExperimentName.of(run: run, in: store))
-            observer.note(
-                "note: the report shows the latest experiment; for \(what), use `i2vbench report \(name) --out FOLDER`"
-            )
+            observer.report(
+                .routine(
+                    "the report shows the latest experiment; for \(what), use `i2vbench report \(name) --out FOLDER`"
+                ))
         }
 
         for other in try store.runsByRequest()

@@ -9,6 +9,7 @@ import Planning
 import Results
 import Running
 import Store
+import StoredWork
 import Tensor
 
 /// What `--dry-run` says of one plan.
@@ -56,7 +57,7 @@ extension EvaluationDriver {
     private func preview(_ request: Request, _ store: Store?, after earlier: inout PlannedVideos) throws
         -> PlanPreview
     {
-        var resolver = context.resolver(mayWrite: false)
+        var resolver = context.resolver(.dryRun)
         let outline = try DatasetOutline(insteadOf: request.configuration.task, suites: context.suites)
         resolver.outline = outline
         var draft = try draft(request, resolver)
@@ -79,11 +80,11 @@ extension EvaluationDriver {
         let reuse = try reuseDecision(for: [draft.resolved])
         warnings = reuse.warnings + warnings
         warnings += try checkNetworks(of: draft.resolved)
-        warnings += try PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).notices.map(\.text)
+        warnings += try PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).notes.map(\.text)
         if outline == nil { warnings += PlanWarnings.ofReferenceVideos(draft.resolved) }
-        let bars = try BarSurvey(draft.resolved, store: store)
+        let bars = BarSurvey(draft.resolved, decoder: try store.map { try GuardedDecoder($0) })
         warnings += bars.warnings
-        var notes = draft.resolved.plan.findings.notices + bars.notes + reuse.notes
+        var notes = draft.resolved.plan.noteTexts(at: .note) + bars.notes + reuse.notes
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let inputs = try UnderstoodInputs(draft.resolved, request.configuration)
         warnings += inputs.warnings
@@ -118,7 +119,7 @@ extension EvaluationDriver {
     func planAsItIs() throws -> (plan: ResolvedPlan, estimate: PlanEstimate) {
         try withStoreForReading { store in
             let request = requests[0]
-            let resolved = try request.resolve(request.configuration, context.resolver(mayWrite: false))
+            let resolved = try request.resolve(request.configuration, context.resolver(.dryRun))
             return (resolved, try estimate(resolved, request, store))
         }
     }

@@ -1,6 +1,7 @@
 import Planning
 import Running
 import Store
+import StoredWork
 
 /// A plan of the command that waits for its turn.
 struct QueuedPlan {
@@ -45,7 +46,7 @@ extension EvaluationDriver {
     func whole(_ selected: ResolvedPlan, of request: Request) throws -> ResolvedPlan {
         let configuration = request.configuration
         guard !configuration.onlySystems.isEmpty, configuration.task.isGenerating else { return selected }
-        return try request.resolve(configuration.selecting(systems: []), context.resolver(mayWrite: true))
+        return try request.resolve(configuration.selecting(systems: []), context.resolver(.everything))
     }
 
     /// Suites may share a generator and call it differently. Whichever of them generates a video, it gets the same path: that of
@@ -93,6 +94,6 @@ extension EvaluationDriver {
 
         let names = kept.map { systems[$0] }.filter { $0.kind != .reference }.map(\.id)
         return try request.resolve(
-            request.configuration.selecting(systems: names), context.resolver(mayWrite: true))
+            request.configuration.selecting(systems: names), context.resolver(.everything))
     }
 }

@@ -6,6 +6,7 @@ import Reports
 import Results
 import Running
 import Store
+import StoredWork
 import Tensor
 
 /// The one path from configurations to reports. `score`, `run`, `ablate`, `grid`, `sweep`, `merge` and the Python package differ
@@ -187,7 +188,7 @@ package struct EvaluationDriver: Sendable {
         }
         try context.withSettings(compute, isScoring: false) {
             let plans = try requests.map {
-                try $0.resolve($0.configuration, context.resolver(mayWrite: false))
+                try $0.resolve($0.configuration, context.resolver(.copies))
             }
             _ = try reuseDecision(for: plans)
             let store = try Store(path: path)
@@ -237,7 +238,12 @@ package struct EvaluationDriver: Sendable {
         var division = ShardDivision()
         let files = ResultFiles(
             of: store, in: home, withPublished: withPublished, writesReports: context.writesReports,
-            observer: observer)
+            note: observer.report)
+        files.onWriting = { isWriting in
+            guard !isWriting else { return observer.begin(.report, total: 1, done: 0) }
+            observer.advance(.report, done: 1)
+            observer.end(.report)
+        }
         try keepPlanFile()
 
         for (index, request) in requests.enumerated() {
@@ -310,20 +316,23 @@ package struct EvaluationDriver: Sendable {
         let folder = results.runs[0].destination
         // A run of some variants is no part of an experiment that has one of all.
         if run.status == nil, case .suite(_, hasAllVariants: true) = assigned.assignment.role {
-            observer.note(
-                "warning: another command has started a newer experiment in \(home.relativePath) meanwhile. These results are "
-                    + "\(try ExperimentName.of(run: outcome.run, in: store)), and their report is in \(folder.relativePath)."
-            )
+            observer.report(
+                .warning(
+                    "another command has started a newer experiment in \(home.relativePath) meanwhile. These results are "
+                        + "\(try ExperimentName.of(run: outcome.run, in: store)), and their report is in \(folder.relativePath)."
+                ))
         }
 
         let unchanged = try files.unchangedReport(run, in: folder)
         if plan.plan.invocation.reportFolder != nil {
             // Shards may come from machines with different kernels.
-            if let mixture = try store.engines(run: outcome.run).mixture { observer.note("note: \(mixture)") }
+            if let mixture = try store.engines(run: outcome.run).mixture {
+                observer.report(.routine(mixture))
+            }
         }
         if unchanged == nil { try noteOthers(in: store, than: run, observer) }
-        if let hint = try StoredMetricsHint(for: plan.plan, run: outcome.run, in: store).text {
-            observer.note(hint)
+        if let hint = try StoredMetricsHint(for: plan.plan, run: outcome.run, in: store).note {
+            observer.report(hint)
         }
 
         var report = try unchanged ?? files.write(run, to: folder, inputs: .init(plan, decoded: runner.shown))
@@ -341,7 +350,7 @@ package struct EvaluationDriver: Sendable {
         on shard: Shard, ofPlan index: Int, _ observer: any RunObserver, _ interruption: Interruption
     ) throws -> Results {
         try context.withSettings(compute.checked(), isScoring: onlyScores) {
-            let resolver = context.resolver(mayWrite: true)
+            let resolver = context.resolver(.everything)
             guard index != Self.planOfChecks else {
                 // The first GPU stands for all.
                 guard shard.position == 1 else { return Results() }

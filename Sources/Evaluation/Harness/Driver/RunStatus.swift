@@ -4,6 +4,7 @@ import Reports
 import Results
 import Statistics
 import Store
+import StoredWork
 
 /// A run as it is at this moment, seen from another process.
 package struct RunStatus: Sendable {

@@ -10,6 +10,7 @@ import Results
 import Running
 import Statistics
 import Store
+import StoredWork
 import Tensor
 import Workers
 
@@ -51,7 +52,7 @@ package final class Runner {
         observer: any RunObserver = SilentObserver(), environment: RunEnvironment = RunEnvironment()
     ) throws {
         try self.init(
-            resolved, RunAssignment(role: resolved.role), store: store, videoRoot: videoRoot, part: part,
+            resolved, RunAssignment(role: .alone), store: store, videoRoot: videoRoot, part: part,
             jobs: jobs, interruption: interruption, observer: observer, environment: environment)
     }
 
@@ -116,7 +117,7 @@ package final class Runner {
         outcome.newVideos =
             delegate == nil ? share.done.generated - share.done.realClips : videos.subtracting(before).count
         if !outcome.isInterrupted, try isSuperseded { return try runSuccessor(after: outcome) }
-        for edit in recorded.resolved.editsSincePlanning { share.observer.note("warning: \(edit)") }
+        for edit in recorded.resolved.editsSincePlanning { share.observer.report(.warning(edit)) }
         if !outcome.isInterrupted {
             for program in recorded.resolved.programs { try store.endRun(ofProgram: program.code.key) }
         }
@@ -154,9 +155,10 @@ package final class Runner {
         successor = next
         next.delegate = delegate
         next.nextPlan = nextPlan
-        share.observer.note(
-            "note: deleted videos were generated again with other bytes, so run \(next.recorded.id) has them; "
-                + "run \(recorded.id) keeps its scores")
+        share.observer.report(
+            .routine(
+                "deleted videos were generated again with other bytes, so run \(next.recorded.id) has them; "
+                    + "run \(recorded.id) keeps its scores"))
 
         var outcome = try next.run()
         outcome.work.generated += share.done.generated
@@ -217,9 +219,10 @@ package final class Runner {
         }
         if recorded.wasFinished {
             for path in try recorded.changedFiles() {
-                share.observer.note(
-                    "note: \(path) changed after it was scored; the experiment keeps the values of the file as it was"
-                )
+                share.observer.report(
+                    .routine(
+                        "\(path) changed after it was scored; the experiment keeps the values of the file as it was"
+                    ))
             }
         }
     }
@@ -245,7 +248,7 @@ package final class Runner {
             let content = try StoredRun(store: recorded.store, run: recorded.id, status: nil).ownContent()
             let messages = try progress.test(
                 recorded, content: content, share.interruption, references: { try self.references.read() })
-            for message in messages where recordsEnd { share.observer.note(message) }
+            for message in messages where recordsEnd { share.observer.report(message) }
         }
         guard recordsEnd else { return }
         try recorded.store.remove(recorded.units().filter { !progress.includes($0) }, from: recorded.id)
@@ -267,7 +270,7 @@ package final class Runner {
         let addresses = Set(missing.map(VideoAddress.init))
         let existing = try recorded.units().filter { isWanted($0) && !addresses.contains(VideoAddress($0)) }
         if !hasTriedReferences, let warning = try references.warningBeforeGenerating() {
-            share.observer.note("warning: \(warning)")
+            share.observer.report(.warning(warning))
         }
         hasTriedReferences = true
         try pipeline.complete(

@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Planning
 import Store
+import StoredWork
 import Workers
 
 /// Compares the custom models of shards by the files that they have read.

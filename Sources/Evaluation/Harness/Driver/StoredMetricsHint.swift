@@ -1,6 +1,7 @@
 import Files
 import Planning
 import Store
+import StoredWork
 
 /// Names the metrics that earlier commands have computed for all videos of a run, and that its report does not show.
 struct StoredMetricsHint {
@@ -35,13 +36,14 @@ struct StoredMetricsHint {
     }
 
     /// nil if there are none.
-    var text: String? {
+    var note: Note? {
         guard !stored.isEmpty else { return nil }
         let names = (shown + stored).map { $0.program ?? $0.id }.joined(separator: ",")
         let options = differingOptions.uniqued().joined(separator: " and ")
         let condition = options.isEmpty ? "" : ", given the \(options) of the earlier command"
-        return "note: these videos also have scores of \(stored.map(\.id).joined(separator: ", ")); "
-            + "`--metrics \(ShellText.quoted(names))` adds them without computing\(condition)"
+        return .routine(
+            "these videos also have scores of \(stored.map(\.id).joined(separator: ", ")); "
+                + "`--metrics \(ShellText.quoted(names))` adds them without computing\(condition)")
     }
 }
 

@@ -2,7 +2,6 @@ import Benchmarks
 import Files
 import Hashing
 import Media
-import Store
 import Tensor
 
 /// Looks for bars in the first frames of some finished videos of each model, for a dry run. A real run looks at all of them.
@@ -22,9 +21,8 @@ package struct BarSurvey {
         var crop: FrameCrop?
     }
 
-    /// - Parameter store: remembers the files that crash the decoder; nil if there is none yet.
-    package init(_ resolved: ResolvedPlan, store: Store?) throws {
-        let decoder = try store.map { try GuardedDecoder($0) }
+    /// - Parameter decoder: nil if no crashes are known yet.
+    package init(_ resolved: ResolvedPlan, decoder: GuardedDecoder?) {
         let members = Dictionary(resolved.members.map { ($0.id, $0) }) { first, _ in first }
         notes = [resolved.plan.hashed.frames?.noteOnInputBars].compactMap(\.self)
         for (position, system) in resolved.plan.systems.enumerated() where system.kind == .imported {

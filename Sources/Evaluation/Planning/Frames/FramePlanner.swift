@@ -4,7 +4,6 @@ import Generators
 import Hashing
 import Media
 import Metrics
-import Store
 
 /// Decides, when a plan is made, which frames of each video and of its reference video are compared.
 struct FramePlanner: Sendable {
@@ -166,10 +165,9 @@ struct FramePlanner: Sendable {
     }
 
     /// Adds the selections to a plan, and to the reference videos of its distribution metrics.
-    func complete(_ plan: inout RunPlan, reference: inout ReferenceSource, pairNotes: [String]) {
+    func complete(_ plan: inout RunPlan, reference: inout ReferenceSource) {
         plan.hashed.frames = frames.isDefault ? nil : frames
-        plan.findings.frameNotes = (notes.texts + unusedOptions + pairNotes).unlessEmpty
-        plan.findings.facts += notes.facts
+        plan.findings.notes += (notes + unusedOptions.map(Note.routine)).map { $0.at(.detail) }
         guard plan.hashed.cuts == nil, case .videos(var videos) = reference else { return }
         let readsSet = plan.metrics.contains { $0.neededInputs.contains(.referenceSet) }
         for index in videos.indices where videos[index].clip == nil {

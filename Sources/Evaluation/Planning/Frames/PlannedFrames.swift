@@ -1,5 +1,3 @@
-import Store
-
 /// The `FrameSelection` of every video of a plan. Plans in which all videos have the default have none.
 package struct PlannedFrames: Sendable, Hashable, Codable {
     /// By the position of the system.

@@ -24,7 +24,7 @@ extension ResolvedPlan {
     package var cachedContents: [String: String] {
         var found: [String: String] = [:]
         for content in contents + referenceContents {
-            found[content] = StoredFindings.key(ofPicture: content)
+            found[content] = PictureFindings.key(of: content)
         }
         guard pairs != nil || plan.hashed.frames != nil else { return found }
         let samples = Dictionary(uniqueKeysWithValues: members.map { ($0.id, $0.sample) })
@@ -38,7 +38,7 @@ extension ResolvedPlan {
                     ofVideo: plan.hashed.frames?.selection(of: address) ?? FrameSelection()
                 )
                 .content(video.sha256)
-                found[content] = StoredFindings.key(ofPicture: content)
+                found[content] = PictureFindings.key(of: content)
                 guard let pairs else { continue }
                 let place = VideoPlace(sample: video.sample, system: name, seed: video.index)
                 let partner = VideoPairs.Video(sample: sample, place: place, address: address)
@@ -46,9 +46,16 @@ extension ResolvedPlan {
                 guard pairs.hasClip(partner),
                     let pair = try? pairs.content(of: partner, hash: content, clip: pairs.clip(of: partner))
                 else { continue }
-                found[pair] = StoredFindings.key(ofPicture: content)
+                found[pair] = PictureFindings.key(of: content)
             }
         }
         return found
     }
+}
+
+extension PictureFindings {
+    /// What they are stored under.
+    ///
+    /// - Parameter content: `FrameView.content` of the video, or the hash of an input image.
+    package static func key(of content: String) -> String { "picture \(content)" }
 }

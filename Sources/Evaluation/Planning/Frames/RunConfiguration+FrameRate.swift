@@ -1,6 +1,5 @@
 import Benchmarks
 import Generators
-import Store
 
 // Where the option `fps` of a plan goes. `NAME=RATE` replaces the rate that one model's files state. A rate without a name does
 // that for finished videos, but is a setting for generators, which their own settings may replace.

@@ -40,9 +40,8 @@ extension PlanResolver {
         var withNote: ResolvedPlan {
             guard let note else { return resolved }
             var noted = resolved
-            noted.plan.findings.add(designNotes: [.routine(note)])
+            noted.plan.findings.notes.append(.routine(note))
             noted.plan.findings.omittedMetrics = note
-            noted.plan.findings.notices.append(note)
             return noted
         }
     }
@@ -137,7 +136,7 @@ extension PlanResolver {
 
         let demands = metric.demands(framesPerSecond: plan.suite.settings.framesPerSecond)
         let side = resolved.planned(metric).weights == .demo ? 0 : demands.side
-        var reader = VideoHeader.Reader(guardedDecoder)
+        var reader = VideoHeader.Reader(host.guardedDecoder)
         for (position, source) in resolved.sources.enumerated() {
             var vectors = 0
             var reason = "needs \(demands.vectors) videos"

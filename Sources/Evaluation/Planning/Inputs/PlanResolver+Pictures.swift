@@ -4,7 +4,6 @@ import Foundation
 import Hashing
 import Media
 import Metrics
-import Store
 
 extension PlanResolver {
     /// Decides once for all whether the pictures beside the videos are input images. Those that are called so are; of pictures with
@@ -91,7 +90,7 @@ extension PlanResolver {
         }) {
             return true
         }
-        let decoder = try guardedDecoder()
+        let decoder = try host.guardedDecoder()
         return pairs.contains { picture, video in
             // What cannot be read fails, with its reason, when it is scored.
             guard let content = try? FileHash.of(video), let hash = try? FileHash.of(picture) else {

@@ -4,7 +4,6 @@ import Checkpoints
 import Files
 import Media
 import Metrics
-import Store
 
 // Reads finished videos without a test set, so that their names and first frames define the samples.
 extension PlanResolver {
@@ -12,7 +11,7 @@ extension PlanResolver {
         scoring videos: [String], prompts: String?, images: String?, _ registry: SuiteRegistry,
         _ configuration: RunConfiguration
     ) throws -> RunSources {
-        if videos.count == 1, let advice = Self.advice(toAddMetricsTo: videos[0], configuration) {
+        if videos.count == 1, let advice = advice(toAddMetricsTo: videos[0], configuration) {
             throw SuiteError.definition(file: videos[0], reason: advice)
         }
         let suite = try registry.systems(
@@ -46,11 +45,8 @@ extension PlanResolver {
     }
 
     /// nil unless the folder has an experiment.
-    private static func advice(toAddMetricsTo folder: String, _ configuration: RunConfiguration) -> String? {
-        guard ResultsLocation.holdsResults(folder),
-            let store = try? Store(path: "\(folder)/store.sqlite", access: .readOnly),
-            let run = try? store.runsByRequest().first, let plan = try? store.run(run).decodedPlan(),
-            var command = ShellWords(parsing: plan.command)
+    private func advice(toAddMetricsTo folder: String, _ configuration: RunConfiguration) -> String? {
+        guard let plan = host.lastPlan(inResults: folder), var command = ShellWords(parsing: plan.command)
         else { return nil }
         let leftOut = plan.findings.defaultMetrics?.leftOut ?? []
         let computed = plan.metrics.filter { $0.program == nil && !leftOut.contains($0.id) }.map(\.id)
@@ -95,7 +91,7 @@ extension PlanResolver {
             check = try compare(samples + found.samples.filter { !selected.contains($0.id) })
         }
 
-        let advice = try check.advice(writingTo: correctionFolder()) {
+        let advice = try check.advice(saving: host.save) {
             Self.advice(toUse: $0, in: configuration, hasReferences: clips != nil)
         }
         let mayStop = !read.isEmpty && !check.areSamplesSettled

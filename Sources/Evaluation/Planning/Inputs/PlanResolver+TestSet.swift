@@ -4,7 +4,6 @@ import Foundation
 import Generators
 import Hashing
 import Media
-import Store
 
 // Reads a test set, with its generators, folders and imported models.
 extension PlanResolver {
@@ -69,7 +68,7 @@ extension PlanResolver {
     /// How an earlier version named these samples in the same results folder; nil if it has today's ids, or none.
     private func storedNaming(of samples: [Sample]) throws -> VideoRow.FormerNaming? {
         guard samples.contains(where: { !$0.row.formerIDs.isEmpty }) else { return nil }
-        let stored = Set(try earlierStores.flatMap { try $0.sampleIDs() })
+        let stored = try host.storedSampleIDs()
         let current = Set(samples.map(\.id))
         return VideoRow.FormerNaming.allCases.first { naming in
             let former = Set(samples.map { $0.row.formerIDs[naming] ?? $0.id })
@@ -106,7 +105,9 @@ extension PlanResolver {
     private func firstFrames(of samples: [Sample], in suite: any Suite) throws -> (Sample) throws -> RGBImage
     {
         let areInVideos = samples.contains { $0.image == nil && ($0.reference ?? $0.video) != nil }
-        guard areInVideos, let decoder = try guardedDecoder() else { return { try suite.firstFrame(of: $0) } }
+        guard areInVideos, let decoder = try host.guardedDecoder() else {
+            return { try suite.firstFrame(of: $0) }
+        }
         return { try decoder.firstFrame(of: $0, in: suite) }
     }
 
@@ -140,7 +141,7 @@ extension PlanResolver {
         }
         let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
         let advice = try starts.require(
-            found, needsPartners: !selection.partners.isEmpty, writingTo: correctionFolder()
+            found, needsPartners: !selection.partners.isEmpty, saving: host.save
         ) {
             "List it under “models” in place of the folders\(limit): \($0)"
         }

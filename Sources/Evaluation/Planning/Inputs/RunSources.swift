@@ -77,11 +77,6 @@ extension PlanResolver {
         }
     }
 
-    /// nil where nothing may be written.
-    func correctionFolder() throws -> String? {
-        try store.map { try folder?.make() ?? $0.standardizedPath.parentFolder }
-    }
-
     /// Reads first frames with the user's crop and offset.
     func reader(of rows: [VideoTable.Row], _ configuration: RunConfiguration) throws -> TableCheck.Reader {
         var selections: [String: FrameSelection] = [:]
@@ -89,7 +84,7 @@ extension PlanResolver {
         var reader = TableCheck.Reader()
         reader.crop = { selections[$0]?.crop }
         reader.offset = { selections[$0]?.offset ?? 0 }
-        let decoder = try guardedDecoder()
+        let decoder = try host.guardedDecoder()
         let videos = Set(rows.map(\.video))
         let counter = PlanningProgress.Counter("checking first frame", total: videos.count)
         reader.decode = { path, content, read in

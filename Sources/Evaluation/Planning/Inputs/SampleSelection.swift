@@ -77,7 +77,7 @@ extension PlanResolver {
         for name in names {
             // `fvd` stands for `fvd@i3d-tats` and `fvd@i3d-styleganv`, for example.
             var found = try MetricRegistry.ids(named: name).map(MetricRegistry.metric)
-            if found.isEmpty, let judge = try programs.judge(name, timeLimit: timeLimit, programSources) {
+            if found.isEmpty, let judge = try programs.judge(name, timeLimit: timeLimit, host) {
                 found = [judge]
             }
             guard !found.isEmpty else {
@@ -126,7 +126,7 @@ extension PlanResolver {
                 found: "\(skip)", advice: "No sample is left; add new ones to confirm a result.")
         }
         if configuration.limit != nil || skip > 0 {
-            if let recorded = try recordedSamples.map({ Set(try $0()) }) {
+            if let recorded = try host.reproducedSamples().map(Set.init) {
                 places.removeAll { !recorded.contains($0.sample.id) }
             } else {
                 places = Self.part(of: places, skip: skip, limit: configuration.limit ?? places.count)

@@ -1,5 +1,4 @@
 import Analysis
-import Store
 
 /// What a metric was computed with, if another command has computed it. Only plans of migrated databases have such metrics.
 package struct EarlierColumn: Sendable, Hashable, Codable {

@@ -1,6 +1,5 @@
 import Analysis
 import Hashing
-import Store
 
 extension RunPlan.Hashed {
     /// What the hash is computed from. Whether weights are on this machine today is not among it, so a run can be completed once
@@ -83,19 +82,4 @@ extension RunPlan.Hashed {
 
     /// A dataset without a published cut gets the numbers that its folder would get.
     package var isDatasetLikeFolder: Bool { !suite.areUserFiles && cuts != nil && files == nil }
-}
-
-extension RunPlan {
-    package var version: ExperimentRequest.Version {
-        get throws {
-            // The weights count by their contents, in the generators and columns. Their path changes when the project moves.
-            var portable = self
-            portable.weights = ""
-            let columns = metrics.filter { $0.unavailable == nil }.map(\.column)
-            return try ExperimentRequest.Version(
-                key: SHA256.hex(of: ([portable.hash] + columns).joined(separator: "\n").utf8), planHash: hash,
-                columns: columns, generators: systems.map { try $0.generatorHash(arithmetic: arithmetic) },
-                plan: CanonicalJSON.text(self))
-        }
-    }
 }

@@ -1,14 +1,15 @@
 import Analysis
 import Checkpoints
 import Hashing
-import Store
 import Tensor
 
 extension RunPlan.Hashed {
     var scoringArithmetic: String { metricArithmetic ?? arithmetic }
 
     /// That of the metrics, where `arithmetic` does not imply it: videos in int16 can be scored in fp32 or in int16.
-    var chosenMetricArithmetic: String? { arithmetic == Precision.int16.rawValue ? metricArithmetic : nil }
+    package var chosenMetricArithmetic: String? {
+        arithmetic == Precision.int16.rawValue ? metricArithmetic : nil
+    }
 
     /// Fills in what follows from the other fields: the seeds and weights of each system, and the identity of each metric.
     mutating func complete() {

@@ -2,20 +2,19 @@ import Analysis
 import Benchmarks
 import Generators
 import Metrics
-import Store
 
 extension RunPlan {
-    /// Why scores on a dataset may not be comparable with published ones. Shown before the first video and in the report.
-    package var warnings: [String] {
+    /// What planning has found. The terminal shows all but the details before the first video.
+    package var notes: [Note] {
+        guard suite.isSuperseded else { return findings.notes }
         let superseded =
             "This run keeps the protocol of \(suite.title) version \(suite.version): FVD and FID compare with the "
             + "first \(suite.settings.frames) consecutive frames of each video, not with a clip at stride 3 from the "
-            + "input frame. Its scores are not comparable with those of later versions or with published ones."
-        return (suite.isSuperseded ? [superseded] : []) + (findings.datasetWarnings ?? [])
+            + "input frame. Its scores are not comparable with those of later versions or with published ones"
+        return [Note.fact(ScoreFact(.alteredDataset, note: superseded)).at(.warning)] + findings.notes
     }
 
-    /// The same as notes of the report, which adds the full stop itself.
-    package var warningNotes: [String] { warnings.map(\.withoutFullStop) }
+    package func noteTexts(at level: Note.Level) -> [String] { notes.filter { $0.level == level }.texts }
 
     /// The command of a report must not suggest a setting that no video has.
     mutating func removeFromCommand(_ option: GivenSetting) {

@@ -1,7 +1,6 @@
 import Analysis
 import Foundation
 import Metrics
-import Store
 
 extension RunPlan {
     public init(from decoder: any Decoder) throws {
@@ -25,16 +24,5 @@ extension RunPlan {
         self = try JSONDecoder().decode(RunPlan.self, from: Data(text.utf8))
         metrics = metrics.map(\.withRegisteredTraits)
         hashed.complete()
-    }
-}
-
-extension RunRecord {
-    /// - Throws: `RunnerError.damagedPlan`.
-    package func decodedPlan() throws -> RunPlan {
-        do {
-            return try RunPlan(stored: plan)
-        } catch {
-            throw RunnerError.damagedPlan(run: id, found: error.readableDescription)
-        }
     }
 }

@@ -74,40 +74,25 @@ public struct RunPlan: Sendable, Hashable, Codable {
     /// What planning has found out for the user and for the report.
     package struct Findings: Sendable, Hashable, Codable {
         package var prescribed: SuiteProtocol?
-        /// What a reader must know about the scores.
-        package var facts: [ScoreFact] = []
-        /// How the copy of a dataset differs from its release.
-        package var datasetWarnings: [String]?
+        package var notes: [Note] = []
+        /// nil in plans of the versions that did not record the factors of all variants.
+        package var hasRecordedFactors: Bool?
         /// Positions of the systems with videos that do not start from their input images.
         package var wrongStarts: [Int]?
         /// The samples of those videos, by the same positions.
         package var misnamedSamples: [Int: [String]]?
         /// How finished videos keep their pixels, by the position of their system.
         package var pixelStorage: [Int: PixelStorage]?
-        /// The texts of notes about frame rates and sizes. Those that change numbers are among `facts` too.
-        package var frameNotes: [String]?
         /// True if some videos of the reference set state no frame rate.
         package var isReferenceRateUnknown: Bool?
-        /// The same for notes about the models, their factors and the metrics that were left out.
-        package var designNotes: [String]?
         /// What became of the default metrics, unless the user or a dataset has chosen the metrics.
         package var defaultMetrics: DefaultMetrics?
         /// The note that names the metrics that were left out, with the reasons.
         package var omittedMetrics: String?
         /// Ids of the distribution metrics that are left out because the run may stop early.
         package var omittedSetMetrics: [String]?
-        /// What to tell the user before the run starts, but not the readers of its report. It is not stored.
-        package var notices: [String] = []
-
-        private enum CodingKeys: String, CodingKey {
-            case prescribed, facts, datasetWarnings, wrongStarts, misnamedSamples, pixelStorage, frameNotes,
-                isReferenceRateUnknown, designNotes, defaultMetrics, omittedMetrics, omittedSetMetrics
-        }
-
-        mutating func add(designNotes notes: [Note]) {
-            designNotes = (designNotes ?? []) + notes.texts
-            facts += notes.facts
-        }
+        /// What changes the meaning of scores.
+        package var facts: [ScoreFact] { notes.facts }
     }
 
     /// How the run was asked for, so that it can be repeated.
@@ -118,12 +103,16 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var directory: String?
         /// The text of a sweep's plan file when the command was given.
         package var planText: String?
+        /// The values in that file that may be paths.
+        package var planValues: [String]?
         /// The folder of the report below that of the store, if a sweep has one for each test set.
         package var reportFolder: String?
         /// The number of test sets in that sweep, for advice before the run. It is not stored, because the experiment lists them.
         var suiteCount = 1
 
-        private enum CodingKeys: String, CodingKey { case command, words, directory, planText, reportFolder }
+        private enum CodingKeys: String, CodingKey {
+            case command, words, directory, planText, planValues, reportFolder
+        }
     }
 
     package init(
@@ -174,6 +163,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             directory: configuration.directory)
 
         invocation.planText = configuration.planText
+        invocation.planValues = configuration.planValues
         invocation.reportFolder = configuration.reportFolder
         invocation.suiteCount = configuration.suiteCount
         if configuration.reportSettings != ReportSettings() {

@@ -1,5 +1,4 @@
 import Hashing
-import Store
 import Tensor
 
 /// The open questions about a run's reference clips. The metrics that they affect get no value until an option answers them.
@@ -162,7 +161,9 @@ extension ResolvedPlan {
     /// The questions that are open with the videos that a run has now. Only its videos show what a custom model does.
     ///
     /// Cost: decodes a few videos of each custom model, once.
-    package func clipQuestions(with units: [RunUnit], in store: Store, decoder: GuardedDecoder) throws
+    package func clipQuestions(
+        with units: [RunUnit], decoder: GuardedDecoder, path: (RunUnit) throws -> String
+    ) throws
         -> ClipQuestions
     {
         guard let pairs = checkedPairs else { return ClipQuestions() }
@@ -171,7 +172,7 @@ extension ResolvedPlan {
 
         let inputs = PlannedInputs(self)
         let videos = try generated.map {
-            ClipQuestions.Video(pair: inputs.video($0), path: try path(of: $0, in: store))
+            ClipQuestions.Video(pair: inputs.video($0), path: try path($0))
         }
         var questions = pairs.questions
         var reader = VideoHeader.Reader { decoder }

@@ -2,7 +2,6 @@ import Analysis
 import Benchmarks
 import Media
 import Metrics
-import Store
 
 /// The reference clip of each variant and sample, where the references are the samples' own videos.
 package struct ClipTable {
@@ -17,25 +16,29 @@ package struct ClipTable {
         self.init(plan, cuts, try planner.finishedVideos())
     }
 
-    /// From what the store knows of a run's videos, without reading a file; nil for a plan without cuts.
-    package init?(_ plan: RunPlan, units: [RunUnit], store: Store) throws {
+    /// From what is known of a run's videos, without reading a file; nil for a plan without cuts.
+    ///
+    /// - Parameter findings: of a finished video: its full path, what metrics have seen of it, and how it fits its real video.
+    package init?(
+        _ plan: RunPlan, units: [RunUnit],
+        findings: (RunUnit, VideoFile) throws -> (path: String, view: FrameView, fits: [ReferenceWindow.Fit]?)
+    ) rethrows {
         guard let cuts = plan.hashed.usedCuts else { return nil }
-        let findings = StoredFindings(store: store)
         var videos: [Int: [ClipTable.Variant.Video]] = [:]
         for unit in units {
             guard let file = unit.file else { continue }
-            let view = try findings.completed(plan.view(of: unit), sha256: file.sha256)
-            let seen = view.metadata(of: VideoMetadata(file))
+            let found = try findings(unit, file)
+            let seen = found.view.metadata(of: VideoMetadata(file))
             var format = VideoHeader(
                 width: seen.width, height: seen.height, frames: seen.frames, rate: seen.framesPerSecond)
             // The store has a default rate for arrays and folders of frames, which is no evidence of a stride.
             if cuts.rules[unit.system].strideOrigin == .videos, plan.systems[unit.system].kind == .imported,
-                !MediaPath(store.absolute(file.path)).canStateFrameRate
+                !MediaPath(found.path).canStateFrameRate
             {
                 format.rate = plan.frameSelection(of: unit).rate
             }
-            let fits = try StoredFindings.key(ofFits: unit, in: plan).flatMap(findings.fits)
-            videos[unit.system, default: []].append(.init(sample: unit.sample, format: format, fits: fits))
+            videos[unit.system, default: []].append(
+                .init(sample: unit.sample, format: format, fits: found.fits))
         }
         self.init(plan, cuts, videos)
     }

@@ -26,7 +26,7 @@ package struct CutRules: Sendable, Hashable, Codable {
         /// nil if the first frames decide.
         package var fit: ReferenceWindow.Fit?
         /// False if the window is that of a bundled model, which needs no evidence.
-        var checksWindow = true
+        package var checksWindow = true
         /// These are nil unless the model states them.
         var modelStride: Double?
         var frames: Int?

@@ -5,7 +5,6 @@ import Generators
 import Hashing
 import Media
 import Metrics
-import Store
 
 /// The part of its input images that a variant saw. ISIM and the I2V metrics compare its videos with that part.
 package struct ImageWindow: Sendable, Hashable, Codable {

@@ -1,7 +1,6 @@
 import Benchmarks
 import Metrics
 import Records
-import Store
 
 /// What the metrics of a run compare its videos with.
 struct PlannedClips {
@@ -24,7 +23,8 @@ extension PlanResolver {
         _ configuration: RunConfiguration
     ) throws -> PlannedClips {
         var variants = variants
-        var frames = try FramePlanner(sources, variants, members, configuration, makeDecoder: guardedDecoder)
+        var frames = try FramePlanner(
+            sources, variants, members, configuration, makeDecoder: host.guardedDecoder)
         var links = try ReferenceLinks(sources, members, frames, configuration)
         var planner = CutPlanner(sources, frames, configuration)
         let readsClips = sources.selection.reads(.realClip) || sources.selection.reads(.referenceSet)

@@ -4,7 +4,6 @@ import Foundation
 import Hashing
 import Media
 import Metrics
-import Store
 
 extension PlanResolver {
     struct Reference {

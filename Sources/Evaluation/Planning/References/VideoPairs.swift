@@ -4,7 +4,6 @@ import Foundation
 import Hashing
 import Media
 import Metrics
-import Store
 
 /// What to do with real clips of another size or length than the video.
 public struct PairFitting: Sendable, Hashable {

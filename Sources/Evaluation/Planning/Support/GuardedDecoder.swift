@@ -1,27 +1,20 @@
 import Benchmarks
 import Foundation
 import Media
-import Store
 
 /// Decodes files, except those that an earlier process died on.
 ///
 /// What is being decoded is noted beside the store first, so that the next process knows.
 package struct GuardedDecoder {
-    private let log: DecodingLog
+    private let log: any DecodingJournal
     /// The version of this program; another one may read the file.
     private let code: String
 
-    private var crashes: [String: Store.Crash] { log.crashes }
+    private var crashes: [String: DecoderCrash] { log.crashes }
 
-    package init(_ store: Store, code: String = I2VBenchVersion.text) throws {
-        log = try DecodingLog(store)
+    package init(log: any DecodingJournal, code: String = I2VBenchVersion.text) {
+        self.log = log
         self.code = code
-    }
-
-    /// For planning, which must not create the database.
-    init(storePath: String) throws {
-        log = try DecodingLog(storePath: storePath)
-        code = I2VBenchVersion.text
     }
 
     /// - Parameters:

@@ -2,7 +2,6 @@ import Analysis
 import Benchmarks
 import Files
 import Foundation
-import Store
 import Tensor
 
 /// Why a run cannot start or continue. A sample that fails is recorded in the store instead.
@@ -110,17 +109,6 @@ extension RunnerError: UserFacingError {
             return
                 "two models are named “\(label)”; give one of them another “name” in a plan, or import it under another name."
         case .plan, .badShard, .otherShard, .unlike, .shards, .slurm: return sweepDescription
-        }
-    }
-}
-
-extension StoreError: UserFacingError {
-    package var endsRun: Bool { true }
-
-    package var exitCode: Int32 {
-        switch self {
-        case .notWritable, .notReadable, .longPath, .usedElsewhere, .withoutLocks, .locked, .full, .failed: 1
-        case .absent, .notAStore, .newerVersion, .damaged, .noSuchRun, .differs: 65
         }
     }
 }

@@ -166,7 +166,7 @@ extension BundledGenerator {
 struct CustomFactory: ModelFactory {
     private let path: String
     private let programs: ExternalPrograms
-    private let sources: ExternalPrograms.Sources
+    private let host: any PlanningHost
     private let processes: ExternalGenerator.Processes
     private let first: ExternalGenerator
     private let firstValues: [String: OptionValue]
@@ -188,7 +188,7 @@ struct CustomFactory: ModelFactory {
         }
         self.path = path
         programs = resolver.programs
-        sources = resolver.programSources
+        host = resolver.host
         processes = ExternalGenerator.Processes(
             count: configuration.workers, timeLimit: configuration.timeLimit, freesGPU: configuration.freesGPU
         )
@@ -201,7 +201,7 @@ struct CustomFactory: ModelFactory {
             !$0.value.isDefault
         }
         first = try programs.generator(
-            Self.program(path, values, required: own), processes, sources)
+            Self.program(path, values, required: own), processes, host)
         firstValues = values.mapValues(\.parsed)
     }
 
@@ -241,7 +241,7 @@ struct CustomFactory: ModelFactory {
             try isFirst
             ? first
             : programs.generator(
-                Self.program(path, options, required: Array(options.keys)), processes, sources,
+                Self.program(path, options, required: Array(options.keys)), processes, host,
                 reference: reference)
         count += 1
         let flags = components.map(\.option)

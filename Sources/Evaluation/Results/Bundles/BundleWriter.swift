@@ -4,6 +4,7 @@ import Foundation
 import Planning
 import Reports
 import Store
+import StoredWork
 import Workers
 
 /// Adds the databases to a bundle whose reports and videos are written, and lists the inputs that stay behind.
@@ -51,7 +52,7 @@ package struct BundleWriter {
         try ReportFolder(folder).requireFree([Self.databaseName, ResultsBundle.Contents.fileName])
     }
 
-    package func write(shortening paths: ShortPaths, note: @escaping (String) -> Void) throws {
+    package func write(shortening paths: ShortPaths, note: @escaping (Note) -> Void) throws {
         guard needsDatabases else { return }
         let contents = ResultsBundle.Contents(
             databases: places,
@@ -79,7 +80,7 @@ package struct BundleWriter {
 
     /// Removes what an earlier bundle in the same folder has of other experiments. Copies of the present videos stay, because their
     /// originals may be gone.
-    private func remove(_ earlier: ResultsBundle, note: @escaping (String) -> Void) throws {
+    private func remove(_ earlier: ResultsBundle, note: @escaping (Note) -> Void) throws {
         for place in earlier.contents.databases where !places.contains(place) && !place.contains("..") {
             let path = folder.appendingPathComponent(place).path
             unlink("\(path)/\(Self.databaseName)")

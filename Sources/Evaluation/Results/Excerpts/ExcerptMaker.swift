@@ -1,6 +1,7 @@
 import Analysis
 import Planning
 import Reports
+import StoredWork
 
 /// Makes single tables and figures from the results of some test sets. `report` and the `paper` of a plan use it.
 package struct ExcerptMaker {

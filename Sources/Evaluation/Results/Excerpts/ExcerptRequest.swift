@@ -1,6 +1,7 @@
 import Analysis
 import Planning
 import Reports
+import StoredWork
 
 /// A table or a figure as a user asks for it, with options of `report` or in a plan.
 package struct ExcerptRequest: Sendable {

@@ -3,6 +3,7 @@ import Media
 import Planning
 import Reports
 import Store
+import StoredWork
 
 /// Reads the input images and the frames of the qualitative figure.
 final class FramePictures {

@@ -3,6 +3,7 @@ import Benchmarks
 import Files
 import Planning
 import Reports
+import StoredWork
 
 // New names, LaTeX forms, citations, and hidden factors and levels.
 extension NameCatalog {

@@ -4,6 +4,7 @@ import Metrics
 import Planning
 import Reports
 import Store
+import StoredWork
 
 /// The names that a selection can use. They are the same before an experiment has run and after it.
 package struct NameCatalog {

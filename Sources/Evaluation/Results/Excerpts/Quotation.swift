@@ -1,5 +1,6 @@
 import Analysis
 import Planning
+import StoredWork
 
 /// A row from another paper, as a plan or `--quote` gives it.
 package struct Quotation: Sendable {

@@ -4,6 +4,7 @@ import Foundation
 import Planning
 import Samples
 import Store
+import StoredWork
 
 extension ShortPaths {
     /// Tells the inputs of all these runs apart, so that an export calls each of them by one name.
@@ -21,7 +22,7 @@ extension ShortPaths {
             let settings = plan.systems.flatMap { $0.settings ?? [] }
             usersTexts += plan.systems.map(\.title) + settings.filter(\.isPrompt).map(\.value)
             values += settings.filter { !$0.isPrompt }.map(\.value)
-            values += ProjectFolder.valuesInPlanFile(plan)
+            values += (plan.invocation.planValues ?? [])
             values.append(URL(fileURLWithPath: run.store.path).standardizedFileURL.path.parentFolder)
 
             guard let project = ProjectFolder(of: plan, in: run.store) else { continue }

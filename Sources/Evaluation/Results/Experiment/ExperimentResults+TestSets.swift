@@ -4,6 +4,7 @@ import Foundation
 import Planning
 import Samples
 import Store
+import StoredWork
 
 // Tells the test sets of several experiments apart, so that a report never pairs unrelated clips.
 extension [ExperimentResults] {

@@ -3,7 +3,7 @@ import Foundation
 import Planning
 import Reports
 import Store
-import Yams
+import StoredWork
 
 /// The suites and runs of an experiment, or one of them. Every command reads results through this type.
 package struct ExperimentResults: Sendable {
@@ -192,17 +192,10 @@ extension ExperimentResults {
         suites.map { "\($0.name) (\($0.status.label))" }.joined(separator: ", ")
     }
 
-    /// By the name of a suite: the table of the paper that the recorded plan assigns to it.
+    /// By the name of a suite: the table of the paper that it fills.
     package var paperTables: [String: Int] {
-        // The plan was checked when it ran. Some earlier versions have not recorded it.
-        guard let plan = experiment?.plan, let root = try? YAMLReader.compose(plan, file: "plan"),
-            let listed = root["test_sets"] ?? root["suites"]
-        else { return [:] }
-        let entries = listed.sequence.map { Array($0) } ?? [listed]
         var tables: [String: Int] = [:]
-        for (suite, entry) in zip(suites, entries) {
-            tables[suite.name] = entry["table"]?.string.flatMap { Int($0) }
-        }
+        for suite in experiment?.suites ?? [] { tables[suite.name ?? ""] = suite.paperTable }
         return tables
     }
 

@@ -4,8 +4,8 @@ import Foundation
 import Hashing
 import Planning
 import Reports
-import Running
 import Store
+import StoredWork
 
 /// Keeps the reports in a results folder in agreement with the last experiment of its database.
 package final class ResultFiles {
@@ -16,7 +16,9 @@ package final class ResultFiles {
     private let withPublished: Bool
     /// If false, superseded reports are only removed, and `i2vbench report` writes the new ones.
     private let writesReports: Bool
-    private let observer: any RunObserver
+    private let note: (Note) -> Void
+    /// Is called with true before a report is written, and with false afterwards.
+    package var onWriting: (Bool) -> Void = { _ in }
     /// The pages that this command has built, by their subjects.
     private var pages: [String: ReportPages] = [:]
     /// The experiment as it was when superseded reports were last removed.
@@ -32,13 +34,13 @@ package final class ResultFiles {
 
     package init(
         of store: Store, in home: URL, withPublished: Bool = false, writesReports: Bool = true,
-        observer: any RunObserver = SilentObserver()
+        note: @escaping (Note) -> Void = { _ in }
     ) {
         self.store = store
         self.home = home
         self.withPublished = withPublished
         self.writesReports = writesReports
-        self.observer = observer
+        self.note = note
     }
 
     /// Where a results folder keeps a copy of a plan file.
@@ -108,7 +110,7 @@ package final class ResultFiles {
     private func remove(_ groups: Set<Group>, from url: URL) throws {
         let folder = ReportFolder(url)
         guard groups.contains(where: { !folder.paths(in: $0).isEmpty }) else { return }
-        try ReportFolder.update(url, replacing: groups, note: observer.note) { _ in }
+        try ReportFolder.update(url, replacing: groups, note: note) { _ in }
     }
 
     /// Replaces a report with a page that says why there is none.
@@ -124,7 +126,7 @@ package final class ResultFiles {
                 " writes the results so far, and ", .code("i2vbench runs"), " lists earlier ones.",
             ]),
         ])
-        try ReportFolder.update(url, replacing: Self.groupsWithNumbers, note: observer.note) { folder in
+        try ReportFolder.update(url, replacing: Self.groupsWithNumbers, note: note) { folder in
             try replacePages(in: folder, with: page)
             for path in folder.paths(in: .paperTables) {
                 let text = try String(contentsOf: folder.file(path), encoding: .utf8)
@@ -177,8 +179,8 @@ package final class ResultFiles {
     package func write(_ run: StoredRun, to folder: URL, inputs: ReportWriter.Inputs? = nil) throws -> Report
     {
         guard writesReports else { return try postpone(run, in: folder, inputs: inputs) }
-        observer.begin(.report, total: 1, done: 0)
-        defer { observer.end(.report) }
+        onWriting(true)
+        defer { onWriting(false) }
 
         var writer = ReportWriter(formats: ReportFormat.standard.union(ReportFolder(folder).exports))
         // The other formats have no place to say that they are outdated.
@@ -186,12 +188,11 @@ package final class ResultFiles {
         let subject = try Self.subject(of: run)
         writer.subject = subject
         writer.source = Self.source(of: run)
-        writer.note = observer.note
+        writer.note = note
         let written = try writer.write(
             JoinedReport(run, home: folder, withPublished: withPublished), to: folder, inputs: inputs)
 
         pages[subject] = written
-        observer.advance(.report, done: 1)
         return written.report
     }
 
@@ -200,8 +201,8 @@ package final class ResultFiles {
         let existing = ReportFolder(url)
         let isInput = FileDigests.current.seen.contains(.current(existing.file(VideoTable.fileName).path))
         guard !isInput, !table.rows.isEmpty || !existing.paths(in: .videoTable).isEmpty else { return }
-        try ReportFolder.update(url, replacing: [.videoTable], subject: existing.subject, note: observer.note)
-        { folder in
+        try ReportFolder.update(url, replacing: [.videoTable], subject: existing.subject, note: note) {
+            folder in
             folder.source = existing.source
             guard !table.rows.isEmpty else { return }
             try folder.writeIfChanged(table.text(in: url.path), as: VideoTable.fileName, in: .videoTable)
@@ -224,20 +225,20 @@ package final class ResultFiles {
         let subject = try self.subject(of: results)
         if writesReports {
             try ReportFolder.update(
-                home, replacing: [.markdown, .html, .charts], subject: subject, note: observer.note
+                home, replacing: [.markdown, .html, .charts], subject: subject, note: note
             ) {
                 try document.write(to: $0)
             }
         } else if ReportFolder(home).subject != subject || results.runs.contains(where: Self.isPostponed) {
             try withdrawReport(in: home, subject: subject, leaving: nil)
         }
-        try Self.linkReport(of: results, from: home, note: observer.note)
+        try Self.linkReport(of: results, from: home, note: note)
         return reports
     }
 
     /// Makes the files of a single ablation available directly in the folder above its report, where released programs read them.
     package static func linkReport(
-        of results: ExperimentResults, from folder: URL, note: @escaping (String) -> Void
+        of results: ExperimentResults, from folder: URL, note: @escaping (Note) -> Void
     ) throws {
         guard results.isSingleAblation else { return }
         let subfolder = SweepDocument.folder(ofSuite: results.suites[0].name)
@@ -287,8 +288,8 @@ extension ResultFiles {
                 " writes the report of its results.",
             ]),
         ])
-        try ReportFolder.update(url, replacing: Self.groupsWithNumbers, subject: subject, note: observer.note)
-        { folder in
+        try ReportFolder.update(url, replacing: Self.groupsWithNumbers, subject: subject, note: note) {
+            folder in
             try replacePages(in: folder, with: page)
             try postponed?.write(to: folder)
         }

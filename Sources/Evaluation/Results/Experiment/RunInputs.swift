@@ -5,6 +5,7 @@ import Files
 import Foundation
 import Planning
 import Store
+import StoredWork
 import Workers
 
 /// The plan and the inputs of a run, to tell what has changed since another one.

@@ -2,8 +2,8 @@ import Analysis
 import Benchmarks
 import Media
 import Planning
-import Running
 import Store
+import StoredWork
 import Synchronization
 
 /// Draws what a reader looks at before trusting a number: input and four frames of a few videos.

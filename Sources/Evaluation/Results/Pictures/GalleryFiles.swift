@@ -6,6 +6,7 @@ import Media
 import Planning
 import Reports
 import Store
+import StoredWork
 
 /// The files behind a run's gallery: videos as they lie on disk, input images, and copies of videos that browsers do
 /// not play.

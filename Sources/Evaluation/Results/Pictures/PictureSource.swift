@@ -7,6 +7,7 @@ import Media
 import Planning
 import Reports
 import Store
+import StoredWork
 import Tensor
 
 /// Finds the videos and input images of a report. Every picture and preview takes them from here, so all show what was scored.

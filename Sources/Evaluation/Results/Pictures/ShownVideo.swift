@@ -5,8 +5,8 @@ import Foundation
 import Hashing
 import Media
 import Planning
-import Running
 import Store
+import StoredWork
 
 /// A video as it was scored: the file with the stored hash, after any crop.
 struct ShownVideo: Sendable {

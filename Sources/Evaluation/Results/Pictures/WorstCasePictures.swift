@@ -45,7 +45,7 @@ struct WorstCasePictures {
     ///
     /// - Parameter note: is told why a picture could not be drawn.
     /// - Throws: `RunnerError.unwritable`, `MediaError.unwritable`.
-    func write(_ cases: [WorstCase], note: (String) -> Void) throws -> [ReportContent.VideoKey: String] {
+    func write(_ cases: [WorstCase], note: (Note) -> Void) throws -> [ReportContent.VideoKey: String] {
         let strips = cases.compactMap { worst -> Strip? in
             guard let frame = worst.frame, let video = source.video(worst.video),
                 let companion = worst.earlierFrame.map(Companion.frame)
@@ -58,7 +58,7 @@ struct WorstCasePictures {
                 if strip.video.isUnchanged { try PNGWriter.write(strip.render(), to: path) }
             }
         }
-        for error in errors { note("warning: the report lacks the picture of a worst frame: \(error)") }
+        for error in errors { note(.warning("the report lacks the picture of a worst frame: \(error)")) }
 
         var paths: [ReportContent.VideoKey: String] = [:]
         for strip in strips where source.find(strip.name) != nil { paths[strip.video.key] = strip.name }

@@ -1,6 +1,7 @@
 import Analysis
 import Metrics
 import Planning
+import StoredWork
 
 /// The address of a number in a report: its table, row and column.
 public struct CellAddress: Sendable, Hashable {

@@ -7,6 +7,7 @@ import Metrics
 import Planning
 import Statistics
 import Store
+import StoredWork
 import Workers
 
 /// Traces numbers of a run back to their videos, weights and code.

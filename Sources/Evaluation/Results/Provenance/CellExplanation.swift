@@ -1,5 +1,6 @@
 import Analysis
 import Planning
+import StoredWork
 
 /// Where a number comes from: its videos, what generated and measured them, and the version of the code.
 public struct CellExplanation: Sendable, Codable, Equatable {

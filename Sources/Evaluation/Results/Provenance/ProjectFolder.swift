@@ -4,7 +4,7 @@ import Files
 import Foundation
 import Planning
 import Store
-import Yams
+import StoredWork
 
 /// Where the command of a run has to be given today. Its project may have been moved or copied, with or without the results.
 struct ProjectFolder: Sendable {
@@ -48,23 +48,7 @@ struct ProjectFolder: Sendable {
         var command = ShellWords(arguments(of: plan))
         for option in ["--out", "--store", "--suite", "--weights"] { command.remove(option) }
         let ofCommand = command.words.flatMap { $0.split(whereSeparator: ",=".contains) }
-        return ofCommand.map(String.init) + valuesInPlanFile(plan)
-    }
-
-    /// The values in its plan file, without those that describe the paper's files.
-    static func valuesInPlanFile(_ plan: RunPlan) -> [String] {
-        func values(in node: Node) -> [String] {
-            if let items = node.sequence { return items.flatMap(values) }
-            guard let mapping = node.mapping else { return [node.string ?? ""].filter { !$0.isEmpty } }
-            return mapping.flatMap { key, value -> [String] in
-                let name = key.string ?? ""
-                return name == "paper" || name.hasSuffix("prompt") ? [] : values(in: value)
-            }
-        }
-        // The plan was checked when it ran.
-        guard let text = plan.invocation.planText, let root = try? YAMLReader.compose(text, file: "plan")
-        else { return [] }
-        return values(in: root).uniqued()
+        return ofCommand.map(String.init) + (plan.invocation.planValues ?? [])
     }
 
     /// As the command names it; nil for a command that was given a test set.
@@ -73,7 +57,7 @@ struct ProjectFolder: Sendable {
             ["yaml", "yml"].contains(input.fileEnding)
         else { return nil }
         // A table of samples can be YAML too. The plan then lists it.
-        return valuesInPlanFile(plan).contains(input) ? nil : input
+        return (plan.invocation.planValues ?? []).contains(input) ? nil : input
     }
 
     /// The files and folders that the command and its plan name, and that exist. The plan itself is recorded, and not among them.

@@ -5,6 +5,7 @@ import Planning
 import Reports
 import Statistics
 import Store
+import StoredWork
 
 /// Repeats a run: the same command with another output folder.
 package struct Reproduction: Sendable {

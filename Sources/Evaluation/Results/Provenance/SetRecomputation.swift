@@ -1,9 +1,9 @@
 import Foundation
 import Metrics
 import Planning
-import Running
 import Statistics
 import Store
+import StoredWork
 
 /// Computes the value of a metric of sets once more, from the features that the store holds.
 ///
@@ -78,7 +78,7 @@ struct SetRecomputation {
     }
 
     /// What the set was compared with, and what it is in words.
-    private func reference(_ metric: any SetMetric, _ details: SetEvaluation.Details) throws -> (
+    private func reference(_ metric: any SetMetric, _ details: SetDetails) throws -> (
         ReferenceSet?, words: String
     ) {
         guard metric.descriptor.inputs.contains(.referenceSet), let planned = report.plan.reference else {

@@ -3,8 +3,8 @@ import Foundation
 import Media
 import Metrics
 import Planning
-import Running
 import Store
+import StoredWork
 
 /// The notes of a report about frame rates and what the frames show.
 struct FrameNotes {

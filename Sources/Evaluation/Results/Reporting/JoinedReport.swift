@@ -5,6 +5,7 @@ import Media
 import Metrics
 import Planning
 import Store
+import StoredWork
 
 /// The report of a run from the store alone, or one of several runs over the same samples, whatever each run calls them.
 package struct JoinedReport {

@@ -3,8 +3,8 @@ import Files
 import Foundation
 import Planning
 import Reports
-import Running
 import Store
+import StoredWork
 
 /// Writes the report of one suite, with its pictures and exports. Every command uses it.
 package struct ReportWriter {
@@ -34,7 +34,7 @@ package struct ReportWriter {
     /// Gives a bundle the summary that programs otherwise get from the database.
     package var summary: ((Report, _ runs: [StoredRun]) throws -> String)?
     /// Is told what could not be written.
-    package var note: (String) -> Void = { _ in }
+    package var note: (Note) -> Void = { _ in }
 
     package static let summaryName = "bundle.json"
 
@@ -52,7 +52,7 @@ package struct ReportWriter {
         }
         var runs = joined.runs
         for index in runs.indices {
-            if let warning = try runs[index].report.forgetOverwrittenFiles() { note("warning: \(warning)") }
+            if let warning = try runs[index].report.forgetOverwrittenFiles() { note(.warning(warning)) }
         }
         var pictures = try PictureSource(runs, folder: url, inputs: inputs)
 
@@ -149,11 +149,11 @@ package struct ReportWriter {
             let failures = try previews.write()
             if let first = failures.first {
                 let count = CountText.text(failures.count, "video")
-                note("warning: report.html has no preview of \(count). The first reason: \(Reason(first))")
+                note(.warning("report.html has no preview of \(count). The first reason: \(Reason(first))"))
             }
             gallery.add(try files.gallery(previews))
             gallery.omittedPreviews += previews.omitted
-            if bundles, let missing = files.missingVideos(beside: previews) { note(missing) }
+            if bundles, let missing = files.missingVideos(beside: previews) { note(Note(missing)) }
         }
         return gallery
     }
@@ -185,7 +185,7 @@ package struct ReportWriter {
                 report, to: folder, shortening: shortPaths, location: galleries[0].location)
         }
         if formats.contains(.npz) {
-            for gap in try StatisticsFiles(runs[0]).write(to: folder).gaps { note(gap.description) }
+            for gap in try StatisticsFiles(runs[0]).write(to: folder).gaps { note(Note(gap.description)) }
         }
     }
 }

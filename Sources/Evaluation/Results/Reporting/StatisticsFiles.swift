@@ -5,8 +5,8 @@ import Foundation
 import Metrics
 import Planning
 import Reports
-import Running
 import Store
+import StoredWork
 
 /// Means and covariances of a run's videos as `.npz`, a file for each row and metric that compares with such: what
 /// `stats build` writes, made of the features in the store.

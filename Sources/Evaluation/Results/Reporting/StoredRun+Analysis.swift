@@ -2,6 +2,7 @@ import Analysis
 import Planning
 import Statistics
 import Store
+import StoredWork
 
 extension StoredRun {
     /// Takes the margins and allowances that were given in place of the run's own.

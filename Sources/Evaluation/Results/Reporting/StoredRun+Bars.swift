@@ -2,6 +2,7 @@ import Analysis
 import Media
 import Planning
 import Store
+import StoredWork
 
 // The bars that were found in the videos of a run, and those that `--crop auto` has removed.
 extension StoredRun {

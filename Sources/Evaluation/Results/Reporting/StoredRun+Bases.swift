@@ -3,6 +3,7 @@ import Hashing
 import Media
 import Planning
 import Store
+import StoredWork
 
 // What the scores of a run were computed from, and how its samples were taken.
 extension StoredRun {

@@ -2,6 +2,7 @@ import Analysis
 import Metrics
 import Planning
 import Store
+import StoredWork
 
 extension StoredRun {
     /// Says where other metrics would suit the videos better.

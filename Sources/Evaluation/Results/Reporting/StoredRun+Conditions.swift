@@ -5,8 +5,8 @@ import Foundation
 import Media
 import Metrics
 import Planning
-import Running
 import Store
+import StoredWork
 import Tensor
 
 extension StoredRun {

@@ -4,8 +4,8 @@ import Foundation
 import Hashing
 import Metrics
 import Planning
-import Running
 import Store
+import StoredWork
 
 extension StoredRun {
     /// - Parameter furtherNotes: about finished videos.

@@ -5,6 +5,7 @@ import Hashing
 import Planning
 import Reports
 import Store
+import StoredWork
 import Studies
 
 extension StoredRun {

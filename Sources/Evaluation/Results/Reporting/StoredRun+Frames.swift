@@ -3,8 +3,8 @@ import Foundation
 import Metrics
 import Planning
 import Reports
-import Running
 import Store
+import StoredWork
 
 // Per-frame values and events.
 extension StoredRun {

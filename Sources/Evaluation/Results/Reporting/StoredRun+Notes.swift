@@ -2,19 +2,17 @@ import Analysis
 import Checkpoints
 import Metrics
 import Planning
-import Running
 import Samples
 import Statistics
 import Store
+import StoredWork
 
 // The notes of a run's report, each with the numbers that it changes.
 extension StoredRun {
     func notes() throws -> [Note] {
-        let planned = plannedFacts
-        let ofPlan =
-            plan.warningNotes + [plan.stoppingNote].compactMap(\.self) + (plan.findings.designNotes ?? [])
-
-        var notes = [Note](texts: ofPlan, facts: planned)
+        let planned = plan.notes.map(renamed)
+        var notes =
+            planned.filter { $0.level != .detail } + [plan.stoppingNote].compactMap(\.self).map(Note.routine)
         notes += (referenceClips?.notes ?? []).map(renamed)
         notes += unverifiedWeights + fileTraits + notesOfSets + unevenSeeds
         for metrics in plan.metrics.grouped(by: \.carriedFrom) {
@@ -24,9 +22,12 @@ extension StoredRun {
         }
         notes += metricAdvice.map(Note.routine) + programNotes + repeatedVideos + (try packageNotes)
         notes +=
-            FrameOptionEffects(plan).notes + [Note](texts: plan.findings.frameNotes ?? [], facts: planned)
+            FrameOptionEffects(plan).notes + planned.filter { $0.level == .detail }
         notes += FrameNotes(self).all + SampleGrouping(self).notes
-        notes += (planned + factsOfSets).map(Note.fact)
+        if let systems = plan.findings.wrongStarts {
+            notes.append(.fact(ScoreFact(.wrongStart, variants: systems.map { plan.systems[$0].id })))
+        }
+        notes += factsOfSets.map(Note.fact)
         return notes
     }
 
@@ -42,23 +43,13 @@ extension StoredRun {
     /// Ids of the systems that some videos belong to.
     func variants(of videos: [RunUnit]) -> [String] { videos.map { plan.systems[$0.system].id }.uniqued() }
 
-    /// What planning has found.
-    private var plannedFacts: [ScoreFact] {
-        var facts = plan.findings.facts.map(Note.fact).map(renamed).facts
-        if let systems = plan.findings.wrongStarts {
-            facts.append(ScoreFact(.wrongStart, variants: systems.map { plan.systems[$0].id }))
-        }
-        if plan.suite.isSuperseded { facts.append(ScoreFact(.alteredDataset, note: plan.warningNotes.first)) }
-        return facts
-    }
-
     /// A report of several runs may have renamed the variants since a note was made.
     private func renamed(_ note: Note) -> Note {
         guard var fact = note.fact else { return note }
         fact.variants = fact.variants.map { id in
             plannedIDs.firstIndex(of: id).map { plan.systems[$0].id } ?? id
         }
-        return .fact(fact)
+        return Note.fact(fact).at(note.level)
     }
 
     /// Weights that were taken for official files, but differ from them or cannot be verified.

@@ -1,5 +1,6 @@
 import Planning
 import Store
+import StoredWork
 
 // What a reader should know of custom models and metrics.
 extension StoredRun {

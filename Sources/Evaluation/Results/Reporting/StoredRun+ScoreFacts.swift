@@ -3,9 +3,9 @@ import Foundation
 import Media
 import Metrics
 import Planning
-import Running
 import Statistics
 import Store
+import StoredWork
 
 // What the readers of a run's scores have to know, as values.
 extension StoredRun {

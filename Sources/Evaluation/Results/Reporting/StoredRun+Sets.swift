@@ -2,9 +2,9 @@ import Analysis
 import Hashing
 import Metrics
 import Planning
-import Running
 import Statistics
 import Store
+import StoredWork
 import Tensor
 
 extension ReportContent {
@@ -129,7 +129,7 @@ extension StoredRun {
         let files = try store.references(run: record.id).filter { $0.system == nil || $0.system == system }
         let candidates = [files.filter { $0.status != .failed }, files.filter { $0.status == .used }]
         let paths = candidates.first { $0.count == real.count }?.map(\.path) ?? []
-        if let owners = ReferenceFeatures.owners(of: paths, among: planned) { return owners }
+        if let owners = VideoSets.owners(of: paths, among: planned) { return owners }
 
         guard real.allSatisfy({ $0.sample == nil }) else {
             let known = Set(planned)

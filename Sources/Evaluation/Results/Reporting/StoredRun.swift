@@ -5,9 +5,9 @@ import Foundation
 import Media
 import Metrics
 import Planning
-import Running
 import Statistics
 import Store
+import StoredWork
 
 /// What the store knows of a run and its videos. Reports are made from it.
 package struct StoredRun {
@@ -31,7 +31,7 @@ package struct StoredRun {
     package var scores: [Int64: [ScoreRecord]]
     /// What all of that was computed with.
     var engines: [EngineRecord]
-    var sets: [(score: SetScore, details: SetEvaluation.Details)]
+    var sets: [(score: SetScore, details: SetDetails)]
     var setFailures: [SetFailure]
     /// As the run itself was given them, which tells what they lack.
     var samplesByID: [String: SampleRecord]
@@ -81,7 +81,7 @@ package struct StoredRun {
             run: run, terms: plan.metrics.reduce(into: [:]) { $0[$1.id] = $1.terms }, part: Self.loadedPart)
         engines = try store.engines(run: run)
         sets = try store.setScores(run: run).map {
-            ($0, try CanonicalJSON.value(SetEvaluation.Details.self, $0.details))
+            ($0, try CanonicalJSON.value(SetDetails.self, $0.details))
         }
         setFailures = try store.setFailures(run: run)
         pictureFindings = try StoredFindings(store: store).pictures()
@@ -246,7 +246,7 @@ package struct StoredRun {
         content.sampleGroups = grouping.groups
         content.groupingNotes = grouping.notes.texts
         content.add(try notes() + factsOfFiles() + twins)
-        content.hasRecordedFactors = plan.findings.designNotes != nil
+        content.hasRecordedFactors = plan.findings.hasRecordedFactors == true
         content.stopping = plan.hashed.stopping
         content.sequences = sequences
         content.timelines = try timelines()

@@ -8,6 +8,7 @@ import Metrics
 import Networks
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// The remaining work of a plan: exact counts and rough times.

@@ -6,6 +6,7 @@ import Media
 import Metrics
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// How long it takes to score what the stores lack: networks, decoding, values of sets.

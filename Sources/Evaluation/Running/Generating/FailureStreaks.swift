@@ -1,5 +1,6 @@
 import Planning
 import Store
+import StoredWork
 import Synchronization
 
 /// Tells when a generator fails so regularly that its other videos are not worth trying.

@@ -3,6 +3,7 @@ import Generators
 import Metrics
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// Generates, stores and scores the missing videos of a run, so that the generator waits as little as possible.

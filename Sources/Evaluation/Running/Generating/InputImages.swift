@@ -2,6 +2,7 @@ import Benchmarks
 import Media
 import Planning
 import Store
+import StoredWork
 import Synchronization
 
 /// The input images of custom models as PNG files, for any thread. Variants and seeds share them, and the next ones are

@@ -5,6 +5,7 @@ import Hashing
 import Media
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// Writes generated videos to their places, and records them with their times. Different videos may be written in parallel.

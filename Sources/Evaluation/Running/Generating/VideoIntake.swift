@@ -2,6 +2,7 @@ import Foundation
 import Generators
 import Planning
 import Store
+import StoredWork
 import Synchronization
 import Tensor
 
@@ -111,7 +112,7 @@ package final class VideoIntake {
             if let code = run.resolved.sources[unit.system].custom?.code, code.hasResults {
                 try run.store.save(code)
             }
-            share.tellOnce("stopped: \(error)")
+            share.tellOnce(Note("stopped: \(error)"))
             return settle(unit)
         }
         try fail(unit, error)
@@ -126,7 +127,7 @@ package final class VideoIntake {
         // Slurm sends its signal to a custom model's process as well. That is no failure of the video.
         try share.interruption.check()
         try run.store.fail(video: unit.video, cause: Reason(error), origin: run.origin)
-        share.tell { $0.report(Notice(failureOf: run.describe(unit), Reason(error))) }
+        share.tell { $0.report(.failure(of: run.describe(unit), Reason(error))) }
         settle(unit)
     }
 

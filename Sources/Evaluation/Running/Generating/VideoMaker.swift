@@ -5,6 +5,7 @@ import Hashing
 import Media
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// Makes videos in this process: those of bundled generators, and a suite's real clips. For one thread at a time.

@@ -4,6 +4,7 @@ import Generators
 import Hashing
 import Planning
 import Store
+import StoredWork
 import Synchronization
 import Workers
 
@@ -158,7 +159,7 @@ final class WorkerFeeder {
         intake.storeLater(unit) { [files = intake.files] in
             var video = try generator.read(delivered)
             try files.run.store.save(generator.code)
-            for assumption in video.assumptions { files.share.tellOnce("warning: \(assumption.warning)") }
+            for assumption in video.assumptions { files.share.tellOnce(.warning(assumption.warning)) }
             video.seconds[ExternalGenerator.id] = delivered.times.generating
             try files.keep(video, of: unit, at: path, times: delivered.times, peakMemory: nil)
         } cleanUp: {

@@ -6,6 +6,7 @@ import Metrics
 import Planning
 import Statistics
 import Store
+import StoredWork
 
 /// The kernel distance of a system at the planned tests of a stopping rule. The run and its stored values both use this, so the
 /// report finds the verdicts that the run stopped on.

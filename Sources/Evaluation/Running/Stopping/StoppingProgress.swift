@@ -3,6 +3,7 @@ import Metrics
 import Planning
 import Statistics
 import Store
+import StoredWork
 import Tensor
 
 /// Follows the stopping rule of a run from test to test, and says which videos the next test needs.
@@ -72,21 +73,23 @@ package struct StoppingProgress {
     package mutating func test(
         _ run: RecordedRun, content: ReportContent, _ interruption: Interruption,
         references: () throws -> ReferenceFeatures
-    ) throws -> [String] {
-        var messages: [String] = []
+    ) throws -> [Note] {
+        var messages: [Note] = []
         var looks: [String: [Int: SequentialKernelTest.Look]] = [:]
         let metrics = run.resolved.metrics.compactMap { $0 as? UnpairedKernelMetric }
         for metric in metrics where rule.kernelSampleCounts.contains(count) {
             let id = metric.descriptor.id
             let systems = Set(open.filter { $0.metric.id == id }.flatMap { [$0.variant, $0.baseline] })
             guard !systems.isEmpty else { continue }
-            let source = try KernelLooks(rule, run.resolved, VideoSets(run, interruption), references())
+            let source = try KernelLooks(rule, run.resolved, run.videoSets(interruption), references())
             for system in systems.sorted() {
                 do {
                     looks[id, default: [:]][system] = try source.look(of: system, metric, after: count)
                 } catch  where !error.endsRun {
                     messages.append(
-                        "warning: \(plan.systems[system].title) was not tested in \(id) after \(count) samples: \(Reason(error))"
+                        .warning(
+                            "\(plan.systems[system].title) was not tested in \(id) after \(count) samples: \(Reason(error))"
+                        )
                     )
                 }
             }
@@ -110,20 +113,12 @@ package struct StoppingProgress {
         for system in stopped { ends[system] = count }
         return messages
             + stopped.map {
-                "\(plan.systems[$0].title): decided after \(count) of \(CountText.text(rule.order.count, "sample"))"
+                Note(
+                    "\(plan.systems[$0].title): decided after \(count) of \(CountText.text(rule.order.count, "sample"))"
+                )
             }
     }
 
     /// The systems with an open comparison.
     private var waiting: Set<Int> { Set(open.flatMap { [$0.variant, $0.baseline] }) }
-}
-
-extension RunPlan {
-    /// What reports call a video.
-    package func key(of unit: RunUnit, category: String) -> ReportContent.VideoKey {
-        let system = systems[unit.system]
-        return ReportContent.VideoKey(
-            sample: unit.sample, category: category, system: system.id,
-            seed: system.seeds.isEmpty ? nil : unit.planSeed)
-    }
 }

@@ -6,6 +6,7 @@ import Foundation
 import Generators
 import Metrics
 import Planning
+import StoredWork
 
 /// The published weights that runs need and that are not on this machine.
 package struct NeededWeights: Sendable {
@@ -240,7 +241,7 @@ package struct NeededWeights: Sendable {
             ?? DownloadSettings(environment: ProcessInfo.processInfo.environment, hub: locator.hub)
         guard settings.offlineVariable == nil else {
             if needs.contains(where: \.isRequired) {
-                observer.note("note: the model's weights are missing. \(demoAdvice)")
+                observer.report(.routine("the model's weights are missing. \(demoAdvice)"))
             }
             return
         }
@@ -275,7 +276,7 @@ package struct NeededWeights: Sendable {
             do {
                 let fetched = try fetcher.fetch(need.file)
                 for failure in failures { observer.download(need.file, failure) }
-                for warning in fetched.warnings { observer.note("warning: \(warning)") }
+                for warning in fetched.warnings { observer.report(.warning(warning)) }
                 observer.advance(.download, done: index + 1)
             } catch let error as DownloadError {
                 guard case .unavailable(_, let attempts, _) = error else { throw error }
@@ -298,14 +299,16 @@ package struct NeededWeights: Sendable {
     ) {
         for attempt in attempts { observer.detail("\(need.file.id): \(attempt.source): \(attempt.reason)") }
         if let outage = attempts.first(where: \.isOutage) {
-            observer.note(
-                "warning: the download of \(need.file.id) broke off (\(outage.reason)), so this command continues "
-                    + "without it. \(DownloadError.adviceAfterOutage)")
+            observer.report(
+                .warning(
+                    "the download of \(need.file.id) broke off (\(outage.reason)), so this command continues "
+                        + "without it. \(DownloadError.adviceAfterOutage)"))
         }
         if need.hasFallback {
-            observer.note(
-                "note: \(need.file.id) could not be downloaded, so the next source in the list of weights is used"
-            )
+            observer.report(
+                .routine(
+                    "\(need.file.id) could not be downloaded, so the next source in the list of weights is used"
+                ))
         }
     }
 

@@ -6,6 +6,7 @@ import Foundation
 import Hashing
 import KernelCases
 import Planning
+import StoredWork
 import Synchronization
 import Tensor
 
@@ -117,9 +118,10 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
             if comparison.exceedsRounding, state.warned.insert(comparison.network).inserted {
                 let option = device == .cpu ? "--precision fp32" : "--device cpu"
                 note(
-                    "warning: on \(device.name), \(comparison.network) differs from \(reference) by \(comparison.differenceText), "
-                        + "more than rounding in \(comparison.arithmetic) usually does; compare a few scores with \(option)"
-                )
+                    .warning(
+                        "on \(device.name), \(comparison.network) differs from \(reference) by \(comparison.differenceText), "
+                            + "more than rounding in \(comparison.arithmetic) usually does; compare a few scores with \(option)"
+                    ))
             }
             try record(comparison)
             if isSettled { state.settled.insert(graph) }
@@ -129,7 +131,7 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
     /// What results are compared with.
     private var reference: String { device == .cpu ? "fp32" : "the CPU" }
 
-    private func note(_ text: String) { tell { $0.note(text) } }
+    private func note(_ note: Note) { tell { $0.report(note) } }
 
     private func measure(_ graph: ComparedGraph, _ compare: () throws -> CPUComparison.Result) throws
         -> CPUComparison.Result
@@ -180,8 +182,9 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
             try PartialFile.write(Data(text.utf8), to: path)
         } catch {
             note(
-                "note: \(path.parentFolder) cannot be written, so \(subject) will be compared with \(reference) again"
-            )
+                .routine(
+                    "\(path.parentFolder) cannot be written, so \(subject) will be compared with \(reference) again"
+                ))
         }
     }
 }
@@ -207,9 +210,10 @@ extension DeviceChecker {
         let doubtful = findings.filter { !$0.isPassed }.map(\.operation)
         if !doubtful.isEmpty {
             note(
-                "warning: in \(arithmetic), \(device.name) rejects these operations or rounds them more than usual: "
-                    + "\(doubtful.joined(separator: ", ")); `i2vbench doctor --device \(device.name)` has the details"
-            )
+                .warning(
+                    "in \(arithmetic), \(device.name) rejects these operations or rounds them more than usual: "
+                        + "\(doubtful.joined(separator: ", ")); `i2vbench doctor --device \(device.name)` has the details"
+                ))
         }
         // A device may refuse only because its memory is full at the moment.
         let isFinal = findings.allSatisfy { $0.error != nil }

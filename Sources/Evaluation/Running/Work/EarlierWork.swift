@@ -3,6 +3,7 @@ import Hashing
 import Media
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// Finds what other stores of a results folder have finished of one plan, or of one shard of it.
@@ -93,6 +94,6 @@ package struct EarlierWork {
                 (try? FileHash.of(video.path)).map { FeatureReader.content($0, under: video.clip) }
             }
         }
-        return Set(contents + contents.map { StoredFindings.key(ofPicture: $0) })
+        return Set(contents + contents.map { PictureFindings.key(of: $0) })
     }
 }

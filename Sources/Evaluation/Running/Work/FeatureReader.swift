@@ -5,6 +5,7 @@ import Media
 import Metrics
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// Makes features of videos' frames: what the store lacks of a video, in one pass over it.

@@ -2,6 +2,7 @@ import Benchmarks
 import Media
 import Metrics
 import Planning
+import StoredWork
 
 /// Joins each frame of a video with its partner in the reference clip.
 final class FramePairer {

@@ -3,6 +3,7 @@ import Hashing
 import Media
 import Planning
 import Store
+import StoredWork
 import Tensor
 import Workers
 

@@ -1,6 +1,7 @@
 import Metrics
 import Planning
 import Store
+import StoredWork
 
 /// Stores distribution metrics over the videos that a run has so far, so that an interrupted run has an FVD, too. Each value
 /// records its number of videos, and the final values replace them.

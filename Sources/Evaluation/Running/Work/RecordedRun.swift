@@ -6,6 +6,7 @@ import Metrics
 import Planning
 import Statistics
 import Store
+import StoredWork
 import Tensor
 
 /// A plan that a store has recorded, and the part of it that is this process's.
@@ -63,6 +64,13 @@ package final class RecordedRun {
 
     /// The videos of this process's part, as the store has them now.
     package func units() throws -> [RunUnit] { part.units(try store.units(run: id)) }
+
+    /// The sets as they are now.
+    func videoSets(_ interruption: Interruption) throws -> VideoSets {
+        VideoSets(
+            store, resolved.plan, resolved.members, try store.units(run: id), try store.scores(run: id),
+            interruption: interruption)
+    }
 
     func member(_ unit: RunUnit) -> SampleRecord { inputs.member(unit.sample) }
 
@@ -128,43 +136,6 @@ package final class RecordedRun {
         outcome.work = work
         outcome.work.forwards = resolved.features.forwardCounts
         return outcome
-    }
-}
-
-extension [RunUnit] {
-    /// Without the others' samples where systems have none in common: they stand side by side, and none lacks any.
-    package var expected: [RunUnit] {
-        let finished = filter { $0.status == .finished }
-        let samples = Dictionary(grouping: finished, by: \.sample).mapValues { Set($0.map(\.system)).count }
-        let areApart = Set(finished.map(\.system)).count > 1 && samples.values.allSatisfy { $0 == 1 }
-        if areApart { return filter { !$0.isAbsent } }
-        let few = samplesWithFewerSeeds
-        return withinBlocks.filter { few[$0.sample]?.contains($0.seed) ?? true }
-    }
-
-    /// If blocks of systems share no sample, as for one method on two base models, a system lacks only the samples of its own block.
-    private var withinBlocks: [RunUnit] {
-        guard contains(where: \.isAbsent) else { return self }
-        let present = filter { !$0.isAbsent }
-        let labellings = present.grouped(by: \.sample).map { units in
-            Dictionary(units.map { ("\($0.system)", $0.sample) }) { first, _ in first }
-        }
-        let blocks = RelatedSamples.groups(labellings)
-        guard Set(blocks.values).count > 1 else { return self }
-
-        let blockOfSample = Dictionary(present.map { ($0.sample, blocks["\($0.system)"]) }) { first, _ in
-            first
-        }
-        return filter { !$0.isAbsent || blockOfSample[$0.sample] == blocks["\($0.system)"] }
-    }
-
-    /// The seeds of the samples that have at most half of all seeds, in all systems together. VBench asks for 25 videos of some
-    /// prompts and 5 of the others, and those are not missing 20.
-    package var samplesWithFewerSeeds: [String: Set<Int>] {
-        guard contains(where: \.isAbsent) else { return [:] }
-        let all = Set(map(\.seed)).count
-        return Dictionary(grouping: filter { !$0.isAbsent }, by: \.sample).mapValues { Set($0.map(\.seed)) }
-            .filter { all > 2 && 2 * $0.value.count <= all }
     }
 }
 

@@ -8,6 +8,7 @@ import Metrics
 import Planning
 import Statistics
 import Store
+import StoredWork
 import Tensor
 
 /// Real videos that sets are compared with and that are no row of the run, with their features in the store.
@@ -175,7 +176,7 @@ extension ReferenceFeatures {
             let bySample = Dictionary(grouping: members, by: \.sample)
             return samples.compactMap { bySample[$0]?.first }
         }
-        guard let owners = Self.owners(of: used.map(\.path), among: samples), owners != samples else {
+        guard let owners = VideoSets.owners(of: used.map(\.path), among: samples), owners != samples else {
             return members
         }
         return members.indices.map { index in
@@ -183,17 +184,6 @@ extension ReferenceFeatures {
             member.sample = owners[index] ?? "reference video \(index)"
             return member
         }
-    }
-
-    /// The sample that each file is named after; nil unless half of the samples have such a file.
-    package static func owners(of paths: [String], among samples: [String]) -> [String?]? {
-        let byName = Dictionary(grouping: samples) { $0.split(separator: "/").last ?? "" }
-        let owners = paths.map(\.withoutEnding).map { path -> String? in
-            let candidates = byName[path.split(separator: "/").last ?? ""] ?? []
-            return candidates.count == 1 ? candidates[0] : candidates.first { path.hasSuffix("/" + $0) }
-        }
-        let named = Set(owners.compactMap(\.self))
-        return !named.isEmpty && 2 * named.count >= samples.count ? owners : nil
     }
 
     /// What changes a value without being visible in the videos, and a line for each reason why some were not used.
@@ -213,9 +203,4 @@ extension ReferenceFeatures {
             }
         return lines.map { .init("Reference videos, \($0) of \(videos.count)", $1) }
     }
-}
-
-extension SetValue.Caution {
-    /// Begins the caution about reference videos that a metric could not use. Databases store the whole text.
-    package static let unusedPrefix = "not used, "
 }

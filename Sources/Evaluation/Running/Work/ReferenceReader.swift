@@ -4,6 +4,7 @@ import Media
 import Metrics
 import Planning
 import Store
+import StoredWork
 
 /// Gives the reference videos of a run with their features.
 ///

@@ -4,6 +4,7 @@ import Media
 import Metrics
 import Planning
 import Store
+import StoredWork
 
 /// Brings the rows of a newly registered run up to date, before anything is generated or scored.
 struct Reuse {

@@ -3,7 +3,7 @@ import Dispatch
 import Downloads
 import Foundation
 import Planning
-import Synchronization
+import StoredWork
 
 /// The stages of a run.
 public enum RunStage: String, Sendable, Codable, CaseIterable {
@@ -128,25 +128,6 @@ public struct RunOutcome: Sendable, Hashable, Codable {
     }
 }
 
-/// A request to stop, checked between videos.
-public final class Interruption: Sendable {
-    private let count = Atomic<Int>(0)
-
-    public init() {}
-
-    /// Whether the run should stop after the current video.
-    public var isRequested: Bool { count.load(ordering: .relaxed) > 0 }
-
-    /// Requests a stop. Returns the number of earlier requests.
-    @discardableResult
-    public func request() -> Int { count.wrappingAdd(1, ordering: .relaxed).oldValue }
-
-    /// - Throws: `CancellationError` once the run should end.
-    public func check() throws {
-        if isRequested || Task.isCancelled { throw CancellationError() }
-    }
-}
-
 /// Turns SIGINT, SIGTERM and SIGHUP (a closed terminal) into an ``Interruption``. A second Ctrl-C ends the process
 /// immediately. Further signals of the other kinds do not: Slurm and job scripts each send their own, and the backup is still to come.
 package final class SignalWatch {
@@ -179,20 +160,20 @@ package final class SignalWatch {
     }
 }
 
-/// An observer that takes notices and steps as values. Others get their text.
-package protocol NoticeObserver: RunObserver {
-    func receive(_ notice: Notice)
+/// An observer that takes notes and steps as values. Others get their text.
+package protocol NoteObserver: RunObserver {
+    func receive(_ note: Note)
     func receive(_ progress: StepProgress)
 }
 
 extension RunObserver {
-    package func report(_ notice: Notice) {
-        guard let observer = self as? any NoticeObserver else { return note(notice.text) }
-        observer.receive(notice)
+    package func report(_ note: Note) {
+        guard let observer = self as? any NoteObserver else { return self.note(note.line) }
+        observer.receive(note)
     }
 
     package func report(_ progress: StepProgress) {
-        if let observer = self as? any NoticeObserver { return observer.receive(progress) }
+        if let observer = self as? any NoteObserver { return observer.receive(progress) }
         guard progress.step > 0 else { return }
         step(.generate, unit: progress.label, step: progress.step, of: progress.steps)
     }

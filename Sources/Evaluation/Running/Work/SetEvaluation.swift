@@ -5,50 +5,13 @@ import Metrics
 import Planning
 import Statistics
 import Store
+import StoredWork
 import Tensor
 
 /// The values of a run's metrics of sets, from the features in the store.
 ///
 /// A value that the store has under the same `SetScoreKey` is not computed again.
 package struct SetEvaluation {
-    /// What is stored beside a value.
-    package struct Details: Codable {
-        /// `SetScoreKey.digest`.
-        package var inputs: String
-        var value: SetValue
-        /// Hash over the samples and seeds of the set and over its reference: values of sets that agree in it can be
-        /// compared pair by pair.
-        package var pairing: String?
-        /// The videos of the reference that belong to no row, so that the value can be computed again from the store.
-        package var reference: [SetMember]?
-        /// The samples that are left out of the set because they have no reference clip.
-        package var omittedSamples: [String]?
-        /// Paths of reference videos that were not used.
-        package var unreadReferences: [String]?
-        /// Those of them that can be read, such as short ones.
-        package var unsuitableReferences: [String]?
-        /// Those of the value's warnings that say how videos were read, which concerns every reader of the report.
-        package var reading: [String]?
-        /// Subject and matter of each warning, of which `value` keeps the words.
-        var cautions: [[String?]]?
-
-        /// Those of `reading` with their subjects. Earlier versions did not keep the two apart.
-        package var readingCautions: [SetValue.Caution] {
-            (cautions ?? []).map { SetValue.Caution($0[0], $0[1] ?? "") }
-        }
-
-        /// The value with them.
-        package var result: SetValue {
-            var result = value
-            if let cautions { result.cautions = cautions.map { .init($0[0], $0[1] ?? "") } }
-            return result
-        }
-
-        private enum CodingKeys: String, CodingKey {
-            case inputs, value, pairing, reference, unreadReferences, unsuitableReferences, reading, cautions,
-                omittedSamples
-        }
-    }
 
     /// A value, and the name by which its warnings call the set.
     private struct NamedValue {
@@ -93,7 +56,7 @@ package struct SetEvaluation {
         self.references = references
         self.isFinal = isFinal
         unsaved = earlier?.unsaved ?? [:]
-        sets = try VideoSets(run, interruption)
+        sets = try run.videoSets(interruption)
         let metrics = resolved.metrics.compactMap { $0 as? any SetMetric }
         observer.begin(.sets, total: metrics.count * resolved.plan.systems.count, done: 0)
         defer { observer.end(.sets) }
@@ -153,13 +116,14 @@ package struct SetEvaluation {
         }
         let isOfNoRow = if case .videos = resolved.reference { true } else { false }
         let unused = metric.isCompared ? references.failures(of: descriptor).map(\.path) : nil
-        let details = Details(
-            inputs: key, value: value,
-            pairing: SHA256.hex(of: (places + [referenceHash]).joined(separator: "\n").utf8),
-            reference: isOfNoRow ? real?.members : nil, omittedSamples: omitted,
-            unreadReferences: unused,
-            unsuitableReferences: unused.map { Set($0).subtracting(references.unreadable).sorted() },
-            reading: reading.map(\.description), cautions: value.cautions.map { [$0.subject, $0.matter] })
+        var details = SetDetails(inputs: key, value: value)
+        details.pairing = SHA256.hex(of: (places + [referenceHash]).joined(separator: "\n").utf8)
+        details.reference = isOfNoRow ? real?.members : nil
+        details.omittedSamples = omitted
+        details.unreadReferences = unused
+        details.unsuitableReferences = unused.map { Set($0).subtracting(references.unreadable).sorted() }
+        details.reading = reading.map(\.description)
+        details.cautions = value.cautions.map { [$0.subject, $0.matter] }
         let score = SetScore(
             system: system, metric: descriptor.id, count: max(1, value.videos),
             referenceCount: value.referenceVideos, value: value.value, standardError: value.standardError,
@@ -182,7 +146,7 @@ package struct SetEvaluation {
         guard let found = try run.store.setDetails(key: key, metric: metric, engine: run.origin.engine) else {
             return nil
         }
-        let details = try CanonicalJSON.value(Details.self, found.json)
+        let details = try CanonicalJSON.value(SetDetails.self, found.json)
         var value = details.result
         value.cautions.removeLast(details.reading?.count ?? 0)
         return NamedValue(value: value, name: found.system)
@@ -248,16 +212,4 @@ package struct SetEvaluation {
         if let reason = sets.omission(of: system, resolved.planned(metric)) { throw leftOut(reason) }
     }
 
-}
-
-extension ReferenceSet {
-    /// Its videos; nil for statistics.
-    package var stored: StoredFeatureSet? {
-        if case .videos(let videos) = self { videos as? StoredFeatureSet } else { nil }
-    }
-}
-
-extension SetMetric {
-    /// Whether values depend on reference videos.
-    package var isCompared: Bool { descriptor.inputs.contains(.referenceSet) }
 }

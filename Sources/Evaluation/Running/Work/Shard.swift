@@ -1,5 +1,6 @@
 import Planning
 import Store
+import StoredWork
 
 /// One of several equal parts of a plan's videos. It depends on the plan alone.
 ///

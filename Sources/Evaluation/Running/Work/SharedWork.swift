@@ -1,6 +1,7 @@
 import Foundation
 import Hashing
 import Store
+import StoredWork
 import Tensor
 
 /// A video that one process at a time works on: one of a run's, or a reference video.
@@ -48,8 +49,8 @@ package final class SharedWork {
     package func tell(_ body: (any RunObserver) -> Void) { turn.withLock { body(observer) } }
 
     /// Says what many videos may have in common, the first time only.
-    func tellOnce(_ text: String) {
-        turn.withLock { if told.insert(text).inserted { observer.note(text) } }
+    func tellOnce(_ note: Note) {
+        turn.withLock { if told.insert(note.text).inserted { observer.report(note) } }
     }
 
     /// Shows the progress of one stage until `unpin`. An observer follows one stage at a time, so `work` shows none meanwhile.

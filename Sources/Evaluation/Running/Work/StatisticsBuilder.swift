@@ -5,6 +5,7 @@ import Media
 import Metrics
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// Computes the mean and covariance of a set of real videos once, for use in many runs.

@@ -1,5 +1,6 @@
 import Planning
 import Store
+import StoredWork
 
 /// Finds scores that were computed before. Every decision to reuse a score is made here, by its `ScoreKey`.
 struct StoredScores {

@@ -4,6 +4,7 @@ import Hashing
 import Media
 import Planning
 import Store
+import StoredWork
 import Workers
 
 /// Finds videos that were generated before. Every decision to reuse a video is made here, by its `GenerationKey`.

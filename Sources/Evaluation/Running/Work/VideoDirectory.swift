@@ -3,6 +3,7 @@ import Foundation
 import Hashing
 import Planning
 import Store
+import StoredWork
 
 /// The folder `videos` of some results, and how its files get into that of others.
 package struct VideoDirectory {

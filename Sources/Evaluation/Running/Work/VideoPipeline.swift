@@ -4,6 +4,7 @@ import Media
 import Metrics
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// The steps that every video goes through, whether it is scored or serves as a reference.

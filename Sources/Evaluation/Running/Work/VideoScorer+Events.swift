@@ -3,6 +3,7 @@ import Media
 import Metrics
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 // Events are found in the pass that scores a video. This is for the videos that no such pass has seen.
@@ -38,7 +39,7 @@ extension VideoScorer {
             fail: { unit, _, reason in
                 store.release(video: unit.video)
                 pipeline.share.tell {
-                    $0.note("note: no events were looked for in \(run.describe(unit)): \(reason)")
+                    $0.report(.routine("no events were looked for in \(run.describe(unit)): \(reason)"))
                 }
             })
         try pipeline.process(missing, as: .score, done: 0, total: missing.count, waits: true, steps)

@@ -5,6 +5,7 @@ import Media
 import Metrics
 import Planning
 import Store
+import StoredWork
 import Tensor
 import Workers
 
@@ -134,7 +135,7 @@ package struct VideoScorer {
             try store.finish(scoring: unit.video, ScoredVideo(scores: scores), origin: run.origin)
         }
         // The tables say how many videos a system lacks.
-        if !reason.isAbsence { share.tell { $0.report(Notice(failureOf: run.describe(unit), reason)) } }
+        if !reason.isAbsence { share.tell { $0.report(.failure(of: run.describe(unit), reason)) } }
     }
 
     /// - Throws: `MediaError` when the file cannot be read, and errors for one that has changed or crashed the program.
@@ -277,7 +278,7 @@ package struct VideoScorer {
                 planned, status: .finished, value: score.value, parts: score.parts, engine: engine)
             record.key = key.digest
         } catch let error as WorkerError where error.endsWorker {
-            share.tellOnce("stopped: \(error)")
+            share.tellOnce(Note("stopped: \(error)"))
             if let code = (metric as? ExternalJudge)?.code, code.hasResults { try store.save(code) }
             return nil
         } catch  where !error.endsRun {

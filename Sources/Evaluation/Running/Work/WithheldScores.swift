@@ -1,5 +1,6 @@
 import Planning
 import Store
+import StoredWork
 
 /// Follows the `ClipQuestions` of a run while its custom models generate, and says which scores have to wait for an answer.
 final class WithheldScores {
@@ -15,7 +16,9 @@ final class WithheldScores {
         guard !run.wasFinished else { return [] }
         let resolved = run.resolved
         let before = reasons
-        questions = try resolved.clipQuestions(with: units, in: run.store, decoder: pipeline.reader.decoder)
+        questions = try resolved.clipQuestions(with: units, decoder: pipeline.reader.decoder) {
+            try resolved.path(of: $0, in: run.store)
+        }
         let systems = resolved.plan.systems.indices
         for system in systems { reasons[system] = questions.reason(ofSystem: system) }
 
@@ -43,7 +46,7 @@ final class WithheldScores {
         let known = resolved.questionWarnings
         for warning in questions.warnings(about: resolved.metrics.map(resolved.planned))
         where !known.contains(warning) {
-            share.tellOnce("warning: \(warning)")
+            share.tellOnce(.warning(warning))
         }
     }
 

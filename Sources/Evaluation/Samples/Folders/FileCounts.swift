@@ -192,8 +192,8 @@ package struct FileCounts: Sendable, Hashable, Codable {
     package var typedNotes: [Note] { [Note](texts: notes, facts: facts ?? []) }
 
     package mutating func note(_ note: Note) {
-        guard let text = note.text, !notes.contains(text) else { return }
-        notes.append(text)
+        guard !note.text.isEmpty, !notes.contains(note.text) else { return }
+        notes.append(note.text)
         if let fact = note.fact { facts = (facts ?? []) + [fact] }
     }
 

@@ -56,7 +56,7 @@ package struct VideoMatch: Sendable {
             // How prompts were found beside the videos does not matter, because the test set has its own.
             let counts = model.given.counts
             let unused = Set(counts.explanations + model.videos.compactMap(\.promptIssue))
-            for note in counts.typedNotes where !unused.contains(note.text ?? "") { files.note(note) }
+            for note in counts.typedNotes where !unused.contains(note.text) { files.note(note) }
             add(model, by: rule)
 
             let strays = table.rows.filter { $0.model == model.name && !$0.hasSample }

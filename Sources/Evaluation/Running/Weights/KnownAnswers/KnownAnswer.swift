@@ -6,6 +6,7 @@ import Media
 import Metrics
 import Networks
 import Planning
+import StoredWork
 import Tensor
 
 /// What a network with its trained weights has to compute for some inputs.

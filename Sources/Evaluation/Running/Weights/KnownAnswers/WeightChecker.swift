@@ -7,6 +7,7 @@ import Hashing
 import Metrics
 import Planning
 import Store
+import StoredWork
 import Tensor
 
 /// Runs networks against their known answers on the device of `Compute.current`, and keeps the results in the cache.
@@ -120,8 +121,9 @@ package struct WeightChecker {
             try RunnerError.makeFolder(path.parentFolder)
             try PartialFile.write(Data(try CanonicalJSON.text(result).utf8), to: path)
         } catch {
-            observer.note(
-                "note: \(path.parentFolder) cannot be written, so \(answer.id) is not remembered for reports")
+            observer.report(
+                .routine(
+                    "\(path.parentFolder) cannot be written, so \(answer.id) is not remembered for reports"))
         }
     }
 

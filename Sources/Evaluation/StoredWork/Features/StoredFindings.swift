@@ -1,5 +1,6 @@
 import Benchmarks
 import Media
+import Planning
 import Store
 
 /// What was found in a video's pixels while it was decoded. It is kept by content, next to the traits of files, so a report
@@ -10,9 +11,6 @@ package struct StoredFindings {
     package init(store: Store) {
         self.store = store
     }
-
-    /// - Parameter content: `FrameView.content` of the video, or the hash of an input image.
-    package static func key(ofPicture content: String) -> String { "picture \(content)" }
 
     /// nil for a video whose first frame is not checked against its real video.
     package static func key(ofFits unit: RunUnit, in plan: RunPlan) -> String? {
@@ -29,15 +27,15 @@ package struct StoredFindings {
     /// Replaces what an earlier version of the detection has found.
     package func keep(_ findings: PictureFindings, of content: String) throws {
         if try findings != picture(content) ?? PictureFindings() {
-            try keep(findings, under: Self.key(ofPicture: content))
+            try keep(findings, under: PictureFindings.key(of: content))
         }
     }
 
-    func picture(_ content: String) throws -> PictureFindings? { try read(Self.key(ofPicture: content)) }
+    func picture(_ content: String) throws -> PictureFindings? { try read(PictureFindings.key(of: content)) }
 
     /// Those of all videos and input images, by their content.
     package func pictures() throws -> [String: PictureFindings] {
-        try store.traits(withPrefix: Self.key(ofPicture: "")).compactMapValues { traits in
+        try store.traits(withPrefix: PictureFindings.key(of: "")).compactMapValues { traits in
             try traits.first.map { try CanonicalJSON.value(PictureFindings.self, $0.description) }
         }
     }
@@ -55,5 +53,17 @@ package struct StoredFindings {
 
     private func read<Findings: Decodable>(_ key: String) throws -> Findings? {
         try store.traits(content: key).first.map { try CanonicalJSON.value(Findings.self, $0.description) }
+    }
+}
+
+extension ClipTable {
+    package init?(_ plan: RunPlan, units: [RunUnit], store: Store) throws {
+        let findings = StoredFindings(store: store)
+        try self.init(plan, units: units) { unit, file in
+            (
+                store.absolute(file.path), try findings.completed(plan.view(of: unit), sha256: file.sha256),
+                try StoredFindings.key(ofFits: unit, in: plan).flatMap(findings.fits)
+            )
+        }
     }
 }

@@ -1,7 +1,9 @@
 import Foundation
 import Hashing
 import Media
+import Planning
 import Store
+import Tensor
 
 extension Store {
     /// Whether a video's file now holds another video of this store. Merging shards did that in earlier versions.
@@ -23,5 +25,22 @@ extension WatchedFile {
     /// A file that is gone has not changed.
     package func hasChanged(asSeenFrom store: Store) -> Bool {
         (try? FileHash.of(store.absolute(path))).map { $0 != sha256 } ?? false
+    }
+}
+
+extension GuardedDecoder {
+    package init(_ store: Store, code: String = I2VBenchVersion.text) throws {
+        self.init(log: try DecodingLog(store), code: code)
+    }
+}
+
+extension StoreError: UserFacingError {
+    package var endsRun: Bool { true }
+
+    package var exitCode: Int32 {
+        switch self {
+        case .notWritable, .notReadable, .longPath, .usedElsewhere, .withoutLocks, .locked, .full, .failed: 1
+        case .absent, .notAStore, .newerVersion, .damaged, .noSuchRun, .differs: 65
+        }
     }
 }

@@ -1,4 +1,5 @@
 import Benchmarks
+import Files
 import Foundation
 import Media
 import Metrics
@@ -9,27 +10,21 @@ import Store
 package struct VideoSets {
     let plan: RunPlan
     /// Of the run, by system, then in the order of samples and seeds.
-    let units: [RunUnit]
+    package let units: [RunUnit]
     let scores: [Int64: [ScoreRecord]]
     private let samples: [String: SampleRecord]
     private let cache: FeatureCache
-    private var interruption: Interruption?
+    /// Ends the reading of features.
+    private let interruption: Interruption?
 
     package init(
         _ store: Store, _ plan: RunPlan, _ samples: [SampleRecord], _ units: [RunUnit],
-        _ scores: [Int64: [ScoreRecord]]
+        _ scores: [Int64: [ScoreRecord]], interruption: Interruption? = nil
     ) {
+        self.interruption = interruption
         (self.plan, self.units, self.scores) = (plan, units, scores)
         self.samples = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         cache = FeatureCache(store, plan)
-    }
-
-    /// The sets of a run as they are now. Reading them ends with an interruption.
-    init(_ run: RecordedRun, _ interruption: Interruption) throws {
-        self.init(
-            run.store, run.resolved.plan, run.resolved.members, try run.store.units(run: run.id),
-            try run.store.scores(run: run.id))
-        self.interruption = interruption
     }
 
     /// The videos of a system that add to the value of a metric: those that have a file and its features.
@@ -46,7 +41,7 @@ package struct VideoSets {
     }
 
     /// Why no video of a system adds to the value, where all are left out: none of them has a prompt, for example.
-    func omission(of system: Int, _ metric: MetricInfo) -> Reason? {
+    package func omission(of system: Int, _ metric: MetricInfo) -> Reason? {
         let reasons = units.filter { $0.system == system && $0.file != nil }.map { unit in
             if let score = scores[unit.video]?.first(where: { $0.metric == metric.id }) {
                 return score.status == .skipped ? score.cause : nil
@@ -57,7 +52,7 @@ package struct VideoSets {
     }
 
     /// What the user has to answer before a system's videos join the set; nil if none waits for that.
-    func openQuestion(of system: Int, _ metric: String) -> Reason? {
+    package func openQuestion(of system: Int, _ metric: String) -> Reason? {
         for unit in units where unit.system == system {
             let cause = scores[unit.video]?.first { $0.metric == metric }?.cause
             if case .openQuestion? = cause { return cause }
@@ -130,5 +125,30 @@ extension RunPlan {
             left.sample == right.sample
                 ? left.seed < right.seed : NaturalOrder.precedes(left.sample, right.sample)
         }
+    }
+}
+
+extension VideoSets {
+    /// The sample that each file is named after; nil unless half of the samples have such a file.
+    package static func owners(of paths: [String], among samples: [String]) -> [String?]? {
+        let byName = Dictionary(grouping: samples) { $0.split(separator: "/").last ?? "" }
+        let owners = paths.map(\.withoutEnding).map { path -> String? in
+            let candidates = byName[path.split(separator: "/").last ?? ""] ?? []
+            return candidates.count == 1 ? candidates[0] : candidates.first { path.hasSuffix("/" + $0) }
+        }
+        let named = Set(owners.compactMap(\.self))
+        return !named.isEmpty && 2 * named.count >= samples.count ? owners : nil
+    }
+}
+
+extension SetMetric {
+    /// Whether values depend on reference videos.
+    package var isCompared: Bool { descriptor.inputs.contains(.referenceSet) }
+}
+
+extension ReferenceSet {
+    /// Its videos; nil for statistics.
+    package var stored: StoredFeatureSet? {
+        if case .videos(let videos) = self { videos as? StoredFeatureSet } else { nil }
     }
 }

@@ -11,13 +11,15 @@ import Tensor
 
 /// The features in a store, found by what they were made from.
 package struct FeatureCache: Sendable {
-    let store: Store
+    package let store: Store
     /// What new features are computed with; nil where none are.
-    let engine: EngineRecord?
+    package let engine: EngineRecord?
     /// What makes features, by the names in their keys; those of pixels alone are missing.
     private let networks: [String: ExtractorRecord]
 
-    init(_ store: Store, _ networks: [NetworkWeights], arithmetic: String, engine: EngineRecord? = nil) {
+    package init(
+        _ store: Store, _ networks: [NetworkWeights], arithmetic: String, engine: EngineRecord? = nil
+    ) {
         (self.store, self.engine) = (store, engine)
         self.networks = Dictionary(
             networks.map {
@@ -45,7 +47,7 @@ package struct FeatureCache: Sendable {
     func weights(_ key: FeatureKey) -> String { extractor(key).weightsHash }
 
     /// What a feature describes.
-    enum Subject {
+    package enum Subject {
         /// The frames of a video, by their content. Some files do not state their rate, so that alone does not tell
         /// features apart that depend on it. Features of pairs belong to `pair`: the video with its real clip.
         case frames(String, VideoMetadata, pair: String? = nil)
@@ -55,7 +57,7 @@ package struct FeatureCache: Sendable {
     }
 
     /// Where a feature is kept.
-    func address(_ key: FeatureKey, of subject: Subject) -> FeatureRecord.Address {
+    package func address(_ key: FeatureKey, of subject: Subject) -> FeatureRecord.Address {
         let (kind, content, rate): (FeatureRecord.Kind, String, String) =
             switch subject {
             case .frames(let content, let video, let pair):
@@ -72,7 +74,7 @@ package struct FeatureCache: Sendable {
     }
 
     /// Which features of several videos are not there yet, in one look at the store.
-    func missing(_ keys: [FeatureKey], of videos: [Subject]) throws -> [[FeatureKey]] {
+    package func missing(_ keys: [FeatureKey], of videos: [Subject]) throws -> [[FeatureKey]] {
         let addresses = videos.map { video in
             keys.map { [$0, $0.whole].compactMap(\.self).map { address($0, of: video) } }
         }
@@ -82,68 +84,10 @@ package struct FeatureCache: Sendable {
         }
     }
 
-    /// Looks features up, and makes those that the store lacks.
-    ///
-    /// - Throws: errors that concern all videos.
-    func features(_ keys: [FeatureKey], of subject: Subject, make: (FeatureKey) throws -> Tensor) throws
-        -> KnownFeatures
-    {
-        func feature(_ key: FeatureKey) throws -> KnownFeature {
-            for held in [key, key.whole].compactMap(\.self) {
-                guard let known = try store.feature(address(held, of: subject)) else { continue }
-                return KnownFeature(tensor: .success(known.tensor), kernels: known.engine?.kernels)
-            }
-            let tensor = try make(key)
-            let record = FeatureRecord(
-                address: address(key, of: subject), elements: tensor.values, rows: tensor.rows,
-                columns: tensor.width, engine: engine)
-            return KnownFeature(tensor: .success(tensor), kernels: engine?.kernels, fresh: record)
-        }
-        return try Set(keys).sorted().reduce(into: [:]) { features, key in
-            do {
-                features[key] = try feature(key)
-            } catch  where !error.endsRun {
-                features[key] = KnownFeature(tensor: .failure(error))
-            }
-        }
-    }
-}
-
-extension FeatureReader {
-    /// Features of the prompt and of labels, as far as a video has these texts.
-    func features(_ keys: [FeatureKey], ofTextsIn inputs: VideoInputs) throws -> KnownFeatures {
-        try keys.grouped(by: \.textInput).reduce(into: [:]) { found, keys in
-            guard let text = inputs.text(keys[0].textInput) else { return }
-            let features = try cache.features(keys, of: .prompt(text)) {
-                try networks.feature($0, ofPrompt: text)
-            }
-            found.merge(features) { first, _ in first }
-        }
-    }
-}
-
-/// Features of one video, image or prompt.
-typealias KnownFeatures = [FeatureKey: KnownFeature]
-
-/// A feature from the store, or made because the store lacks it.
-struct KnownFeature {
-    /// The feature, or why it could not be made.
-    var tensor: Result<Tensor, any Error>
-    /// What computed it.
-    var kernels: String?
-    /// What the store is to keep.
-    var fresh: FeatureRecord?
-}
-
-extension KnownFeatures {
-    /// Those that the store does not hold yet, in a fixed order.
-    var fresh: [(key: FeatureKey, record: FeatureRecord)] {
-        sorted { $0.key < $1.key }.compactMap { key, feature in feature.fresh.map { (key, $0) } }
-    }
 }
 
 extension FeatureRecord {
-    var tensor: Tensor { Tensor([rows, columns], elements) }
+    package var tensor: Tensor { Tensor([rows, columns], elements) }
 }
 
 extension ExtractorRecord {
@@ -167,7 +111,12 @@ package struct SetMember: Sendable, Hashable, Codable {
     /// Videos of one sample are not independent, which error estimates must know. nil for a folder of reference videos.
     package var sample: String?
 
-    private enum CodingKeys: String, CodingKey { case content, metadata, prompt, sample }
+    package init(content: String, metadata: VideoMetadata, prompt: String? = nil, sample: String? = nil) {
+        self.content = content
+        self.metadata = metadata
+        self.prompt = prompt
+        self.sample = sample
+    }
 }
 
 /// The features of a set of videos, read from the store whenever they are wanted.
@@ -185,7 +134,7 @@ package struct StoredFeatureSet: FeatureSet {
         let array = Mutex<(member: Int, key: FeatureKey, features: Tensor)?>(nil)
     }
 
-    init(name: String, members: [SetMember], cache: FeatureCache, interruption: Interruption? = nil) {
+    package init(name: String, members: [SetMember], cache: FeatureCache, interruption: Interruption? = nil) {
         self.interruption = interruption
         (self.name, self.members, self.cache) = (name, members, cache)
         places = members.enumerated().flatMap { index, member -> [(member: Int, row: Int?)] in
@@ -206,7 +155,7 @@ package struct StoredFeatureSet: FeatureSet {
 
     package func checkInterruption() throws { try interruption?.check() }
 
-    func replacing(members: [SetMember]) -> StoredFeatureSet {
+    package func replacing(members: [SetMember]) -> StoredFeatureSet {
         StoredFeatureSet(name: name, members: members, cache: cache, interruption: interruption)
     }
 
@@ -251,7 +200,7 @@ package struct StoredFeatureSet: FeatureSet {
     }
 
     /// Names the set's contents, whatever the videos' places.
-    var contentHash: String {
+    package var contentHash: String {
         SHA256.hex(
             of: members.map { "\($0.content) \($0.metadata.framesPerSecond) \($0.prompt ?? "")" }
                 .joined(separator: "\n").utf8)

@@ -3,6 +3,7 @@ import Foundation
 import Generators
 import Hashing
 import Media
+import Planning
 import Statistics
 import Store
 import Tensor

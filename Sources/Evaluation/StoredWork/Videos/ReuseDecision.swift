@@ -1,5 +1,6 @@
 import Files
 import Generators
+import Planning
 import Store
 import Tensor
 import Workers

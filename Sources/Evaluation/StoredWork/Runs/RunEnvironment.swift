@@ -2,6 +2,7 @@ import Analysis
 import Checkpoints
 import Foundation
 import Media
+import Planning
 import Store
 
 /// What a run needs from its environment.

@@ -1,6 +1,7 @@
 import Benchmarks
 import Files
 import Foundation
+import Planning
 import Store
 
 /// Where results go: a named folder, or a folder below `runs/` named after the input. Different inputs never share a

@@ -28,7 +28,7 @@ package final class ShownFrames: Sendable {
     }
 
     /// Keeps the frames of a sample that is shown, while there is room.
-    func keep(_ frames: [Int: RGBImage], of video: String, sample: String) {
+    package func keep(_ frames: [Int: RGBImage], of video: String, sample: String) {
         guard samples.contains(sample) else { return }
         let bytes = frames.values.map(\.pixels.count).reduce(0, +)
         state.withLock { state in

@@ -1,4 +1,5 @@
 import Media
+import Planning
 import Store
 import Workers
 

@@ -1,0 +1,23 @@
+import Benchmarks
+import Workers
+
+/// Stands between planning and a results folder, so that planning itself opens no database and writes no file.
+package protocol PlanningHost: Sendable {
+    /// Which code has made the stored results of custom models and metrics.
+    func programHistory() throws -> ProgramHistory
+    /// The ids of the samples of all stored runs.
+    func storedSampleIDs() throws -> Set<String>
+    /// The versions of a test set that stored runs have, oldest first.
+    func storedVersions(ofTestSet id: String) throws -> [String]
+    /// The ids that an experiment has selected with its limit; nil unless it is being reproduced.
+    func reproducedSamples() throws -> [String]?
+    /// nil unless the folder has results.
+    func lastPlan(inResults folder: String) -> RunPlan?
+
+    /// nil in a dry run.
+    func guardedDecoder() throws -> GuardedDecoder?
+    /// Returns the path of the table; nil in a dry run.
+    func save(correction: VideoTable) throws -> String?
+    /// The path of a copy of a video that follows the protocol; nil in a dry run.
+    func copy(of video: ImportedSystem.Video, following rule: ComparisonProtocol) throws -> String?
+}

@@ -1,0 +1,127 @@
+import Benchmarks
+import Checkpoints
+import Files
+import Foundation
+import Media
+import Planning
+import Store
+import Workers
+
+/// Answers what planning asks about a results folder, and writes the files that it hands over.
+package struct StoredResults: PlanningHost {
+    /// What a command may add to the folder.
+    package enum Access: Sendable {
+        case dryRun
+        /// Only copies of videos, without which the plan would be another one.
+        case copies
+        case everything
+    }
+
+    /// Paths. The first is the command's own. Others are passed over if they are damaged, and so are their results.
+    private let stores: [String]
+    private let access: Access
+    /// nil if the user has named the database, whose folder then takes its place.
+    package var folder: ResultFolder?
+    /// Whether the user declares the last edits of custom models and metrics harmless.
+    package var keepsVideos = false
+    /// Whether the user has said which results are of the present models, as with the shards of a merge.
+    package var acceptsOtherPaths = false
+    /// Reads the records of other results folders whose videos the command may take.
+    package var neighbours: @Sendable () -> [ProgramRecord] = { [] }
+    /// The run that is being reproduced.
+    package var original: (store: String, run: Int64)?
+
+    package init(stores: [String], access: Access) {
+        self.stores = stores
+        self.access = access
+    }
+
+    package func programHistory() throws -> ProgramHistory {
+        var records: [ProgramRecord] = []
+        var edits: [HarmlessEdit] = []
+        var readable: [String] = []
+        for (index, path) in stores.uniqued().enumerated() where PathKind(at: path) == .file {
+            do {
+                let store = try Store(path: path, access: .readOnly)
+                defer { try? store.close() }
+                records += try store.programs()
+                edits += try store.harmlessEdits()
+                readable.append(path)
+            } catch is StoreError where index > 0 {
+                continue
+            }
+        }
+        return ProgramHistory(
+            records, edits: edits, keepingVideos: keepsVideos ? StoredEvidence(stores: readable) : nil,
+            acceptsOtherPaths: acceptsOtherPaths || keepsVideos, neighbours: neighbours)
+    }
+
+    package func storedSampleIDs() throws -> Set<String> {
+        // A database that cannot be read is reported when the run opens it.
+        let readable = stores.compactMap { try? Store(path: $0, access: .readOnly) }
+        return Set(try readable.flatMap { try $0.sampleIDs() })
+    }
+
+    package func storedVersions(ofTestSet id: String) throws -> [String] {
+        guard access == .everything, PathKind(at: stores[0]) != nil else { return [] }
+        return try Store(path: stores[0]).runs().map(\.suite).filter { $0.name == id }.map(\.version)
+    }
+
+    package func reproducedSamples() throws -> [String]? {
+        guard let original else { return nil }
+        return try Store(path: original.store, access: .readOnly).samples(run: original.run).map(\.id)
+    }
+
+    package func lastPlan(inResults folder: String) -> RunPlan? {
+        guard ResultsLocation.holdsResults(folder),
+            let store = try? Store(path: "\(folder)/store.sqlite", access: .readOnly),
+            let run = try? store.runsByRequest().first
+        else { return nil }
+        return try? store.run(run).decodedPlan()
+    }
+
+    package func guardedDecoder() throws -> GuardedDecoder? {
+        guard access == .everything else { return nil }
+        _ = try makeFolder()
+        return GuardedDecoder(log: try DecodingLog(storePath: stores[0]))
+    }
+
+    package func save(correction: VideoTable) throws -> String? {
+        guard access == .everything else { return nil }
+        return try correction.writeCorrection(into: makeFolder())
+    }
+
+    package func copy(of video: ImportedSystem.Video, following rule: ComparisonProtocol) throws -> String? {
+        guard access != .dryRun else { return nil }
+        let file = "\(try makeFolder())/converted/\(rule.id)/\(video.sha256.prefix(32)).mkv".standardizedPath
+        guard PathKind(at: file) == nil else { return file }
+
+        let frames = try rule.frames(of: video.file)
+        try RunnerError.makeFolder(file.parentFolder)
+        try VideoWriter.write(frames, to: file, frameRate: FrameRate(rule.framesPerSecond), encoding: .ffv1)
+        return file
+    }
+
+    private func makeFolder() throws -> String {
+        // A default folder with files but without its list of inputs would count as somebody else's.
+        if let folder { return try folder.make() }
+        let path = stores[0].standardizedPath.parentFolder
+        try RunnerError.makeFolder(path)
+        return path
+    }
+}
+
+extension PlanResolver {
+    /// - Parameters:
+    ///   - programs: those of the user's that have been asked already what they are.
+    ///   - store: path of the store that remembers a video on which the program crashes while its first frame is cut out;
+    ///     nil where nothing may be written.
+    public init(
+        suites: SuiteRegistry, locator: WeightLocator, programs: ExternalPrograms = ExternalPrograms(),
+        store: String? = nil
+    ) {
+        let host = StoredResults(
+            stores: [store].compactMap(\.self), access: store == nil ? .dryRun : .everything)
+        self.init(suites: suites, locator: locator, programs: programs, host: host)
+    }
+}

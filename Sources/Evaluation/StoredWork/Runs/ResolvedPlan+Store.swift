@@ -1,0 +1,96 @@
+import Analysis
+import Benchmarks
+import Generators
+import Hashing
+import Media
+import Metrics
+import Planning
+import Store
+import Tensor
+import Workers
+
+// A plan as a database has it.
+extension ResolvedPlan {
+    package func request(_ environment: RunEnvironment) throws -> RunRequest {
+        var machine = environment.machine
+        machine.accelerator = Compute.current.device.runner?.details
+        return RunRequest(
+            planHash: try plan.hash, plan: try CanonicalJSON.text(plan),
+            suite: SuiteRecord(
+                name: plan.suite.id, version: plan.suite.version, hash: plan.suite.hash,
+                title: plan.suite.title, frames: plan.suite.settings.frames,
+                width: plan.suite.settings.width, height: plan.suite.settings.height,
+                framesPerSecond: plan.suite.settings.framesPerSecond),
+            samples: members, systems: plan.systems, encoding: plan.encoding,
+            arithmetic: plan.arithmetic, metrics: plan.metrics,
+            codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))
+    }
+
+    /// Where the file of a video is. Throws: `Reason.noVideo`.
+    package func path(of unit: RunUnit, in store: Store) throws -> String {
+        guard case .files(let videos) = sources[unit.system].producer else {
+            return unit.file.map { store.absolute($0.path) } ?? ""
+        }
+        return try videos.path(sample: unit.sample, number: unit.seed)
+    }
+
+    /// Whether a video was generated, and has to be generated again.
+    ///
+    /// - Parameter spareFolders: other folders of the same results, from which a deleted video is restored.
+    package func hasLost(_ unit: RunUnit, in store: Store?, spareFolders: [String]) throws -> Bool {
+        guard plan.systems[unit.system].kind != .imported, let file = unit.file,
+            try store?.lacksFile(of: unit) == true
+        else { return false }
+        return !spareFolders.contains { (try? FileHash.of("\($0)/\(file.path)")) == file.sha256 }
+    }
+
+    /// Whether the scores of custom metrics in another database were made by the code that this plan runs.
+    package func hasSameJudges(asStoreAt path: String) -> Bool {
+        guard !judges.isEmpty else { return true }
+        guard let records = try? Store(path: path, access: .readOnly).programs() else { return false }
+        return judges.allSatisfy { $0.code.adopt(records) }
+    }
+}
+
+extension RunPlan {
+    package var version: ExperimentRequest.Version {
+        get throws {
+            // The weights count by their contents, in the generators and columns. Their path changes when the project moves.
+            var portable = self
+            portable.weights = ""
+            let columns = metrics.filter { $0.unavailable == nil }.map(\.column)
+            return try ExperimentRequest.Version(
+                key: SHA256.hex(of: ([portable.hash] + columns).joined(separator: "\n").utf8), planHash: hash,
+                columns: columns, generators: systems.map { try $0.generatorHash(arithmetic: arithmetic) },
+                plan: CanonicalJSON.text(self))
+        }
+    }
+}
+
+extension RunRecord {
+    /// - Throws: `RunnerError.damagedPlan`.
+    package func decodedPlan() throws -> RunPlan {
+        do {
+            return try RunPlan(stored: plan)
+        } catch {
+            throw RunnerError.damagedPlan(run: id, found: error.readableDescription)
+        }
+    }
+}
+
+extension Store {
+    /// Records what a program has loaded. This comes before any of its results.
+    package func save(_ code: ProgramCode) throws {
+        try code.save { try save($0.record, packages: $0.packages) }
+    }
+
+    /// Records which stored results a plan's programs go on with.
+    package func saveCode(of resolved: ResolvedPlan) throws {
+        let codes = resolved.programs.map(\.code)
+        guard let edits = codes.first?.harmlessEdits else { return }
+        try together {
+            try save(edits)
+            for code in codes where code.hasResults { try save(code) }
+        }
+    }
+}

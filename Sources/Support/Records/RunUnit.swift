@@ -1,0 +1,107 @@
+/// One video of a run: a sample, a system and a seed.
+package struct RunUnit: Sendable, Hashable {
+    /// Progress of the video.
+    package enum Status: String, Sendable, Codable { case planned, finished, failed }
+
+    /// Row id of the video.
+    package var video: Int64
+    /// Position of the system in the run.
+    package var system: Int
+    /// Id of the sample.
+    package var sample: String
+    package var seed: Int
+    package var status: Status
+    /// Why the video failed; nil otherwise.
+    package var cause: Reason?
+    /// The cause in words.
+    package var reason: String? {
+        get { cause?.description }
+        set { cause = newValue.map(Reason.other) }
+    }
+    /// The video file; nil if there is none yet.
+    package var file: VideoFile?
+    /// Whether the system never had this video, which is no failure of a file.
+    package var isAbsent = false
+    /// What metrics read beside it; nil in runs of earlier formats, whose videos have the inputs of their samples.
+    /// Boxed, because it would be two thirds of a unit, and a run has several lists of all its units.
+    @Boxed package var inputs: RecordedInputs? = nil
+
+    package init(
+        video: Int64, system: Int, sample: String, seed: Int, status: Status, cause: Reason? = nil,
+        file: VideoFile? = nil,
+        isAbsent: Bool = false
+    ) {
+        self.video = video
+        self.system = system
+        self.sample = sample
+        self.seed = seed
+        self.status = status
+        self.cause = cause
+        self.file = file
+        self.isAbsent = isAbsent
+    }
+}
+
+/// The inputs of one video in one run, and the files that they were read from.
+package struct RecordedInputs: Sendable, Hashable {
+    package var values: VideoInputs
+    /// Full paths; nil where the input is no file.
+    package var imagePath: String?
+    package var clipPath: String?
+    /// The test set's clip that the video was made from or is compared with, or else its input image.
+    package var sourcePath: String?
+
+    package init(_ values: VideoInputs, imagePath: String? = nil, clipPath: String? = nil) {
+        self.values = values
+        self.imagePath = imagePath
+        self.clipPath = clipPath
+    }
+}
+
+extension RunUnit {
+    /// A video that is not stored yet, but that an earlier plan of the same command generates.
+    ///
+    /// - Parameter video: a negative number, which no row has.
+    package init(expected sample: String, system: Int, seed: Int, video: Int64) {
+        self.init(video: video, system: system, sample: sample, seed: seed, status: .finished)
+    }
+
+    /// A video that no run was asked for.
+    package init(absent sample: String, system: Int, seed: Int, cause: Reason) {
+        self.init(
+            video: 0, system: system, sample: sample, seed: seed, status: .failed, cause: cause,
+            isAbsent: true)
+    }
+}
+
+/// A finished video file on disk.
+package struct VideoFile: Sendable, Hashable, Codable {
+    /// SHA-256 of the file's bytes.
+    package var sha256: String
+    /// Path, absolute or relative to the store's folder.
+    package var path: String
+    package var frames: Int
+    package var width: Int
+    package var height: Int
+    package var framesPerSecond: Double
+    /// Properties that affect the file's scores, such as a variable frame rate.
+    package var traits: [FileTrait]
+
+    /// The same in words.
+    package var notes: [String] {
+        get { traits.map(\.description) }
+        set { traits = newValue.map(FileTrait.init(words:)) }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case sha256, path, frames, width, height, framesPerSecond, traits = "notes"
+    }
+
+    package init(
+        sha256: String, path: String, frames: Int, width: Int, height: Int, framesPerSecond: Double,
+        traits: [FileTrait] = []
+    ) {
+        (self.sha256, self.path, self.frames, self.width) = (sha256, path, frames, width)
+        (self.height, self.framesPerSecond, self.traits) = (height, framesPerSecond, traits)
+    }
+}
