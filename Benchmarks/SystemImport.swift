@@ -156,6 +156,8 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
     }
 
     package static let all = [consistI2V]
+    /// What `protocol` takes.
+    package static let names = [System.nativeProtocol] + all.map(\.id)
 
     package static func named(_ id: String) throws -> ComparisonProtocol {
         guard let found = all.first(where: { $0.id == id }) else {

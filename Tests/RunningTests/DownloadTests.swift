@@ -98,7 +98,7 @@ final class DownloadTests {
             evaluation.configuration.weights = weights
             evaluation.configuration.metrics = ["subject_consistency"]
             evaluation.isOffline = isOffline
-            return try EvaluationDriver([.init(evaluation.configuration)], context: evaluation.context)
+            return try EvaluationDriver(Plan(evaluation.configuration), context: evaluation.context)
                 .preview()[0]
         }
         let list = try preview("official,small")

@@ -58,7 +58,7 @@ struct JoiningTests {
         #expect(try shard.traits(content: "clip") == ["HDR", .variableFrameRate])
         #expect(try shard.traits(content: "another") == [])
         let whole = try Self.store(second)
-        try whole.join(first.store)
+        try whole.copy(.shard, from: first.store)
         #expect(try whole.traits(content: "clip") == ["HDR", .variableFrameRate])
     }
 
@@ -75,7 +75,7 @@ struct JoiningTests {
         }
         for (scratch, order) in [(target, [first, second, first]), (backward, [second, first])] {
             let store = try Self.store(scratch)
-            for other in order { try store.join(other.store) }
+            for other in order { try store.copy(.shard, from: other.store) }
             #expect(try Self.contents(store) == Self.contents(complete))
             #expect(try store.units(run: 1).allSatisfy { $0.status == .finished })
         }
@@ -89,9 +89,9 @@ struct JoiningTests {
         let failed = try Self.store(open)
         let run = try failed.register(exampleRequest())
         for unit in try failed.units(run: run).prefix(2) { try failed.fail(video: unit.video, cause: "no") }
-        try finished.join(open.store)
+        try finished.copy(.shard, from: open.store)
         #expect(try finished.rows("SELECT DISTINCT status FROM video") == [#""finished""#])
-        try failed.join(done.store)
+        try failed.copy(.shard, from: done.store)
         #expect(try Self.contents(failed) == Self.contents(finished))
         let third = try Scratch()
         let empty = try Self.store(third)
@@ -101,7 +101,7 @@ struct JoiningTests {
         for unit in try failing.units(run: failing.register(exampleRequest())).prefix(1) {
             try failing.fail(video: unit.video, cause: "no")
         }
-        try empty.join(again.store)
+        try empty.copy(.shard, from: again.store)
         #expect(
             try empty.rows("SELECT status, count(*) FROM video GROUP BY 1") == [
                 #""failed" | 1"#, #""planned" | 3"#,
@@ -120,11 +120,11 @@ struct JoiningTests {
             throws: StoreError.differs(
                 path: first.store, other: second.store, what: "the video of “a”, seed 0",
                 found: ["file 0 a", "other 0 a"])
-        ) { try store.join(second.store) }
+        ) { try store.copy(.shard, from: second.store) }
         #expect(
             throws: StoreError.differs(
                 path: first.store, other: third.store, what: "flicker of “a”, seed 0", found: ["0.5", "0.25"])
-        ) { try store.join(third.store) }
+        ) { try store.copy(.shard, from: third.store) }
         #expect(try Self.contents(store) == before)
     }
 

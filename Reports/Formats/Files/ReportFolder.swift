@@ -14,7 +14,7 @@ package final class ReportFolder {
         case markdownTables, charts, contactSheets, worstFrames, animation, paperTables, plan, videoTable
         /// Single tables and figures, which have a record of their own.
         case excerpts
-        /// Links to the files of the report in a subfolder.
+        /// The links of version 0.7.0 to the report in a subfolder. Every update removes them.
         case links
 
         /// Pictures of videos. They have no numbers, and their names follow from their contents.
@@ -205,9 +205,30 @@ extension ReportFolder {
 
         let folder = ReportFolder(url, origin: origin)
         folder.note = note
+        for link in folder.current where link.group == .links { try folder.remove(link.path) }
         let result = try body(folder)
         try folder.finish(replacing: groups, subject: subject)
         return result
+    }
+
+    /// Moves a report's copies of images and videos to the folder of the report that takes its place.
+    package static func moveMedia(from old: URL, to new: URL) throws {
+        for part in [ExportRecord.inputsFolder, ExportRecord.previewsFolder, ExportRecord.videosFolder] {
+            let source = old.appendingPathComponent(part)
+            let target = new.appendingPathComponent(part)
+            guard let names = try? FileManager.default.contentsOfDirectory(atPath: source.path) else {
+                continue
+            }
+            try translating(target) {
+                try FileManager.default.createDirectory(at: target, withIntermediateDirectories: true)
+            }
+            // They are named after their contents, so a file of the same name is the same.
+            for name in names where name.wholeMatch(of: #/[0-9a-f]{12}.*/#) != nil {
+                rename("\(source.path)/\(name)", "\(target.path)/\(name)")
+            }
+            rmdir(source.path)
+        }
+        rmdir(old.appendingPathComponent("assets").path)
     }
 
     /// Writes a file whole or not at all.

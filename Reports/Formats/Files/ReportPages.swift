@@ -7,6 +7,9 @@ package final class ReportPages {
     /// The animated picture of the first page, as a path below the report's folder.
     package var animationPath: String?
 
+    /// Whether the folder has `table-N.md`.
+    package var isBesidePaperTables = false
+
     let context: ReportContext
     package private(set) lazy var firstPage = FirstPage(context)
     private lazy var details = DetailsPage(context: context).document
@@ -63,7 +66,9 @@ package final class ReportPages {
 
         try folder.write(details, formats: formats.subtracting([.html]), as: MarkdownRenderer.detailsFileName)
         if formats.contains(.markdown) {
-            let text = firstPage.markdown(chart: chart, animation: animation, links: .markdown(formats))
+            var links = FirstPage.Links.markdown(formats)
+            links.hasPaperTables = isBesidePaperTables
+            let text = firstPage.markdown(chart: chart, animation: animation, links: links)
             try folder.write(text, as: MarkdownRenderer().fileName, in: .markdown)
         }
         if formats.contains(.html) {

@@ -37,8 +37,6 @@ package struct SweepDocument {
     private let paperTables: [String: Int]
     /// False for a copy of the report in a folder without `table-N.md`.
     package var isBesidePaperTables = true
-    /// Whether `details.md` and `report.html` will be those of the only test set, instead of a summary of all.
-    package var linksDetails = false
     /// The systems of all suites, each once, and what they differ in.
     private let systems: [System]
     private let design: Design
@@ -68,6 +66,7 @@ package struct SweepDocument {
     /// nil if no suite has been run yet.
     package var page: FirstPage? {
         guard !parts.isEmpty else { return nil }
+        if hasOneSuite { return parts[0].pages.firstPage }
         let sources = parts.map { MainTable.Source(name: $0.name, context: $0.context) }
         var entries = zip(parts, sources).compactMap { part, source in
             paperTables[part.suite].map { PaperReproduction.Entry(table: $0, source: source) }
@@ -75,7 +74,6 @@ package struct SweepDocument {
         entries += missing.compactMap { paperTables[$0] }.map { PaperReproduction.Entry(table: $0) }
         let reproduction = entries.isEmpty ? nil : PaperReproduction(entries)
 
-        if hasOneSuite, reproduction == nil { return parts[0].pages.firstPage }
         return FirstPage(
             title: title, sources, design: design, names: parts.map(\.suite), missing: missing,
             command: command, reproduction: reproduction)
@@ -98,14 +96,12 @@ package struct SweepDocument {
             let links = links(details: name, page: renderer.fileName, ofSuite: name)
             let text = page.markdown(chart: chart, animation: animation, links: links)
             try folder.writeIfChanged(text, as: renderer.fileName, in: .markdown)
-            if !linksDetails {
-                let details = details { "\(Self.folder(ofSuite: $0))/\(renderer.fileName)" }
-                try folder.writeIfChanged(renderer.renderDetails(details), as: name, in: .markdown)
-            }
+            let details = details { "\(Self.folder(ofSuite: $0))/\(renderer.fileName)" }
+            try folder.writeIfChanged(renderer.renderDetails(details), as: name, in: .markdown)
         }
         // An edited page has taken a copy of its chart by now.
         if let chart { try folder.writeIfChanged(chart.svg, as: chart.path, in: .charts) }
-        if formats.contains(.html), !linksDetails {
+        if formats.contains(.html) {
             let renderer = try HTMLRenderer(title: title) { [url = folder.url] in
                 try? Data(contentsOf: url.appendingPathComponent($0))
             }

@@ -68,7 +68,11 @@ package struct FirstPage {
     package init(_ report: Report) { self.init(ReportContext(report)) }
 
     init(_ context: ReportContext) {
-        self.init(title: context.title, [MainTable.Source(context: context)], design: context.design)
+        let source = MainTable.Source(context: context)
+        let reproduction = context.content.paperTable.flatMap {
+            PaperReproduction([.init(table: $0, source: source)])
+        }
+        self.init(title: context.title, [source], design: context.design, reproduction: reproduction)
     }
 
     /// - Parameters:

@@ -114,7 +114,7 @@ public struct Evaluation: Sendable {
     public var storePath: String { context.storePath }
 
     package var driver: EvaluationDriver {
-        EvaluationDriver([.init(configuration)], context: context.withNewPrograms)
+        get throws { try EvaluationDriver(Plan(configuration), context: context.withNewPrograms) }
     }
 
     /// Resolves the plan and estimates its cost. Nothing is computed or written. The device may be another machine's.

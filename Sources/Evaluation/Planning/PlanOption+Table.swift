@@ -80,6 +80,15 @@ extension PlanOption {
             run.task = .score(videos: videos, prompts: prompts, images: value.text)
         },
         PlanOption(
+            "protocol", .choice(ComparisonProtocol.names), .common, value: "name",
+            help:
+                "Convert finished videos before scoring them. consisti2v-256 takes 16 frames of 256×256 at 8 fps, as the paper does."
+        ) { value, run in run.comparison = value.text },
+        PlanOption(
+            "lower", .list(.commas), .common, value: "a,b",
+            help: "Metrics of a table of scores in which lower is better."
+        ) { value, run in run.lowerMetrics = value.texts },
+        PlanOption(
             "categories", .list(.commas), .common, isOfSuite: true, value: "a,b",
             help: "Use only these categories."
         ) { value, run in run.categories = value.texts },

@@ -36,7 +36,8 @@ public struct PlanResolver: Sendable {
     ///   plan says why it is unavailable.
     package func resolve(_ configuration: RunConfiguration) throws -> ResolvedPlan {
         try Limits.check(configuration)
-        let sources = try sources(configuration)
+        var sources = try sources(configuration)
+        try convert(&sources, toProtocol: configuration.comparison)
         let variants = try PlannedVariants(sources, configuration)
         try Limits.checkVideos(
             samples: sources.samples.count, variants.systems.map(\.system), seeds: configuration.seeds.count)
@@ -127,8 +128,10 @@ public struct PlanResolver: Sendable {
         if let referenceClips { reference.cut(to: referenceClips) }
         plan.reference = reference.planned
         let available = zip(sources.selection.metrics, plan.metrics).compactMap { metric, column in
-            column.unavailable == nil ? metric : nil
+            column.unavailable == nil && !(metric is RatedMetric) ? metric : nil
         }
+        let rated = try sources.ratings(in: plan)
+        plan.findings.notes += rated.notes
         var resolved = ResolvedPlan(
             plan: plan, suite: sources.suite, members: members, sources: clips.variants.systems,
             metrics: available, features: features, encoding: configuration.encoding,
@@ -143,6 +146,7 @@ public struct PlanResolver: Sendable {
             let advice = referenceClips.adviceOnShortVideos.map { "; \($0)" } ?? ""
             resolved.referenceObstacle = "the reference videos are too short" + advice
         }
+        resolved.ratings = rated.ratings
         resolved.videoTable = sources.finished.selected
         resolved.pairs = clips.pairs
         resolved.checkedPairs = clips.checkedPairs
@@ -159,6 +163,7 @@ public struct PlanResolver: Sendable {
     /// The metric as a column; without its weights, the reason and the remedy.
     static func column(_ metric: any Metric, _ features: FeatureExtractors) throws -> MetricInfo {
         var column = metric.descriptor.info
+        guard !(metric is RatedMetric) else { return column }
         column.describesSets = metric is any SetMetric
         column.inputs = metric.descriptor.inputs.isEmpty ? nil : metric.descriptor.inputs
         do {

@@ -183,6 +183,8 @@ public struct ResolvedPlan: Sendable {
     package var sources: [PlannedSystem]
     /// Those that can be computed.
     package var metrics: [any Metric]
+    /// The metrics that tables give, and their values.
+    package var ratings = PlannedRatings()
     package var features: FeatureExtractors
     package var encoding: VideoEncoding
     package var reference = ReferenceSource.none

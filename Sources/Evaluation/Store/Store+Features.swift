@@ -170,14 +170,11 @@ extension Store {
         let known: [String] = try fetch("SELECT result FROM set_subset WHERE key = ?", arguments: [key]) {
             $0[0]
         }
-        if let result = known.first { return result }
-
-        let result = try compute()
-        if claims != nil {
+        let result = try known.first ?? compute()
+        if known.isEmpty, claims != nil {
             try write { try $0.insert(or: .ignore, into: "set_subset", ["key": key, "result": result]) }
-        } else {
-            unsavedSubsets.results.withLock { $0[key] = result }
         }
+        usedSubsets.results.withLock { $0[key] = result }
         return result
     }
 }

@@ -3,8 +3,8 @@ internal import Foundation
 internal import GRDB
 internal import Synchronization
 
-/// The rows of `set_subset` that a read-only store has computed. A copy without features cannot compute them again.
-final class UnsavedSubsets: Sendable {
+/// The rows of `set_subset` that a store has read or computed. A copy without features cannot compute them again.
+final class UsedSubsets: Sendable {
     let results = Mutex<[String: String]>([:])
 }
 
@@ -19,6 +19,9 @@ package struct SentResults: Sendable {
     package var videoFolders: [Int64: [Int: String]] = [:]
     /// By the text of a plan file: the same with short paths.
     package var planTexts: [String: String] = [:]
+
+    /// What was seen of its videos and images, as findings are stored under it.
+    package var contents: Set<String> = []
 
     package init(experiment: Int64?) { self.experiment = experiment }
 }
@@ -50,82 +53,112 @@ extension Store {
         ) { $0["path"] }
     }
 
-    /// Writes a database with only these results, without cached features and without the paths of this machine.
+    /// By table, each after those that it refers to: the rows that a copy gets. Every other table stays empty.
+    private static let sentRows: KeyValuePairs = [
+        "engine": "true",
+        "suite": "id IN (SELECT suite FROM whole.run WHERE id IN sent_run)",
+        "run": "id IN sent_run",
+        "sample": "id IN (SELECT sample FROM whole.run_sample WHERE run IN sent_run)",
+        "generator": "id IN (SELECT generator FROM whole.variant WHERE run IN sent_run)",
+        "run_sample": "run IN sent_run", "variant": "run IN sent_run", "run_metric": "run IN sent_run",
+        "run_reference": "run IN sent_run", "run_frames": "run IN sent_run", "set_score": "run IN sent_run",
+        "set_failure": "run IN sent_run",
+        "video": "id IN (SELECT video FROM whole.run_video WHERE run IN sent_run)",
+        "run_video": "run IN sent_run",
+        "timing": "video IN (SELECT id FROM main.video)",
+        "score": "id IN (SELECT score FROM whole.run_score WHERE run IN sent_run)",
+        "run_score": "run IN sent_run",
+        "inspection": "sha256 IN (SELECT sha256 FROM main.video)",
+        // The key is a hash, or a word and a hash with further details.
+        "file_note": "substr(content_sha256, instr(content_sha256, ' ') + 1, 64) IN sent_content",
+        "derived_seed": "sample_name IN (SELECT name FROM main.sample)",
+        "recorded_experiment": "id IN sent_experiment", "recorded_suite": "experiment IN sent_experiment",
+        "program": """
+        key IN (SELECT json_extract(entry.value, '$.key') FROM (
+            SELECT plan FROM main.run UNION SELECT run_plan FROM main.recorded_suite WHERE run IN sent_run
+        ), json_each(plan, '$.programs') AS entry)
+        """,
+        "program_file": "program IN (SELECT id FROM main.program)",
+        "program_package": "program IN (SELECT id FROM main.program)",
+        "harmless_edit": "name IN (SELECT name FROM main.program_file)",
+    ]
+
+    /// Writes a new database with only these results, without cached features and without the paths of this machine.
     ///
     /// - Parameter shorten: removes the paths from a text.
     package func writeCopy(
         of sent: SentResults, to path: String, shorten: @escaping @Sendable (String) -> String
-    )
-        throws
-    {
+    ) throws {
         let partial = try PartialFile(for: path)
+        // What this store reads may be an upgraded or masked copy, which has no name to attach.
+        let whole = try PartialFile(for: FileManager.default.temporaryDirectory.path + "/i2vbench-results")
         try StoreError.translating(path, busySeconds) {
+            let snapshot = try DatabaseQueue(path: whole.path)
+            try database.backup(to: snapshot)
+            try snapshot.close()
+
             let copy = try DatabaseQueue(path: partial.path)
-            try database.backup(to: copy)
+            try Migrations.migrator.migrate(copy)
+            try copy.writeWithoutTransaction { try $0.run("ATTACH DATABASE ? AS whole", [whole.path]) }
             try copy.write { database in
-                try Self.keepExperiment(of: sent, in: database)
-                try Self.keepRuns(of: sent, in: database)
-                try Self.replacePaths(of: sent, in: database, shorten: shorten)
-                for (key, result) in unsavedSubsets.results.withLock({ $0 }) {
-                    try database.insert(or: .ignore, into: "set_subset", ["key": key, "result": result])
+                try database.execute(sql: "PRAGMA defer_foreign_keys = ON")
+                try Self.copyRows(of: sent, in: database)
+                try Self.completeExperiment(of: sent, in: database)
+                for (key, result) in usedSubsets.results.withLock({ $0 }) {
+                    try database.insert(into: "set_subset", ["key": key, "result": result])
                 }
             }
-            // This also removes what deleted rows have left in the file.
+            try copy.writeWithoutTransaction { try $0.execute(sql: "DETACH DATABASE whole") }
+            try copy.write { try Self.replacePaths(of: sent, in: $0, shorten: shorten) }
+            // This removes what replaced values have left in the file.
             try copy.vacuum()
             try copy.close()
         }
         try partial.commit()
+        withExtendedLifetime(whole) {}
     }
 
-    private static func keepExperiment(of sent: SentResults, in database: Database) throws {
-        try database.run("DELETE FROM recorded_experiment WHERE id IS NOT ?", [sent.experiment])
-        if sent.experiment == nil {
-            try database.execute(
-                sql: """
-                    INSERT INTO recorded_experiment (id, command, last_suite, started, requested)
-                    SELECT 1, json_extract(plan, '$.command'), 0, started, requested FROM run WHERE id = :run;
-                    INSERT INTO recorded_suite (experiment, position, run, coverage) VALUES (1, 0, :run, 'all')
-                    """, arguments: ["run": sent.runs[0]])
+    private static func copyRows(of sent: SentResults, in database: Database) throws {
+        let lists = [
+            "sent_run": try CanonicalJSON.text(sent.runs),
+            "sent_content": try CanonicalJSON.text(sent.contents),
+            "sent_experiment": try CanonicalJSON.text([sent.experiment].compactMap(\.self)),
+        ]
+        for (name, values) in lists {
+            try database.run("CREATE TEMP TABLE \(name) AS SELECT value FROM json_each(?)", [values])
         }
-        try database.run("UPDATE recorded_experiment SET folder = '.'", [])
-        // The other test sets stay listed, because all of them share one error rate.
-        try database.run(
-            """
-            UPDATE recorded_suite SET run = NULL, analysis = NULL, run_plan = NULL
-            WHERE run NOT IN (SELECT value FROM json_each(?))
-            """, [try CanonicalJSON.text(sent.runs)])
-    }
-
-    private static func keepRuns(of sent: SentResults, in database: Database) throws {
-        try database.run(
-            "DELETE FROM run WHERE id NOT IN (SELECT value FROM json_each(?))",
-            [try CanonicalJSON.text(sent.runs)])
+        for (table, condition) in sentRows {
+            let columns = try String.fetchAll(
+                database, sql: "SELECT name FROM pragma_table_info(?, 'main')", arguments: [table]
+            )
+            .joined(separator: ", ")
+            try database.execute(
+                sql:
+                    "INSERT INTO main.\(table) (\(columns)) SELECT \(columns) FROM whole.\(table) WHERE \(condition)"
+            )
+        }
         // A score belongs to the first video that had its contents, which may be part of another run.
         try database.execute(
             sql: """
-                DELETE FROM feature; DELETE FROM digest; DELETE FROM location;
-                DELETE FROM score WHERE id NOT IN (SELECT score FROM run_score) AND video NOT IN (SELECT video FROM run_video);
-                DELETE FROM video WHERE id NOT IN (SELECT video FROM run_video UNION SELECT video FROM score);
-                DELETE FROM sample WHERE id NOT IN (SELECT sample FROM run_sample UNION SELECT sample FROM video);
-                DELETE FROM derived_seed WHERE sample_name NOT IN (SELECT name FROM sample);
-                DELETE FROM generator WHERE id NOT IN (SELECT generator FROM variant UNION SELECT generator FROM video);
-                DELETE FROM suite WHERE id NOT IN (SELECT suite FROM run);
+                UPDATE main.score SET video = (SELECT min(video) FROM main.run_score WHERE run_score.score = score.id)
+                WHERE video NOT IN (SELECT id FROM main.video)
                 """)
-        try keepPrograms(in: database)
     }
 
-    /// Removes the scripts, options and file names that only other experiments have used.
-    private static func keepPrograms(in database: Database) throws {
+    private static func completeExperiment(of sent: SentResults, in database: Database) throws {
+        if sent.experiment == nil {
+            try database.execute(
+                sql: """
+                    INSERT INTO main.recorded_experiment (id, command, last_suite, started, requested)
+                    SELECT 1, json_extract(plan, '$.command'), 0, started, requested FROM main.run WHERE id = :run;
+                    INSERT INTO main.recorded_suite (experiment, position, run, coverage) VALUES (1, 0, :run, 'all')
+                    """, arguments: ["run": sent.runs[0]])
+        }
+        // The other test sets stay listed, because all of them share one error rate.
         try database.execute(
             sql: """
-                CREATE TEMP TABLE unused AS SELECT id FROM program WHERE key NOT IN (
-                    SELECT json_extract(entry.value, '$.key')
-                    FROM (SELECT plan FROM run UNION SELECT run_plan FROM recorded_suite), json_each(plan, '$.programs') AS entry);
-                DELETE FROM program_file WHERE program IN unused;
-                DELETE FROM program_package WHERE program IN unused;
-                DELETE FROM program WHERE id IN unused;
-                DELETE FROM harmless_edit WHERE name NOT IN (SELECT name FROM program_file);
-                DROP TABLE unused
+                UPDATE main.recorded_experiment SET folder = '.';
+                UPDATE main.recorded_suite SET run = NULL, analysis = NULL, run_plan = NULL WHERE run NOT IN sent_run
                 """)
     }
 

@@ -34,7 +34,7 @@ public final class Store: Sendable {
     let startedExperiment = Mutex<Int64?>(nil)
     /// The last request that was recorded through this object, and the experiment that it has started or continued.
     let recordedRequest = Mutex<(request: ExperimentRequest, experiment: Int64?)?>(nil)
-    let unsavedSubsets: UnsavedSubsets
+    let usedSubsets: UsedSubsets
 
     /// Opens the store at `path`.
     ///
@@ -50,7 +50,7 @@ public final class Store: Sendable {
     ) throws {
         (self.path, self.busySeconds, self.clock) = (path, busySeconds, clock)
         shownExperiment = nil
-        unsavedSubsets = UnsavedSubsets()
+        usedSubsets = UsedSubsets()
         folder = URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path
         guard URL(fileURLWithPath: path).path.utf8.count <= Self.longestPath else {
             throw StoreError.longPath(path: path, limit: Self.longestPath)
@@ -88,7 +88,7 @@ public final class Store: Sendable {
         busySeconds = 0.25
         clock = { Date() }
         shownExperiment = nil
-        unsavedSubsets = UnsavedSubsets()
+        usedSubsets = UsedSubsets()
         database = try StoreFile(path, busySeconds: busySeconds).openWithoutTraces()
     }
 
@@ -102,7 +102,7 @@ public final class Store: Sendable {
         busySeconds = store.busySeconds
         clock = store.clock
         shownExperiment = experiment
-        unsavedSubsets = store.unsavedSubsets
+        usedSubsets = store.usedSubsets
     }
 
     /// A copy of a store that stands in for it, and can only be read.
@@ -115,7 +115,7 @@ public final class Store: Sendable {
         busySeconds = store.busySeconds
         clock = store.clock
         shownExperiment = store.shownExperiment
-        unsavedSubsets = store.unsavedSubsets
+        usedSubsets = store.usedSubsets
     }
 
     /// SQLite's limit, less the ending of the journal's name.

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Benchmarks
+import Files
 import Foundation
 import I2VBenchKit
 import Tensor
@@ -93,15 +94,13 @@ struct ImportScoresCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "import-scores", abstract: "Import scores from other tools or from human raters.",
         discussion: """
-            The table (CSV, JSON or JSONL) has one row for each score, with the columns video, metric and \
-            value. Two columns are optional: judge names the rater, and system names the model. Without \
-            system, the model is the video's folder (SEINE for SEINE/1.mp4), or else the name of the \
-            table. Videos are matched to samples as in `i2vbench import`. The report has means over \
-            raters, confidence intervals and significance tests.
+            The table (CSV, JSON or JSONL) has the columns video, metric and value, or a column of numbers for each \
+            metric. Two columns are optional: judge names the rater, and model names the model. Without \
+            that, the model is the video's folder (SEINE for SEINE/1.mp4), the folder of --suite, or the name of the \
+            table. Videos are matched to samples as in `i2vbench import`; --column names this table's columns.
 
-            For your own videos, give one model's folder as --suite. `i2vbench \
-            report A B` then combines the imported scores with those of `i2vbench score`. Models with the \
-            same name are merged.
+            The videos need not be on this machine. If they are, name the table as a metric instead, as in \
+            `i2vbench score A B --metrics flicker,scores.csv`.
 
             Exit codes: 0 success, 2 some rows match no sample, 64 usage, 65 bad data.
             """)
@@ -131,25 +130,29 @@ struct ImportScoresCommand: ExampleCommand {
     var out: String?
 
     @OptionGroup var own: SuiteOptions
+    @OptionGroup(title: TestSetArguments.title) var testSet: TestSetArguments
     @OptionGroup var reports: ReportOption
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
-        let scores = ScoreImport(
-            suite: try own.open(own.choice(named: suite, data: data), annotations: annotations),
-            lower: lower.map(HarnessOptions.list) ?? [])
-        let name = ((file as NSString).lastPathComponent as NSString).deletingPathExtension
-        let (found, strays, unreadable) = try scores.run(
-            file, folder: out.map { ResultFolder($0) } ?? ResultFolder(name: name, for: file),
-            command: SuiteOptions.completing(
-                WorkOptions.repeatable(["i2vbench"] + CommandLine.arguments.dropFirst())),
-            writesReport: !reports.noReport)
+        let choice = try own.choice(named: suite, data: data)
+        let folder = choice.files.flatMap { PathKind(at: $0) == .folder ? $0.standardizedPath.fileName : nil }
+        var options = InputOptions()
+        options.columns = testSet.options.columns
+        var selection = testSet.options
+        selection.columns = [:]
+        let scores = try ScoreImport(
+            file, options: options, suite: own.open(choice, annotations: annotations, input: selection),
+            model: choice.id == "folder" ? folder : nil, lower: lower.map(HarnessOptions.list) ?? [])
+
+        let command = WorkOptions.repeatable(["i2vbench"] + CommandLine.arguments.dropFirst())
+        let found = try scores.run(
+            in: out.map { ResultFolder($0) } ?? ResultFolder(name: file.fileName.withoutEnding, for: file),
+            command: SuiteOptions.completing(command), writesReport: !reports.noReport,
+            note: printToStandardError)
         try messages.show(found.summary, messages.text(of: found))
-        for reason in unreadable {
-            printToStandardError("scores imported, but their video cannot be read: \(reason)")
-        }
-        for stray in strays { printToStandardError("skipped: \(stray.file): \(stray.reason)") }
-        if !strays.isEmpty { throw ExitStatus.partial.exit }
+        for stray in scores.strays { printToStandardError("skipped: \(stray.file): \(stray.reason)") }
+        if !scores.strays.isEmpty { throw ExitStatus.partial.exit }
     }
 }
 

@@ -82,6 +82,7 @@ struct RunsCommand: ExampleCommand {
             }
             let statuses = status == nil ? nil : last?.statusRecords
             let step = history.step(of: run.id)
+            let isFlat = step?.results.suites.count == 1
             let changes = (step?.suiteChanges ?? []) + (step?.changes[run.id] ?? [])
             record = [
                 "run": run.id, "reference": reference, "suite": run.suite.name,
@@ -89,7 +90,9 @@ struct RunsCommand: ExampleCommand {
                 "finished": run.finished, "videos": units.count, "finished_videos": finished,
                 "failed_videos": failed, "variants": systems, "metrics": plan.metrics.count,
                 "plan_hash": run.planHash,
-                "report_folder": plan.invocation.reportFolder.map(SweepDocument.folder(ofSuite:)),
+                "report_folder": plan.invocation.reportFolder.map {
+                    isFlat ? "." : SweepDocument.folder(ofSuite: $0)
+                },
                 "current": isCurrent, "name": plan.suiteName, "position": position, "suite_status": status,
                 "suite_statuses": statuses, "experiment": step?.number, "changes": changes,
             ]

@@ -34,7 +34,7 @@ struct SlurmScripts {
         plan = source.kind != .file ? source.name : URL(fileURLWithPath: source.name).standardizedFileURL.path
         planText = try source.originalText()
         folder = evaluation.folder
-        datasets = sweep.suites.compactMap(\.data)
+        datasets = sweep.testSets.filter(\.isSelected).compactMap(\.data)
         image = submit.container.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
         usesGPU = sweep.run.compute.device != .cpu || submit.gres?.contains("gpu") == true
         if let image, !FileManager.default.fileExists(atPath: image) {

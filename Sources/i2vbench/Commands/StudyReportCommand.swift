@@ -51,8 +51,8 @@ extension StudyCommand {
             // The folder of a run's report may show a later run by now.
             let source = try ExperimentResults(in: runs[0].report.store, run: runs[0].report.record.id).runs[
                 0]
-            let home =
-                source.home.standardizedFileURL.path == runs[0].home.path ? source.destination : runs[0].home
+            let isInResults = (runs[0].home.path + "/").hasPrefix(source.store.absolute(""))
+            let home = isInResults ? source.destination : runs[0].home
             if !json { print(text(people, results, joined.content)) }
             try write(joined, of: source, defaultFolder: runs.count == 1 ? home : folder)
             if json { print(try jsonText(people)) }

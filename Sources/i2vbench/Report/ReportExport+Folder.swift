@@ -35,7 +35,6 @@ extension ReportExport {
         print("tables: \(folder.relativePath)")
     }
 
-    /// Earlier versions kept the reports of other experiments in a results folder.
     private func removeLeftovers() throws {
         let results = results[0]
         guard out == nil, results.isLastExperiment else { return }
@@ -79,7 +78,7 @@ extension ReportExport {
         let byName = results.flatMap(\.suites).grouped(by: \.name)
         let suites = try byName.map { entries in
             let name = entries[0].name
-            let place = ExperimentResults.folder(ofSuite: name, in: folder)
+            let place = ExperimentResults.subfolder(ofSuite: name, in: folder)
             let runs = entries.compactMap(\.run)
             guard !runs.isEmpty else { return SweepDocument.Suite(name, nil) }
             let joined = try joined(runs)
@@ -90,7 +89,6 @@ extension ReportExport {
         var document = try document(of: suites)
         document.isBesidePaperTables =
             folder.standardizedFileURL.path == only?.folder.standardizedFileURL.path
-        document.linksDetails = only?.isSingleAblation == true
         var groups: Set<ReportFolder.Group> = formats.contains(.markdown) ? [.markdown, .charts] : []
         if formats.contains(.html) { groups.insert(.html) }
         try ReportFolder.update(folder, replacing: groups, note: printToStandardError) { files in
@@ -112,11 +110,6 @@ extension ReportExport {
             try files.write(jsonText(["suite_statuses": statuses]), as: ReportWriter.summaryName, in: .json)
         }
 
-        if let only, only.isSingleAblation {
-            try ResultFiles.linkReport(of: only, from: folder, note: printToStandardError)
-            return printPlace(folder, formats)
-        }
-        guard suites.count > 1 else { return printPlace(results[0].runs[0].destination, formats) }
         let names = suites.map { suite in
             let status = suite.pages.map { $0.report.content.provenance.suiteStatus ?? .current } ?? .notRun
             return status == .current ? suite.name : "\(suite.name) (\(status.label))"

@@ -14,7 +14,9 @@ extension ReportExport {
     var reportFolders: [ExportTarget] {
         guard let out else { return [] }
         let folder = URL(fileURLWithPath: out, isDirectory: true)
-        let subfolders = found.map(\.name).uniqued().map { ExperimentResults.folder(ofSuite: $0, in: folder) }
+        let subfolders = found.map(\.name).uniqued().map {
+            ExperimentResults.subfolder(ofSuite: $0, in: folder)
+        }
         return ([folder] + subfolders).map { ExportTarget(reportIn: $0) }
     }
 

@@ -102,7 +102,7 @@ struct ReportExport {
     /// Whether each suite gets a report or a table of its own.
     func isBySuite() throws -> Bool {
         if results.contains(where: { $0.suites.count > 1 }) { return true }
-        if results.count == 1 { return results[0].isSweep && out == nil }
+        if results.count == 1 { return false }
 
         // The papers' tables have no columns for custom test sets.
         let runs = results.flatMap(\.runs)

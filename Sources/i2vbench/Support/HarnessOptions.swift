@@ -171,10 +171,10 @@ struct WorkOptions: ParsableArguments {
             return nil
         }
 
-        let configuration = driver.requests[0].configuration
+        let configuration = driver.requests[0]
         let generators = configuration.task.isGenerating ? configuration.generators : []
         let process = try DeviceRole(devices, threads: configuration.compute.threads, generators: generators)
-        driver.take(process.role, on: process.device, threads: process.threads)
+        try driver.take(process.role, on: process.device, threads: process.threads)
         if process.isWorker {
             try process.work(driver, messages)
             return nil
@@ -290,7 +290,7 @@ extension HarnessOptions {
         _ messages: OutputOptions
     ) throws {
         let evaluation = try self.evaluation(configuration, folder: folder)
-        var driver = evaluation.driver
+        var driver = try evaluation.driver
         let performed = try work.perform(&driver, on: devices, messages, endsWithResults: !messages.json) {
             try $0.run(observer: $1, interruption: $2)
         }

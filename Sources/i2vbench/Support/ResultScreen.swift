@@ -130,16 +130,7 @@ extension OutputOptions {
             of: sweep.folder, hasReport: sweep.runs.contains(where: \.isWritten))
         let tables = sweep.paperTables == nil ? "" : "\ntables: \(sweep.folder.path)/table-*.md"
         let screen = status + text(of: sweep, perVideo: perVideo, after: announced) + "\n\n" + paths + tables
-        if asList { return try show(records, screen) }
-
-        var record = records[0]
-        // The files of an ablation are found directly in its results folder.
-        if sweep.runs[0].isWritten {
-            record.summary["report"] = sweep.folder.appendingPathComponent(JSONRenderer().fileName).path
-        } else {
-            record.summary["folder"] = sweep.folder.path
-        }
-        try show(record, screen)
+        if asList { try show(records, screen) } else { try show(records[0], screen) }
     }
 
     private func text(of sweep: SweepReport, perVideo: Bool, after announced: Set<Note.Topic>) -> String {

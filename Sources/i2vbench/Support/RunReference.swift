@@ -125,7 +125,9 @@ struct RunReference: ExpressibleByArgument, Hashable {
                     advice: "`i2vbench runs` lists the experiments of a folder.")
             }
             let results = try ExperimentResults(in: store, folder: folder, experiment: found)
-            let ofSubfolder = results.runs.first { $0.home.lastPathComponent == location.subfolder }
+            let ofSubfolder = results.runs.first {
+                SweepDocument.folder(ofSuite: $0.name) == location.subfolder
+            }
             if location.subfolder != nil, ofSubfolder == nil {
                 throw RunnerError.unknownName(
                     kind: "test set of experiment \(experiment)", location.subfolder ?? "",

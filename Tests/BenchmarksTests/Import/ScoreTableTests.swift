@@ -9,7 +9,7 @@ struct ScoreTableTests {
     init() throws { folder = try TemporaryFolder() }
 
     private func table(_ text: String) throws -> ScoreTable {
-        try ScoreTable(file: try folder.write(text, to: "ratings.csv"), samples: samples)
+        try ScoreTable(Ratings(file: folder.write(text, to: "ratings.csv")), samples: samples)
     }
 
     @Test(arguments: [

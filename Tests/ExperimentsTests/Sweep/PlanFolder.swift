@@ -16,9 +16,9 @@ final class PlanFolder {
     var file: String { folder + "/plan.yaml" }
 
     /// Reads `text` as a plan.
-    func read(_ text: String) throws -> SweepPlan {
+    func read(_ text: String) throws -> Plan {
         try text.write(toFile: file, atomically: true, encoding: .utf8)
-        return try SweepPlan(file: file, suites: try SuiteRegistry())
+        return try PlanSource(file).read(suites: SuiteRegistry())
     }
 
     /// What is wrong with `text`, as `line: what`.

@@ -86,6 +86,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var sequences: [Column: SampleSequence] = [:]
     /// False for runs of earlier versions, for joined runs, and for content that a program has put together.
     package var hasRecordedFactors = false
+    /// The table of the ConsistI2V paper that it fills, if it is the only test set of its experiment.
+    package var paperTable: Int?
     /// The folders in which its commands were given, as far as they are known.
     package var projectFolders: [String] = []
 

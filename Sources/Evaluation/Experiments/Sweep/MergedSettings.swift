@@ -27,7 +27,7 @@ struct MergedSettings {
     }
 
     /// Whether a setting of custom models would reach a bundled one from the plan's `options`.
-    private func needsEntryOfModel(_ setting: GivenSetting, in plan: SweepPlan) -> Bool {
+    private func needsEntryOfModel(_ setting: GivenSetting, in plan: Plan) -> Bool {
         guard setting.isForCustomModels else { return false }
         return plan.run.generators.contains { $0.bundled?.settingName(like: setting.name) != nil }
     }
@@ -45,13 +45,13 @@ struct MergedSettings {
     }
 
     private func write(
-        _ settings: [GivenSetting], intoTestSetsOf fields: inout Node.Mapping, _ plan: SweepPlan
+        _ settings: [GivenSetting], intoTestSetsOf fields: inout Node.Mapping, _ plan: Plan
     ) throws {
         var entries = fields.suiteEntries
-        guard entries.count == plan.suites.count else {
+        guard entries.count == plan.testSets.count else {
             throw RunnerError.plan(file: plan.file, problems: reader.problems.list.uniqued())
         }
-        for (index, suite) in plan.suites.enumerated() {
+        for (index, suite) in plan.testSets.enumerated() {
             var options: Node.Mapping = [:]
             for setting in SettingResolver.winners(among: settings + suite.settings) {
                 options[setting.name] = setting.node
@@ -79,7 +79,7 @@ struct MergedSettings {
     }
 
     /// - Parameter entries: those of `models`.
-    private func withOwnSettings(_ entries: [Node], of plan: SweepPlan) throws -> [Node] {
+    private func withOwnSettings(_ entries: [Node], of plan: Plan) throws -> [Node] {
         var customModels = plan.run.generators.filter { $0.bundled == nil }
         return try entries.map { entry in
             var fields = entry.mapping ?? Node.Mapping([(Node("model"), entry)])
@@ -96,8 +96,8 @@ struct MergedSettings {
         }
     }
 
-    private func ownSettings(of model: ChosenGenerator, in plan: SweepPlan) throws -> [GivenSetting] {
-        let byTestSet = plan.configurations().map { run in
+    private func ownSettings(of model: ChosenGenerator, in plan: Plan) throws -> [GivenSetting] {
+        let byTestSet = try plan.configurations().map { run in
             SettingResolver(run).winners(for: model).filter { needsEntryOfModel($0, in: plan) }
         }
         guard let example = byTestSet.joined().first else { return [] }

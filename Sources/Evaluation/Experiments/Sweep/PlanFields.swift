@@ -32,13 +32,6 @@ final class PlanProblems {
     }
 }
 
-struct Placed<Value> {
-    var value: Value
-    var line: Int
-}
-
-extension Placed: Sendable where Value: Sendable {}
-
 /// The fields of one record of a plan file, read by name and type. What does not fit is noted and counts as absent.
 struct PlanFields {
     private let fields: [(name: String, line: Int, node: Node)]

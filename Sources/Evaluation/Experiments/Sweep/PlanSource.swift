@@ -33,7 +33,7 @@ package struct PlanSource: Sendable {
     /// The command that runs this plan.
     ///
     /// - Parameter options: those that do not change the plan.
-    func command(with options: [String]) -> [String] {
+    private func command(with options: [String]) -> [String] {
         ["i2vbench", "sweep", name] + options + overrides.words
     }
 
@@ -80,13 +80,36 @@ package struct PlanSource: Sendable {
         }
     }
 
-    /// - Parameter allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
+    /// - Parameters:
+    ///   - options: further words of the command that runs the plan.
+    ///   - allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
     /// - Throws: `SuiteError.syntax` for a file that is no YAML, `RunnerError.plan` with every problem.
-    package func read(suites: SuiteRegistry, allowsMissingDatasets: Bool = false) throws -> SweepPlan {
+    package func read(suites: SuiteRegistry, options: [String] = [], allowsMissingDatasets: Bool = false)
+        throws -> Plan
+    {
         var plan = try reader(suites, allowsMissingDatasets: allowsMissingDatasets).read(root(suites))
+        if overrides.ablations != nil { plan.name += "-ablation" }
         plan.run.planText = try originalText()
         plan.run.planValues = try Self.possiblePaths(in: written()).uniqued()
-        if overrides.ablations != nil { plan.name += ExperimentResults.ablationEnding }
+        plan.run.record(command(with: options))
+        plan.run.directory = FileManager.default.currentDirectoryPath
+        plan.changingOptions = overrides.affectingResults.words
+
+        let whole = withAllTables(beside: plan)
+        plan.command = whole.command(with: options)
+        // Where no plan can express the options, the recorded command still has them.
+        plan.text = try (try? whole.text(suites: suites)) ?? originalText()
+        guard !overrides.tables.isEmpty else { return plan }
+
+        // The data of the other tables may be missing.
+        let all =
+            try whole.reader(suites, allowsMissingDatasets: true).draft(whole.root(suites))?.testSets ?? []
+        let selected = plan.testSets
+        plan.testSets = all.uniqued(by: \.name).map { testSet in
+            var other = testSet
+            other.isSelected = false
+            return selected.first { $0.name == testSet.name } ?? other
+        }
         return plan
     }
 
@@ -103,21 +126,15 @@ package struct PlanSource: Sendable {
     /// The same source without `--table`, which only selects work.
     ///
     /// - Parameter selected: the plan with the selected tables.
-    func withAllTables(beside selected: SweepPlan) -> PlanSource {
+    private func withAllTables(beside selected: Plan) -> PlanSource {
         guard !overrides.tables.isEmpty else { return self }
         var all = overrides
         all.tables = []
         // An annotation file without a suite belongs to the only dataset of the selected tables.
-        if let dataset = selected.suites.first(where: { $0.annotations != nil })?.id {
+        if let dataset = selected.testSets.first(where: { $0.annotations != nil })?.id {
             all.annotations = all.annotations.map { PathKind(at: $0) == nil ? $0 : "\(dataset)=\($0)" }
         }
         return PlanSource(name, overrides: all, copy: copy)
-    }
-
-    /// The plan's suites, also those whose data is missing.
-    func entries(suites: SuiteRegistry) throws -> [SweepPlan.SuiteEntry] {
-        try reader(suites, allowsMissingDatasets: true).draft(root(suites))?
-            .suites ?? []
     }
 
     /// The plan as YAML, to be saved and edited.

@@ -75,7 +75,7 @@ public struct ShardMerge {
         let store = try target.open(.joined)
         for part in parts {
             // The rows come first: a shard that contradicts the store is rejected before any file has moved.
-            try store.join(part.database)
+            try store.copy(.shard, from: part.database)
             // A link where the disk is the same, else a copy.
             try store.record(part.folder.videoDirectory.placeFiles(in: target.videoDirectory, linking: true))
         }

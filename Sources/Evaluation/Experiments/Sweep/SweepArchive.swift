@@ -106,7 +106,7 @@ package final class SweepArchive: Sendable {
         }
         let before = try Self.progress(of: store)
         do {
-            if try !store.merge(backup: saved.store) { _ = try saved.setStoreAside() }
+            if try !store.copy(.backup, from: saved.store) { _ = try saved.setStoreAside() }
         } catch StoreError.differs {
             return try keepBoth(store)
         }

@@ -40,7 +40,7 @@ public struct SweepEvaluation: Sendable {
     /// Whether reports include published tables even if the plan does not ask for them.
     public var withPublished = false
 
-    package var plan: SweepPlan
+    package var plan: Plan
     package var filter = PlanFilter()
     package var threads = ProcessInfo.processInfo.activeProcessorCount
     package var part = RunPart.whole
@@ -48,13 +48,7 @@ public struct SweepEvaluation: Sendable {
     package var context: EvaluationContext
     /// Where the results are backed up, and how many seconds lie between two backups.
     package var backup: SweepArchive.Settings?
-    /// The suites, the command and the text of the plan without `--table`.
-    private let allSuites: [SweepPlan.SuiteEntry]
-    private let wholeCommand: [String]
-    private let wholeText: String
     private let mergeWords: [String]
-    /// The options that can make the results differ from those of the plan as it is written.
-    private let changingOptions: [String]
     private var root: ResultFolder { context.folder }
 
     /// - Parameters:
@@ -75,21 +69,8 @@ public struct SweepEvaluation: Sendable {
         _ source: PlanSource, folder: String?, suites: SuiteRegistry, locator: WeightLocator = .standard,
         options: [String] = [], allowsMissingDatasets: Bool = false
     ) throws {
-        plan = try source.read(suites: suites, allowsMissingDatasets: allowsMissingDatasets)
-        plan.run.record(source.command(with: options))
-        plan.run.directory = FileManager.default.currentDirectoryPath
-
-        let whole = source.withAllTables(beside: plan)
-        let selected = plan.suites
-        let entries = try source.overrides.tables.isEmpty ? selected : whole.entries(suites: suites)
-        allSuites = entries.uniqued(by: \.name).map { entry in
-            selected.first { $0.name == entry.name } ?? entry
-        }
-        wholeCommand = whole.command(with: options)
+        plan = try source.read(suites: suites, options: options, allowsMissingDatasets: allowsMissingDatasets)
         mergeWords = ["i2vbench", "merge", source.name] + options + source.overrides.words
-        // Where no plan can express the options, the recorded command still has them.
-        wholeText = try (try? whole.text(suites: suites)) ?? whole.originalText()
-        changingOptions = source.overrides.affectingResults.words
 
         let root = folder.map { ResultFolder($0) } ?? ResultFolder(name: plan.name, for: source.input)
         context = EvaluationContext(folder: root, suites: suites, locator: locator)
@@ -116,7 +97,8 @@ public struct SweepEvaluation: Sendable {
     }
 
     package func driver() throws -> EvaluationDriver {
-        var plan = try filter.narrowed(plan)
+        var plan = plan
+        plan.withPublished = withPublished || plan.withPublished
         plan.run.compute = plan.compute(threads: threads)
         var context = context.withNewPrograms
         context.folder = root.fixed(at: folder.path)
@@ -126,31 +108,9 @@ public struct SweepEvaluation: Sendable {
         if part == .whole {
             context.overview = { [folder] in try UnmergedShards(in: folder.path)?.open() }
         }
-        var driver = EvaluationDriver(plan.requests(filter), context: context)
+        var driver = try EvaluationDriver(plan, only: filter, context: context)
         driver.part = part
-        driver.withPublished = withPublished || plan.withPublished
-        driver.sweep = outline(of: plan)
-        // A trial or a part of the plan may lack what the paper shows.
-        if let paper = plan.paper, filter.isWhole, changingOptions.isEmpty,
-            plan.suites.count == allSuites.count
-        {
-            let withPublished = driver.withPublished
-            driver.checkNames = { try paper.check($0, withPublished: withPublished) }
-        }
         return driver
-    }
-
-    private func outline(of selected: SweepPlan) -> SweepOutline {
-        var whole = selected
-        whole.suites = allSuites
-        // Other metrics for one suite do not outdate the suites that have those of the plan.
-        let filters = [PlanFilter(metrics: filter.metrics), PlanFilter()].uniqued()
-        let requests = filters.map(whole.requests)
-        let suites = allSuites.indices.map { index in
-            SweepOutline.Suite(name: allSuites[index].name, requests: requests.map { $0[index] })
-        }
-        let command = ShellWords(wholeCommand + filters[0].words(suite: nil)).text
-        return SweepOutline(name: plan.name, command: command, plan: wholeText, suites: suites)
     }
 
     /// Downloads missing weights, generates and scores what is missing, and writes a report for each suite and one for all.
@@ -200,8 +160,8 @@ public struct SweepEvaluation: Sendable {
     ) throws
         -> SweepReport
     {
-        let entries = try filter.narrowed(plan).suites
-        let runs = allSuites.compactMap { entry in
+        let entries = try plan.testSets(in: filter)
+        let runs = plan.testSets.compactMap { entry in
             results.reportsBySuite[entry.name].map { PaperTables.Run(table: entry.table, report: $0) }
         }
         let home = URL(fileURLWithPath: folder.path, isDirectory: true)
@@ -227,7 +187,7 @@ public struct SweepEvaluation: Sendable {
             observer.report(paper.reasonToKeep("the sweep has not finished"))
             return true
         }
-        let options = changingOptions + PlanFilter(metrics: filter.metrics).words(suite: nil)
+        let options = plan.changingOptions + PlanFilter(metrics: filter.metrics).words(suite: nil)
         return try paper.refresh(
             from: experiment, of: driver, name: plan.name, options: options, note: observer.report)
     }
@@ -241,7 +201,7 @@ public struct SweepReport: Sendable {
     public let runs: [EvaluationReport]
     /// What is finished, failed and missing in each suite.
     public let outcomes: [RunOutcome]
-    /// The folder with the store, the videos and a folder for each suite.
+    /// The folder with the store, the videos and the report. Several test sets have a subfolder each.
     public let folder: URL
     /// The paper's tables as Markdown; nil unless the plan's suites name some.
     public let paperTables: String?

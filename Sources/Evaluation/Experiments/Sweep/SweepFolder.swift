@@ -42,11 +42,6 @@ public struct SweepFolder: Sendable, Hashable {
         try? FileManager.default.attributesOfItem(atPath: file)[.modificationDate] as? Date
     }
 
-    /// Name of that folder, taken from the stored plan; nil if the run is not part of a sweep.
-    package static func reportName(of run: RunRecord) -> String? {
-        (try? RunPlan(stored: run.plan))?.invocation.reportFolder.map(SweepDocument.folder(ofSuite:))
-    }
-
     /// Opens the store for one shard or the whole plan.
     package func open(_ part: RunPart) throws -> Store {
         try RunnerError.makeFolder(path)

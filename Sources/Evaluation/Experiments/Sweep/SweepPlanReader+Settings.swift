@@ -31,7 +31,7 @@ extension SweepPlanReader {
     ///
     /// - Parameter common: what holds for all suites.
     func addSettings(
-        _ fields: PlanFields, to entry: inout SweepPlan.SuiteEntry, _ generators: [NamedGenerator],
+        _ fields: PlanFields, to entry: inout Plan.TestSet, _ generators: [NamedGenerator],
         common: RunConfiguration
     ) {
         entry.metrics = metrics(fields)
@@ -99,7 +99,8 @@ extension SweepPlanReader {
         var seen: Set<String> = []
         return fields.texts("metrics")?.map { name in
             let isOurs = !MetricRegistry.ids(named: name.value).isEmpty
-            let program = isOurs ? nil : program(name.value)
+            let table = RatedMetric.isTable(path(name.value)) ? path(name.value) : nil
+            let program = isOurs ? nil : table ?? program(name.value)
             if !isOurs, program == nil {
                 problems.addUnknown("metric", name.value, MetricRegistry.suggestedNames, at: name.line)
             }

@@ -10,7 +10,7 @@ import Yams
 struct SweepPlanReader {
     private static let fields =
         [
-            "name", "test_sets", "models", "ablations", "metrics", "options", "protocol", "with_published",
+            "name", "test_sets", "models", "ablations", "metrics", "options", "with_published",
             "paper",
         ]
         + PlanOption.all.map(\.key)
@@ -19,7 +19,7 @@ struct SweepPlanReader {
     static let keys = fields + synonyms.keys.sorted()
 
     let file: String
-    /// See `SweepPlan.isImplied`.
+    /// Whether the user has named only a test set.
     let isImplied: Bool
     let suites: SuiteRegistry
     /// Whether a public dataset may be absent, as in a dry run.
@@ -32,7 +32,7 @@ struct SweepPlanReader {
     let problems = PlanProblems()
 
     /// - Throws: `RunnerError.plan` with every problem.
-    func read(_ root: Node) throws -> SweepPlan {
+    func read(_ root: Node) throws -> Plan {
         let plan = draft(root)
         guard problems.list.isEmpty, let plan else {
             var list = problems.list.uniqued().sorted { $0.line < $1.line }
@@ -43,7 +43,7 @@ struct SweepPlanReader {
     }
 
     /// As much of the plan as can be read in spite of its problems.
-    func draft(_ root: Node) -> SweepPlan? {
+    func draft(_ root: Node) -> Plan? {
         PlanFields(root, "the plan", known: Self.keys, problems: problems).map(plan)
     }
 
@@ -63,22 +63,16 @@ struct SweepPlanReader {
         return settings
     }
 
-    private func plan(_ fields: PlanFields) -> SweepPlan {
+    private func plan(_ fields: PlanFields) -> Plan {
         let systems = systems(fields)
         let generators = systems.generators
-        let comparison = fields.word(
-            "protocol", of: [SweepPlan.nativeProtocol] + ComparisonProtocol.all.map(\.id))
         let values = commonValues(fields)
-        let run = configuration(fields, values, generators, folders: systems.folders)
+        var run = configuration(fields, values, generators, folders: systems.folders)
+        run.comparison = sharedProtocol(of: systems, run.comparison)
         let devices = values[PlanOption.device.name].flatMap { try? DeviceList($0.text) } ?? .cpu
         var entries = suiteEntries(fields, systems, common: run)
         nameTablesThatCanRun(entries)
-        assign(systems.imported, to: &entries, comparison: comparison)
-        if let comparison, comparison != SweepPlan.nativeProtocol, !systems.folders.isEmpty {
-            problems.add(
-                "protocol: folders are scored as they are; convert them with `i2vbench import --protocol \(comparison)`",
-                at: fields.line(of: "protocol"))
-        }
+        assign(systems.imported, to: &entries, comparison: run.comparison)
         // A misspelt generator is told already.
         if generators.isEmpty, systems.folders.isEmpty, problems.list.isEmpty {
             for entry in entries where entry.systems.isEmpty {
@@ -87,13 +81,14 @@ struct SweepPlanReader {
                         + "under “models”", at: entry.line)
             }
         }
-        return SweepPlan(
-            file: file, name: name(fields), suites: entries, run: run,
-            precision: values["precision"] == nil ? nil : run.compute.precision,
-            withPublished: fields.flag("with_published") ?? false,
-            comparison: comparison,
-            comparisonLine: fields.line(of: comparison == nil ? "models" : "protocol"),
-            suiteCount: entries.count, devices: devices, paper: paper(fields), isImplied: isImplied)
+        var plan = Plan(
+            isImplied ? .testSet : .file, file: file, name: name(fields), testSets: entries, run: run)
+        plan.precision = values["precision"] == nil ? nil : run.compute.precision
+        plan.withPublished = fields.flag("with_published") ?? false
+        plan.comparisonLine = fields.line(of: fields.node("protocol") == nil ? "models" : "protocol")
+        plan.devices = devices
+        plan.paper = paper(fields)
+        return plan
     }
 
     /// Paths of a plan are relative to its file.
@@ -136,7 +131,7 @@ extension SweepPlanReader {
 
     private func suiteEntries(
         _ fields: PlanFields, _ systems: Systems, common: RunConfiguration
-    ) -> [SweepPlan.SuiteEntry] {
+    ) -> [Plan.TestSet] {
         let generators = systems.generators
         let needsNoTestSet = !systems.folders.isEmpty && generators.isEmpty && systems.imported.isEmpty
         let implied = needsNoTestSet ? [Placed(value: Node.mapping([:]), line: fields.line)] : nil
@@ -148,7 +143,7 @@ extension SweepPlanReader {
             return []
         }
         let defaults = fields.values(of: \.isOfSuite)
-        var entries: [SweepPlan.SuiteEntry] = []
+        var entries: [Plan.TestSet] = []
         for node in nodes {
             let lacksTestSet = needsNoTestSet && node.value.mapping != nil && node.value["test_set"] == nil
             guard let (read, own) = lacksTestSet ? entry(ofFolders: node) : entry(ofTestSet: node) else {
@@ -173,13 +168,13 @@ extension SweepPlanReader {
         return entries
     }
 
-    private func entry(ofTestSet node: Placed<Node>) -> (SweepPlan.SuiteEntry, PlanFields?)? {
+    private func entry(ofTestSet node: Placed<Node>) -> (Plan.TestSet, PlanFields?)? {
         guard let (id, own) = named(node, in: "test_sets", "ID", known: Self.suiteFields) else { return nil }
         return suiteEntry(id, own).map { ($0, own) }
     }
 
     /// Scores the plan's folders as `score` does.
-    private func entry(ofFolders node: Placed<Node>) -> (SweepPlan.SuiteEntry, PlanFields?)? {
+    private func entry(ofFolders node: Placed<Node>) -> (Plan.TestSet, PlanFields?)? {
         let known = Self.suiteFields.filter {
             !["data", "annotations", "ablations", "options", "table"].contains($0)
         }
@@ -192,14 +187,14 @@ extension SweepPlanReader {
     }
 
     private func entry(named name: String, id: String, _ fields: PlanFields?, line: Int)
-        -> SweepPlan.SuiteEntry
+        -> Plan.TestSet
     {
-        SweepPlan.SuiteEntry(
+        Plan.TestSet(
             name: fields.flatMap(folderName) ?? name, id: id,
             line: line)
     }
 
-    private func suiteEntry(_ given: Placed<String>, _ fields: PlanFields?) -> SweepPlan.SuiteEntry? {
+    private func suiteEntry(_ given: Placed<String>, _ fields: PlanFields?) -> Plan.TestSet? {
         var id = given.value
         var name = id
         var data = fields?.text("data")
@@ -271,7 +266,7 @@ extension SweepPlanReader {
     }
 
     /// If datasets of the paper are missing, says which of its tables can do without them.
-    private func nameTablesThatCanRun(_ entries: [SweepPlan.SuiteEntry]) {
+    private func nameTablesThatCanRun(_ entries: [Plan.TestSet]) {
         let lacking = entries.filter { entry in entry.data.map { PathKind(at: $0) == nil } ?? false }
         let blocked = Set(lacking.compactMap(\.table))
         let ready = entries.compactMap(\.table).uniqued().filter { !blocked.contains($0) }
@@ -301,13 +296,15 @@ extension SweepPlanReader {
         }
     }
 
-    private static let systemFields = ["model", "name", "options", "weights", "negative_prompt"]
+    private static let systemFields = ["model", "name", "options", "weights", "negative_prompt", "protocol"]
 
     fileprivate struct Systems {
         var generators: [NamedGenerator] = []
         var imported: [Imported] = []
         /// As `score` takes them.
         var folders: [String] = []
+        /// One for each entry with finished videos; nil for an entry that names none.
+        var protocols: [Placed<String?>] = []
     }
 
     /// Ids of generators, files that `i2vbench import` wrote, manifests, folders and patterns; either as a word or as a record of fields.
@@ -318,6 +315,7 @@ extension SweepPlanReader {
         var generators: [NamedGenerator] = []
         var systems: [Imported] = []
         var folders: [String] = []
+        var protocols: [Placed<String?>] = []
         for node in nodes {
             guard node.value.isNamed else {
                 problems.add(
@@ -327,6 +325,17 @@ extension SweepPlanReader {
             }
             guard let (id, own) = named(node, in: "models", "NAME", known: Self.systemFields) else {
                 continue
+            }
+            let folderCount = folders.count
+            defer {
+                let named = own?.word("protocol", of: ComparisonProtocol.names)
+                if folders.count > folderCount {
+                    protocols.append(Placed(value: named, line: id.line))
+                } else if named != nil {
+                    problems.add(
+                        "models: “\(id.value)” is no folder of videos, so it takes no “protocol”; remove it",
+                        at: id.line)
+                }
             }
             if VideoArgument.isManifest(path(id.value)) {
                 folders += words(of: [path(id.value)], id, own)
@@ -351,12 +360,12 @@ extension SweepPlanReader {
         let choices = generators.map(\.choice)
         for index in generators.indices { generators[index].choice = choices[index].named(beside: choices) }
         checkNames(generators, systems)
-        return Systems(generators: generators, imported: systems, folders: folders)
+        return Systems(generators: generators, imported: systems, folders: folders, protocols: protocols)
     }
 
     /// - Parameter paths: what the entry stands for.
     private func words(of paths: [String], _ entry: Placed<String>, _ own: PlanFields?) -> [String] {
-        for field in Self.systemFields.dropFirst(2) {
+        for field in ["options", "weights", "negative_prompt"] {
             guard let odd = own?.node(field) else { continue }
             problems.add(
                 "models: “\(entry.value)” has finished videos, which take no “\(field)”; remove it",
@@ -404,7 +413,7 @@ extension SweepPlanReader {
     }
 
     private func imported(_ name: Placed<String>, _ own: PlanFields?, _ systems: inout [Imported]) {
-        for field in Self.systemFields.dropFirst() {
+        for field in Self.systemFields.dropFirst().dropLast() {
             guard let odd = own?.node(field) else { continue }
             problems.add(
                 "models: “\(name.value)” is an imported model, which takes no “\(field)”; remove it",
@@ -447,9 +456,22 @@ extension SweepPlanReader {
         }
     }
 
+    /// The protocol of all finished videos. Those of two protocols could not be compared.
+    ///
+    /// - Parameter common: what the plan or the command line says.
+    private func sharedProtocol(of systems: Systems, _ common: String?) -> String? {
+        guard let shared = common ?? systems.protocols.compactMap(\.value).first else { return nil }
+        for own in systems.protocols where own.value ?? common ?? System.nativeProtocol != shared {
+            problems.add(
+                "contradictory protocols: other videos have \(shared), and these \(own.value ?? System.nativeProtocol); "
+                    + "give all folders the same “protocol”", at: own.line)
+        }
+        return shared
+    }
+
     /// Gives every system to the suite that it was imported for, and holds all of them to one protocol.
     private func assign(
-        _ systems: [Imported], to entries: inout [SweepPlan.SuiteEntry], comparison: String?
+        _ systems: [Imported], to entries: inout [Plan.TestSet], comparison: String?
     ) {
         for (file, system, line) in systems {
             let places = entries.indices.filter { entries[$0].id == system.suite }
@@ -460,7 +482,7 @@ extension SweepPlanReader {
             }
             for place in places { entries[place].systems.append(file) }
         }
-        let rules = systems.map { $0.system.comparison ?? SweepPlan.nativeProtocol }
+        let rules = systems.map { $0.system.comparison ?? System.nativeProtocol }
         for (named, rule) in zip(systems, rules) where rule != comparison ?? rules[0] {
             let name = named.system.name
             guard let comparison else {

@@ -43,7 +43,7 @@ package final class BatchScorer {
     {
         var configuration = configuration
         configuration.task = .score(videos: videos, prompts: prompts, images: images)
-        let driver = EvaluationDriver([.init(configuration)], context: context)
+        let driver = try EvaluationDriver(Plan(configuration), context: context)
         return try driver.context.withSettings(configuration.compute.checked()) {
             let plan = try driver.plans(SilentObserver(), Interruption())[0]
             context.networks = plan.features

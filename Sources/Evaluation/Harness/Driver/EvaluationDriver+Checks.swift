@@ -134,7 +134,7 @@ extension EvaluationDriver {
     /// What a run records: the results in the cache for its weights, device and precision, and the networks that have none.
     func weightChecks(of plan: RunPlan, in store: Store) throws -> [WeightCheck]? {
         let checker = checker(SilentObserver(), Interruption())
-        let planned = PlannedCheck.all(in: plan, requests[0].configuration).filter { check in
+        let planned = PlannedCheck.all(in: plan, requests[0]).filter { check in
             !check.weights.contains { [.demo, .synthetic].contains($0.provenance) }
         }
         guard !planned.isEmpty else { return nil }
@@ -171,7 +171,7 @@ extension EvaluationDriver {
     }
 
     private func quickChecks(of plans: [RunPlan]) -> [PlannedCheck] {
-        plans.flatMap { PlannedCheck.all(in: $0, requests[0].configuration) }.filter(\.answer.isQuick)
+        plans.flatMap { PlannedCheck.all(in: $0, requests[0]) }.filter(\.answer.isQuick)
             .uniqued { [$0.answer.id] + $0.hashes }
     }
 

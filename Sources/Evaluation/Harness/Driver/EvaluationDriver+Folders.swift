@@ -13,11 +13,10 @@ extension EvaluationDriver {
     /// - Throws: `RunnerError.option`, `ReportError.unwritable`.
     func checkFolders() throws {
         let suiteFolders = requests.map {
-            ExperimentResults.folder(ofSuite: $0.configuration.reportFolder, in: home)
+            ExperimentResults.folder(ofSuite: $0.reportFolder, among: plan.testSets.count, in: home)
         }
-        let unselected = sweep?.suites.compactMap(\.requests.first) ?? []
         let reports = ([home] + suiteFolders).map(\.path.realFolder)
-        for configuration in (requests + unselected).map(\.configuration) {
+        for configuration in allRequests {
             try checkInputs(of: configuration, against: reports)
         }
 
@@ -51,7 +50,7 @@ extension EvaluationDriver {
 
     /// A manifest may name files in the folder that its suite's report would get.
     func checkFiles(of plans: [ResolvedPlan]) throws {
-        for plan in plans where plan.plan.invocation.reportFolder != nil {
+        for plan in plans where self.plan.testSets.count > 1 {
             let report = reportFolder(of: plan.plan).path.realFolder
             let folders = Set(plan.members.compactMap { ($0.image ?? $0.video)?.parentFolder })
             if let input = folders.sorted().first(where: { $0.realFolder.hasPrefix(report) }) {

@@ -26,7 +26,7 @@ extension EvaluationDriver {
     ///
     /// - Throws: `ChangedInputs`, and the errors of resolving a plan.
     package func checkInputs(against run: Int64, in store: Store, observer: any RunObserver) throws {
-        let configuration = requests[0].configuration
+        let configuration = requests[0]
         var driver = self
         driver.context.originalStore = store.path
         driver.context.originalRun = run

@@ -9,13 +9,14 @@ extension EvaluationDriver {
         // A report links its cells to the number of their run.
         var stored = try StoredRun(store: run.store, run: run.id, status: nil)
         stored.suiteCount = run.suiteCount ?? 1
-        var joined = try JoinedReport(stored, home: run.home, withPublished: withPublished)
+        var joined = try JoinedReport(stored, home: run.home, withPublished: self.plan.withPublished)
         joined.content.provenance.reference = nil
         joined.content.provenance.experiment = nil
-        if let request = sweep?.suites.first(where: { $0.name == run.name })?.requests.first {
+        if let testSet = plan.testSets.first(where: { $0.name == run.name }) {
+            let request = plan.configuration(of: testSet, PlanFilter(metrics: filter.metrics))
             joined.resolvePlan = {
                 try context.withSettings(compute, isScoring: false) {
-                    try request.resolve(request.configuration, context.resolver(.copies))
+                    try self.plan.resolve(request, with: context.resolver(.copies))
                 }
             }
         }

@@ -29,12 +29,12 @@ extension EvaluationDriver {
     {
         let resolver = context.resolver(part == .joined ? .copies : .everything)
         guard !context.isOffline, part != .joined else {
-            let plans = try requests.map { try $0.resolve($0.configuration, resolver) }
+            let plans = try requests.map { try self.plan.resolve($0, with: resolver) }
             try checkNamedMetrics(in: plans)
             if part != .joined { for plan in plans { try checkEncoder(for: plan) } }
             return plans
         }
-        try NeededWeights(promptsOf: requests.map(\.configuration), locator: context.locator)
+        try NeededWeights(promptsOf: requests, locator: context.locator)
             .download(settings: context.downloads, observer: observer, interruption: interruption)
         let drafts = try requests.map { try draft($0, resolver) }
         try checkNamedMetrics(in: drafts.map(\.resolved))
@@ -49,14 +49,14 @@ extension EvaluationDriver {
         try downloads.download(settings: context.downloads, observer: observer, interruption: interruption)
         return try zip(requests, drafts).map { request, draft in
             let isFinal = !draft.hasStandInGenerator && !draft.downloads.hasArrivals
-            return isFinal ? draft.resolved : try request.resolve(request.configuration, resolver)
+            return isFinal ? draft.resolved : try self.plan.resolve(request, with: resolver)
         }
     }
 
     /// A metric is an error only if no test set can have it, so a command that selects some of them cannot tell. A recorded
     /// experiment is repeated as it was.
     func checkNamedMetrics(in plans: [ResolvedPlan]) throws {
-        guard plans.count >= sweep?.suites.count ?? 1, context.originalStore == nil else { return }
+        guard hasAllTestSets, context.originalStore == nil else { return }
         try plans.requireNamedMetrics()
     }
 
@@ -93,13 +93,13 @@ extension EvaluationDriver {
         }
     }
 
-    func asIfDownloaded(_ draft: Draft, _ request: Request, _ resolver: PlanResolver) throws
+    func asIfDownloaded(_ draft: Draft, _ request: RunConfiguration, _ resolver: PlanResolver) throws
         -> ResolvedPlan
     {
         guard !draft.downloads.metrics.isEmpty else { return draft.resolved }
         var resolver = resolver
         resolver.hasStandInGenerators = draft.hasStandInGenerator
-        return try request.resolve(withStandIns(request.configuration), resolver)
+        return try self.plan.resolve(withStandIns(request), with: resolver)
     }
 
     /// Without its encoder, every video would fail after it has been generated. Finished ones can still be scored.
@@ -114,19 +114,18 @@ extension EvaluationDriver {
         }
     }
 
-    func draft(_ request: Request, _ resolver: PlanResolver) throws -> Draft {
-        let configuration = request.configuration
+    func draft(_ configuration: RunConfiguration, _ resolver: PlanResolver) throws -> Draft {
         let needed = try NeededWeights(of: [configuration], suites: context.suites, locator: context.locator)
         func draftWithStandIn() throws -> Draft {
             var resolver = resolver
             resolver.hasStandInGenerators = true
-            let resolved = try request.resolve(configuration, resolver)
+            let resolved = try self.plan.resolve(configuration, with: resolver)
             return Draft(resolved: resolved, downloads: needed.used(by: resolved), hasStandInGenerator: true)
         }
 
         if mayDownload, needed.replacesFallbackModel { return try draftWithStandIn() }
         do {
-            let resolved = try request.resolve(configuration, resolver)
+            let resolved = try self.plan.resolve(configuration, with: resolver)
             return Draft(
                 resolved: resolved, downloads: needed.used(by: resolved).asOptional,
                 hasStandInGenerator: false)

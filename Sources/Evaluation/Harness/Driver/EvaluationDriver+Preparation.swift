@@ -42,10 +42,10 @@ extension EvaluationDriver {
         noteSettings(of: plans, observer)
         for (index, request) in requests.enumerated() {
             let plan = plans[index]
-            if plan.hasUnusedReference(request.configuration) {
+            if plan.hasUnusedReference(request) {
                 observer.report(.routine(ResolvedPlan.unusedReferenceNote))
             }
-            if !request.configuration.task.isGenerating { try noteChanges(in: store, plan, observer) }
+            if !request.task.isGenerating { try noteChanges(in: store, plan, observer) }
             let names = requests.count > 1 ? [plan.plan.suiteName] : []
             let overwritten = try OverwrittenVideos(of: plan, in: store)
             if let warning = overwritten.regenerationWarning {
@@ -123,7 +123,7 @@ extension EvaluationDriver {
     }
 
     /// Takes features of scored and real videos from the stores of other results beside this one, and returns their paths.
-    private func takeFeatures(for plan: ResolvedPlan, of request: Request, into store: Store) throws
+    private func takeFeatures(for plan: ResolvedPlan, of request: RunConfiguration, into store: Store) throws
         -> [String]
     {
         let others = try storesAround(for: plan, of: request, store)
@@ -144,9 +144,8 @@ extension EvaluationDriver {
             lenders.append(other)
             do {
                 let wanted = theirs.subtracting(own).map(\.content)
-                try store.takeFeatures(
-                    of: Set(wanted + wanted.compactMap { findings[$0] }).union(ofImages),
-                    madeBy: Compute.current.kernels, fromNeighbour: neighbour)
+                let missing = Set(wanted + wanted.compactMap { findings[$0] }).union(ofImages)
+                try store.copy(.features(of: missing, kernels: Compute.current.kernels), from: other)
                 own = try store.features(of: contents, by: extractors)
             } catch StoreError.locked {
                 // Another process takes features from this store at the same time; they are computed instead.
@@ -157,9 +156,11 @@ extension EvaluationDriver {
     }
 
     /// Paths of the stores of other results beside this one's. They are asked once, before a plan is begun.
-    func storesAround(for plan: ResolvedPlan, of request: Request, _ store: Store?) throws -> [String] {
+    func storesAround(for plan: ResolvedPlan, of request: RunConfiguration, _ store: Store?) throws
+        -> [String]
+    {
         let hash = try plan.plan.hash
-        guard !request.configuration.task.isGenerating, !context.recomputes,
+        guard !request.task.isGenerating, !context.recomputes,
             try store?.runs().contains(where: { $0.planHash == hash }) != true
         else { return [] }
         let own = URL(fileURLWithPath: context.storePath).standardizedFileURL

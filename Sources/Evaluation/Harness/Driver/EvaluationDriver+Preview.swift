@@ -40,7 +40,7 @@ extension EvaluationDriver {
     /// Says what the command would do. Nothing is computed, downloaded or written, and neither weights nor public datasets have
     /// to be there. The device may be another machine's.
     package func preview() throws -> [PlanPreview] {
-        if part != .whole { try requests[0].configuration.checkSharding() }
+        if part != .whole { try requests[0].checkSharding() }
         try SQLiteLibrary.require(for: context.storePath)
         try rejectSecrets()
         try checkFolders()
@@ -48,17 +48,17 @@ extension EvaluationDriver {
             var earlier = PlannedVideos()
             let previews = try requests.map { try preview($0, store, after: &earlier) }
             try checkNamedMetrics(in: previews.map(\.resolved))
-            try checkModelNames(in: previews.map(\.plan))
-            try checkNames?(NameCatalog(previews.map { .init($0.plan, $0.samples, knowsSamples: false) }))
+            try checkNames(in: previews.map(\.resolved), knowsSamples: false)
             return previews
         }
     }
 
-    private func preview(_ request: Request, _ store: Store?, after earlier: inout PlannedVideos) throws
+    private func preview(_ request: RunConfiguration, _ store: Store?, after earlier: inout PlannedVideos)
+        throws
         -> PlanPreview
     {
         var resolver = context.resolver(.dryRun)
-        let outline = try DatasetOutline(insteadOf: request.configuration.task, suites: context.suites)
+        let outline = try DatasetOutline(insteadOf: request.task, suites: context.suites)
         resolver.outline = outline
         var draft = try draft(request, resolver)
         try checkEncoder(for: draft.resolved)
@@ -86,7 +86,7 @@ extension EvaluationDriver {
         warnings += bars.warnings
         var notes = draft.resolved.plan.noteTexts(at: .note) + bars.notes + reuse.notes
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
-        let inputs = try UnderstoodInputs(draft.resolved, request.configuration)
+        let inputs = try UnderstoodInputs(draft.resolved, request)
         warnings += inputs.warnings
         var shared = try earlier.units(sharedWith: complete)
         let sharedVideos = shared.units.count
@@ -119,13 +119,14 @@ extension EvaluationDriver {
     func planAsItIs() throws -> (plan: ResolvedPlan, estimate: PlanEstimate) {
         try withStoreForReading { store in
             let request = requests[0]
-            let resolved = try request.resolve(request.configuration, context.resolver(.dryRun))
+            let resolved = try self.plan.resolve(request, with: context.resolver(.dryRun))
             return (resolved, try estimate(resolved, request, store))
         }
     }
 
     private func estimate(
-        _ plan: ResolvedPlan, _ request: Request, _ store: Store?, shared: PlannedVideos.Shared = .init(),
+        _ plan: ResolvedPlan, _ request: RunConfiguration, _ store: Store?,
+        shared: PlannedVideos.Shared = .init(),
         spareFolders: [String] = []
     ) throws -> PlanEstimate {
         let others = try storesAround(for: plan, of: request, store).compactMap {

@@ -43,10 +43,10 @@ extension EvaluationDriver {
     }
 
     /// The plan with all its variants.
-    func whole(_ selected: ResolvedPlan, of request: Request) throws -> ResolvedPlan {
-        let configuration = request.configuration
+    func whole(_ selected: ResolvedPlan, of configuration: RunConfiguration) throws -> ResolvedPlan {
         guard !configuration.onlySystems.isEmpty, configuration.task.isGenerating else { return selected }
-        return try request.resolve(configuration.selecting(systems: []), context.resolver(.everything))
+        return try self.plan.resolve(
+            configuration.selecting(systems: []), with: context.resolver(.everything))
     }
 
     /// Suites may share a generator and call it differently. Whichever of them generates a video, it gets the same path: that of
@@ -59,7 +59,9 @@ extension EvaluationDriver {
     }
 
     /// Chooses the plan to run when its turn has come, because that depends on what the store has by then.
-    func assignedPlan(for entry: QueuedPlan, _ request: Request, in store: Store) throws -> AssignedPlan {
+    func assignedPlan(for entry: QueuedPlan, _ request: RunConfiguration, in store: Store) throws
+        -> AssignedPlan
+    {
         var assignment = entry.assignment
         let wider = try planWithEarlierVariants(for: entry, request, in: store)
         if let systems = wider?.plan.systems {
@@ -77,7 +79,8 @@ extension EvaluationDriver {
 
     /// A run of selected variants also gets the other variants that have results, so that reports keep them. This returns nil if
     /// the selected plan can run as it is.
-    private func planWithEarlierVariants(for entry: QueuedPlan, _ request: Request, in store: Store) throws
+    private func planWithEarlierVariants(for entry: QueuedPlan, _ request: RunConfiguration, in store: Store)
+        throws
         -> ResolvedPlan?
     {
         let selected = entry.selected.plan
@@ -93,7 +96,6 @@ extension EvaluationDriver {
         guard kept.count > selectedIDs.count else { return nil }
 
         let names = kept.map { systems[$0] }.filter { $0.kind != .reference }.map(\.id)
-        return try request.resolve(
-            request.configuration.selecting(systems: names), context.resolver(.everything))
+        return try self.plan.resolve(request.selecting(systems: names), with: context.resolver(.everything))
     }
 }

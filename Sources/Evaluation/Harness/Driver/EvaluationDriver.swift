@@ -9,28 +9,11 @@ import Store
 import StoredWork
 import Tensor
 
-/// The one path from configurations to reports. `score`, `run`, `ablate`, `grid`, `sweep`, `merge` and the Python package differ
-/// only in the requests that they give it.
+/// The one path from a plan to its reports, for `sweep`, `ablate`, `score`, `merge` and the library.
 ///
-/// All plans are resolved, their weights downloaded and their problems reported before the first video. Then each is generated,
+/// All test sets are resolved, their weights downloaded and their problems reported before the first video. Then each is generated,
 /// scored and reported in turn, in one store.
 package struct EvaluationDriver: Sendable {
-    /// One evaluation: a suite or a set of videos, with its systems and metrics.
-    package struct Request: Sendable {
-        package var configuration: RunConfiguration
-        /// Makes the plan. A sweep adds its own checks and names the line of its plan file.
-        package var resolve: @Sendable (RunConfiguration, PlanResolver) throws -> ResolvedPlan
-
-        package init(
-            _ configuration: RunConfiguration,
-            resolve: @escaping @Sendable (RunConfiguration, PlanResolver) throws -> ResolvedPlan = {
-                try $1.resolve($0)
-            }
-        ) {
-            self.configuration = configuration
-            self.resolve = resolve
-        }
-    }
 
     package struct Results: Sendable {
         /// One for each request that was begun. Only the last can be interrupted.
@@ -40,7 +23,7 @@ package struct EvaluationDriver: Sendable {
         /// What the report of each suite of a sweep shows, by the suite's name. That includes suites and variants that
         /// the command did not work on.
         package var reportsBySuite: [String: Report] = [:]
-        /// All suites of the results folder; nil unless the run is a sweep.
+        /// All test sets of the results folder; nil for a shard, and after an interruption.
         package var experiment: ExperimentResults?
         /// Whether some test set cannot have a metric that the user has named.
         package var lacksNamedMetric = false
@@ -49,40 +32,42 @@ package struct EvaluationDriver: Sendable {
     }
 
     package var context: EvaluationContext
-    /// They share one device and arithmetic.
-    package private(set) var requests: [Request]
-    /// nil unless the requests are suites of a sweep.
-    package var sweep: SweepOutline?
+    package private(set) var plan: Plan
+    let filter: PlanFilter
+    /// Those of the test sets that the command works on. They share one device and arithmetic.
+    package private(set) var requests: [RunConfiguration]
     package var part = RunPart.whole
-    /// Whether reports include the published tables.
-    package var withPublished = false
     /// nil for the plain store of the context.
     package var storage: (any ResultStorage)?
-    /// Checks names against those of all plans, before the first video.
-    package var checkNames: (@Sendable (NameCatalog) throws -> Void)?
 
     /// Is told each plan with its time before anything else, and again after a download.
     package var announce: (@Sendable (RunPlan, PlanEstimate, _ awaitsDownload: Bool) -> Void)?
 
-    package init(_ requests: [Request], context: EvaluationContext) {
-        precondition(!requests.isEmpty, "a command evaluates something")
-        self.requests = requests
+    /// - Throws: `RunnerError.unknown` for a test set that the plan lacks.
+    package init(_ plan: Plan, only filter: PlanFilter = PlanFilter(), context: EvaluationContext) throws {
+        self.plan = plan
+        self.filter = filter
         self.context = context
+        requests = try plan.configurations(filter)
     }
 
     /// Makes this process one of those that share the work among several devices.
-    package mutating func take(_ role: ProcessRole, on device: Device, threads: Int) {
+    package mutating func take(_ role: ProcessRole, on device: Device, threads: Int) throws {
         context.role = role
-        for index in requests.indices {
-            requests[index].configuration.compute.device = device
-            requests[index].configuration.compute.threads = threads
-        }
+        plan.run.compute.device = device
+        plan.run.compute.threads = threads
+        requests = try plan.configurations(filter)
     }
 
-    var compute: Compute { requests[0].configuration.compute }
+    /// With the test sets that the command does not work on.
+    var allRequests: [RunConfiguration] { plan.testSets.map { plan.configuration(of: $0, filter) } }
+
+    var hasAllTestSets: Bool { requests.count == plan.testSets.count }
+
+    var compute: Compute { requests[0].compute }
 
     /// Beside generating, reading a file twice costs nothing, whereas keeping every input image would fill the memory.
-    var onlyScores: Bool { !requests.contains(where: \.configuration.task.isGenerating) }
+    var onlyScores: Bool { !requests.contains(where: \.task.isGenerating) }
 
     /// A GPU in exclusive mode admits one process, and that has to be the worker.
     var leavesDeviceToWorkers: Bool {
@@ -113,7 +98,7 @@ package struct EvaluationDriver: Sendable {
         if case .worker(let plan, let shard) = context.role {
             return try work(on: shard, ofPlan: plan, observer, interruption)
         }
-        if part != .whole { try requests[0].configuration.checkSharding() }
+        if part != .whole { try requests[0].checkSharding() }
         try SQLiteLibrary.require(for: context.storePath)
         try rejectSecrets()
         try checkFolders()
@@ -124,7 +109,7 @@ package struct EvaluationDriver: Sendable {
             var plans = try context.folder.claimed {
                 let plans = try self.plans(observer, interruption)
                 try checkFiles(of: plans)
-                try checkNames(in: plans)
+                try checkNames(in: plans, knowsSamples: true)
                 for plan in plans { try plan.plan.checkStoppingWeights() }
                 return plans
             }
@@ -160,25 +145,22 @@ package struct EvaluationDriver: Sendable {
 
     /// The whole plan is recorded, also with the test sets that the command does not select.
     func rejectSecrets() throws {
-        let ofSweep = sweep?.suites.compactMap(\.requests.first) ?? []
-        for request in requests + ofSweep { try request.configuration.rejectSecrets() }
+        for request in allRequests { try request.rejectSecrets() }
     }
 
-    /// The test sets of a sweep share their frame options, so a model's name is wrong only if none of them has it.
-    func checkModelNames(in plans: [RunPlan]) throws {
-        let configurations = requests.map(\.configuration)
-        guard plans.count >= sweep?.suites.count ?? 1, configurations.allSatisfy(\.onlySystems.isEmpty) else {
-            return
-        }
-        let known = plans.flatMap(\.systems).flatMap(\.optionNames).uniqued()
-        if let unknown = configurations.flatMap(\.frames.models).first(where: { !known.contains($0) }) {
+    /// Checks the names that only all test sets together can know.
+    func checkNames(in plans: [ResolvedPlan], knowsSamples: Bool) throws {
+        guard hasAllTestSets, requests.allSatisfy(\.onlySystems.isEmpty) else { return }
+        let known = plans.flatMap(\.plan.systems).flatMap(\.optionNames).uniqued()
+        if let unknown = requests.flatMap(\.frames.models).first(where: { !known.contains($0) }) {
             throw RunnerError.unknownName(kind: "model", unknown, known)
         }
-    }
 
-    private func checkNames(in plans: [ResolvedPlan]) throws {
-        try checkModelNames(in: plans.map(\.plan))
-        try checkNames?(NameCatalog(plans.map { .init($0.plan, $0.members, knowsSamples: true) }))
+        // A trial may lack what the paper shows.
+        guard filter.isWhole, plan.changingOptions.isEmpty else { return }
+        try plan.paper?.check(
+            NameCatalog(plans.map { .init($0.plan, $0.members, knowsSamples: knowsSamples) }),
+            withPublished: plan.withPublished)
     }
 
     /// Records the edits that `keepsVideos` declares harmless, for jobs that run the plan later.
@@ -188,7 +170,7 @@ package struct EvaluationDriver: Sendable {
         }
         try context.withSettings(compute, isScoring: false) {
             let plans = try requests.map {
-                try $0.resolve($0.configuration, context.resolver(.copies))
+                try self.plan.resolve($0, with: context.resolver(.copies))
             }
             _ = try reuseDecision(for: plans)
             let store = try Store(path: path)
@@ -237,7 +219,7 @@ package struct EvaluationDriver: Sendable {
         var results = Results()
         var division = ShardDivision()
         let files = ResultFiles(
-            of: store, in: home, withPublished: withPublished, writesReports: context.writesReports,
+            of: store, in: home, withPublished: self.plan.withPublished, writesReports: context.writesReports,
             note: observer.report)
         files.onWriting = { isWriting in
             guard !isWriting else { return observer.begin(.report, total: 1, done: 0) }
@@ -255,7 +237,7 @@ package struct EvaluationDriver: Sendable {
             let runner = try runner(for: assigned, in: store, part: part, observer, interruption)
             runner.nextPlan = queue.first?.selected
             if !part.isShard {
-                try files.retire(pending: requests[index...].map(\.configuration.reportFolder))
+                try files.retire(pending: requests[index...].map(\.reportFolder))
             }
             if case .coordinator(let processes) = context.role {
                 runner.delegate = { try processes.run(plan: index, interruption: interruption, poll: $0) }
@@ -271,7 +253,9 @@ package struct EvaluationDriver: Sendable {
 
         if part.isShard {
             try store.finishShard()
-        } else if sweep != nil, case let last = try ExperimentResults(in: store, folder: home), last.isSweep {
+        } else if plan.origin != .configuration,
+            case let last = try ExperimentResults(in: store, folder: home), last.isSweep
+        {
             results.reportsBySuite = try files.writeOverview(of: last)
             results.experiment = last
         }
@@ -280,7 +264,7 @@ package struct EvaluationDriver: Sendable {
     }
 
     private func keepPlanFile() throws {
-        guard !part.isShard, let text = requests[0].configuration.planText else { return }
+        guard !part.isShard, let text = requests[0].planText else { return }
         let copy = ResultFiles.copy(ofPlan: text, in: home)
         if !FileManager.default.fileExists(atPath: copy.path) { try Report.write(text, to: copy) }
     }
@@ -301,7 +285,8 @@ package struct EvaluationDriver: Sendable {
     var home: URL { URL(fileURLWithPath: context.folder.path, isDirectory: true) }
 
     func reportFolder(of plan: RunPlan) -> URL {
-        ExperimentResults.folder(ofSuite: plan.invocation.reportFolder, in: home)
+        ExperimentResults.folder(
+            ofSuite: plan.invocation.reportFolder, among: self.plan.testSets.count, in: home)
     }
 
     private func report(
@@ -338,7 +323,7 @@ package struct EvaluationDriver: Sendable {
         var report = try unchanged ?? files.write(run, to: folder, inputs: .init(plan, decoded: runner.shown))
         try files.write(plan.videoTable, to: folder)
         if let selected = assigned.assignment.selectedSystems {
-            report = try run.report(of: selected, withPublished: withPublished)
+            report = try run.report(of: selected, withPublished: self.plan.withPublished)
         }
         return EvaluationReport(
             report: report, outcome: outcome, folder: folder, inputs: FileDigests.current.seen,
@@ -354,18 +339,18 @@ package struct EvaluationDriver: Sendable {
             guard index != Self.planOfChecks else {
                 // The first GPU stands for all.
                 guard shard.position == 1 else { return Results() }
-                let plans = try requests.map { try $0.resolve($0.configuration, resolver).plan }
+                let plans = try requests.map { try self.plan.resolve($0, with: resolver).plan }
                 try runChecks(of: plans, observer, interruption)
                 return Results()
             }
             var division = ShardDivision()
             // Earlier suites decide which videos belong to a shard.
             for request in requests[..<index] where part.isShard {
-                let earlier = try request.resolve(request.configuration, resolver)
+                let earlier = try self.plan.resolve(request, with: resolver)
                 _ = division.add(earlier.plan, samples: earlier.members)
             }
             let request = requests[index]
-            let selected = try request.resolve(request.configuration, resolver)
+            let selected = try self.plan.resolve(request, with: resolver)
             let store = try Store(path: context.storePath)
             defer { try? store.close() }
             let entry = QueuedPlan(

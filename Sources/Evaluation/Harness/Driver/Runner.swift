@@ -210,6 +210,7 @@ package final class Runner {
         }
         if try isSuperseded { return }
         if !recorded.wasFinished {
+            try recorded.saveRatings()
             let read = try references.read()
             if !recorded.part.isShard { try evaluateSets(against: read) }
         } else if try recorded.store.hasUncalibratedSets(

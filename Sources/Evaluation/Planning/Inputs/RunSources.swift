@@ -12,7 +12,7 @@ struct RunSources {
     var selection: SampleSelection
     /// Those of the metrics.
     let weights: String
-    let finished: FinishedVideos
+    var finished: FinishedVideos
     let references: GivenReferences
     let matching: ClipMatching
     /// The user's files, of which those of the selected samples count as used.

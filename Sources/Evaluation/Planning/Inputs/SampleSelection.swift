@@ -31,11 +31,12 @@ extension PlanResolver {
     func selection(_ configuration: RunConfiguration, in suite: any Suite) throws -> SampleSelection {
         let usual = configuration.metrics ?? suite.definition.metrics
         let ofImages = configuration.metrics == nil ? suite.definition.imageMetrics ?? [] : []
-        let all = try metrics(usual + ofImages, timeLimit: configuration.timeLimit)
+        let all = try metrics(usual + ofImages, configuration)
+        try all.compactMap { $0 as? RatedMetric }.require(configuration.lowerMetrics)
         var chosen = try select(configuration, from: suite, for: all)
         let names = (configuration.metrics ?? []).filter { !MetricRegistry.isGroup($0) }
         chosen.namedMetrics = try names.map { name in
-            let found = try metrics([name], timeLimit: configuration.timeLimit)
+            let found = try metrics([name], configuration)
             return NamedMetric(name: name, ids: found.map(\.descriptor.id))
         }
         if let skip = configuration.skip, skip > 0 {
@@ -56,7 +57,7 @@ extension PlanResolver {
                 Note.routine)
         }
         if !isGenerating, !ofImages.isEmpty, chosen.places.allSatisfy({ $0.sample.image == nil }) {
-            chosen.metrics = try metrics(usual, timeLimit: configuration.timeLimit)
+            chosen.metrics = try metrics(usual, configuration)
         }
         if isGenerating || readsImages {
             // A model sees the image too, so then it changes every metric.
@@ -65,19 +66,24 @@ extension PlanResolver {
         }
         guard !configuration.untilDecided.isEmpty else { return chosen }
         let stopping = try StoppingPlanner(configuration.untilDecided, among: chosen.metrics) {
-            try metrics([$0], timeLimit: configuration.timeLimit)
+            try metrics([$0], configuration)
         }
         chosen.metrics = stopping.metrics
         chosen.stopping = stopping
         return chosen
     }
 
-    private func metrics(_ names: [String], timeLimit: Double) throws -> [any Metric] {
+    private func metrics(_ names: [String], _ configuration: RunConfiguration) throws -> [any Metric] {
         var chosen: [any Metric] = []
         for name in names {
             // `fvd` stands for `fvd@i3d-tats` and `fvd@i3d-styleganv`, for example.
             var found = try MetricRegistry.ids(named: name).map(MetricRegistry.metric)
-            if found.isEmpty, let judge = try programs.judge(name, timeLimit: timeLimit, host) {
+            if found.isEmpty, RatedMetric.isTable(name) {
+                found = try RatedMetric.all(
+                    in: Ratings(file: name, options: configuration.input), lower: configuration.lowerMetrics)
+            } else if found.isEmpty,
+                let judge = try programs.judge(name, timeLimit: configuration.timeLimit, host)
+            {
                 found = [judge]
             }
             guard !found.isEmpty else {
@@ -86,6 +92,10 @@ extension PlanResolver {
             for metric in found {
                 if let same = chosen.first(where: { $0.descriptor.id == metric.descriptor.id }) {
                     try (metric as? ExternalJudge)?.tell(from: same)
+                    if let rated = metric as? RatedMetric, rated.descriptor != same.descriptor {
+                        throw SuiteError.definition(
+                            file: name, reason: "another metric is called “\(rated.name)” too; rename one")
+                    }
                 } else {
                     chosen.append(metric)
                 }

@@ -57,12 +57,11 @@ package struct BundleWriter {
         let contents = ResultsBundle.Contents(
             databases: places,
             inputs: try results.flatMap(\.runs).flatMap { try inputs(of: $0, paths) }.uniqued())
-        let bundle = ResultsBundle(folder: folder, contents: contents)
         if let earlier = ResultsBundle(at: folder) { try remove(earlier, note: note) }
 
         try ReportFolder.update(folder, replacing: [], note: note) { files in
             for (results, place) in zip(results, places) {
-                var sent = try sentResults(of: results, at: place, in: bundle)
+                var sent = try sentResults(of: results, at: place)
                 for plan in try results.runs.map({ try $0.record.decodedPlan() }) {
                     guard let text = plan.invocation.planText, let file = ProjectFolder.planFile(of: plan)
                     else { continue }
@@ -94,7 +93,8 @@ package struct BundleWriter {
             let record = ExportRecord(in: home.path)
             guard record.hasReport, !record.isOfResults else { continue }
             let runs = results.flatMap(\.runs).filter { run in
-                let place = hasSubfolders ? ExperimentResults.folder(ofSuite: run.name, in: folder) : folder
+                let place =
+                    hasSubfolders ? ExperimentResults.subfolder(ofSuite: run.name, in: folder) : folder
                 return place.path == home.path
             }
             try removeMedia(in: home, otherThanThatOf: runs)
@@ -119,7 +119,7 @@ package struct BundleWriter {
         }
     }
 
-    private func sentResults(of results: ExperimentResults, at place: String, in bundle: ResultsBundle) throws
+    private func sentResults(of results: ExperimentResults, at place: String) throws
         -> SentResults
     {
         let first = results.runs[0]
@@ -128,11 +128,14 @@ package struct BundleWriter {
         for run in results.runs {
             let stored = try run.report()
             sent.runs.append(run.id)
+            sent.contents.formUnion(try stored.seenContents)
+            // This reads the values of sets that its own report needs, so that the copy gets them.
+            _ = try stored.content()
             for (position, system) in stored.rows.enumerated() {
                 sent.videoFolders[run.id, default: [:]][position] = system.folder
             }
 
-            let home = bundle.home(ofTestSet: run.name)
+            let home = ExperimentResults.home(ofSuite: run.name, in: folder)
             let root = place == "." ? "" : "../../"
             let start = root + (home == folder ? "" : home.lastPathComponent + "/")
             for file in stored.units.compactMap(\.file) {
@@ -161,5 +164,19 @@ package struct BundleWriter {
         let files = stored.units.compactMap(\.inputs?.sourcePath) + finished.compactMap(\.file?.path)
         let unnamed = files.map(paths.path).filter { file in !inputs.contains { file.hasPrefix($0 + "/") } }
         return inputs + unnamed.map { String($0.prefix { $0 != "/" }) }.filter { !["", ".."].contains($0) }
+    }
+}
+
+extension StoredRun {
+    /// What the findings in its videos, input images and reference videos are stored under.
+    fileprivate var seenContents: [String] {
+        get throws {
+            let videos = units.flatMap { unit in
+                unit.file.map { [$0.sha256, plan.view(of: unit).content($0.sha256)] } ?? []
+            }
+            let images = samples.compactMap(\.imageHash) + units.compactMap(\.inputs?.values.image)
+            let references = try store.references(run: record.id).compactMap(\.sha256)
+            return videos + images + references + sets.flatMap { $0.details.reference ?? [] }.map(\.content)
+        }
     }
 }

@@ -57,11 +57,6 @@ package struct ResultsBundle: Sendable {
     /// The inputs that are not in the working directory either.
     package var missingInputs: [String] { contents.inputs.filter { PathKind(at: $0) == nil } }
 
-    /// The folder of a test set's report. Only a bundle of several test sets has subfolders.
-    func home(ofTestSet name: String) -> URL {
-        let subfolder = ExperimentResults.folder(ofSuite: name, in: folder)
-        return ReportFolder(subfolder).hasReport ? subfolder : folder
-    }
 }
 
 extension ExperimentResults {
@@ -71,7 +66,7 @@ extension ExperimentResults {
         // Test sets without a run were not sent.
         results.suites.removeAll { $0.run == nil }
         for index in results.suites.indices {
-            let home = bundle.home(ofTestSet: results.suites[index].name)
+            let home = Self.home(ofSuite: results.suites[index].name, in: bundle.folder)
             results.suites[index].run?.home = home
             results.suites[index].run?.destination = home
         }

@@ -21,9 +21,9 @@ package struct ExperimentResults: Sendable {
         /// Its status in the folder's last experiment; nil if it is read as part of an earlier one.
         /// An outdated run that is named by its number is a valid baseline, but must not pass the gate itself.
         package var statusToday: SuiteStatus?
-        /// The folder of its suite's report, which has the input images.
+        /// The folder that has its input images and pictures.
         package var home: URL
-        /// The folder of its own report: `home`, unless that shows another run.
+        /// The folder of its own report.
         package var destination: URL
 
         /// The number of suites in the experiment that it is read as part of; nil if it is read alone.
@@ -97,7 +97,8 @@ package struct ExperimentResults: Sendable {
         suites = try experiment.suites.map { suite in
             guard let id = suite.run else { return Suite(name: suite.name ?? "", run: nil) }
             var run = try self.run(id, status: suite.status, in: experiment)
-            run.destination = Self.folder(ofSuite: suite.name, in: reportFolder)
+            run.destination = Self.folder(
+                ofSuite: suite.name, among: experiment.suites.count, in: reportFolder)
             run.suiteCount = experiment.suites.count
             if !isLast { run.statusToday = nil }
             return Suite(name: suite.name ?? run.name, run: run)
@@ -132,20 +133,33 @@ package struct ExperimentResults: Sendable {
         let store = shown.map { Store(self.store, asOf: $0.id) } ?? self.store
         let record = try store.run(id)
         let plan = try record.decodedPlan()
-        let home = Self.folder(ofSuite: plan.invocation.reportFolder, in: folder)
+        let name = plan.invocation.reportFolder
+        let usual = Self.folder(ofSuite: name, among: last?.suites.count ?? 1, in: folder)
         let hasEnded = [.finished, .partial].contains(record.state)
         return Run(
             store: store, id: id, record: record, name: plan.suiteName,
             isOfSweep: plan.invocation.reportFolder != nil,
             status: status ?? (hasEnded ? .current : .unfinished), statusToday: statusToday,
-            home: home,
-            destination: statusToday != nil ? home : Self.folder(ofEarlierRun: id, in: folder))
+            home: Self.home(ofSuite: name, in: folder),
+            destination: statusToday != nil ? usual : Self.folder(ofEarlierRun: id, in: folder))
     }
 
+    /// The only test set of an experiment has its report in the results folder, and several have a subfolder each.
+    ///
     /// - Parameter name: nil outside of a sweep.
-    package static func folder(ofSuite name: String?, in results: URL) -> URL {
-        guard let name else { return results }
-        return results.appendingPathComponent(SweepDocument.folder(ofSuite: name), isDirectory: true)
+    package static func folder(ofSuite name: String?, among count: Int, in results: URL) -> URL {
+        guard let name, count > 1 else { return results }
+        return subfolder(ofSuite: name, in: results)
+    }
+
+    package static func subfolder(ofSuite name: String, in results: URL) -> URL {
+        results.appendingPathComponent(SweepDocument.folder(ofSuite: name), isDirectory: true)
+    }
+
+    /// Where the last report of a test set is. The number of test sets may have changed since it was written.
+    static func home(ofSuite name: String?, in results: URL) -> URL {
+        guard let subfolder = name.map({ subfolder(ofSuite: $0, in: results) }) else { return results }
+        return ReportFolder(subfolder).hasReport ? subfolder : results
     }
 
     /// Where the report of a suite may be. Earlier versions used the suite's name as it is.
@@ -161,14 +175,6 @@ extension ExperimentResults {
     package var missingSuites: [String] { suites.filter { $0.run == nil }.map(\.name) }
 
     package var isSweep: Bool { experiment?.isSweep == true }
-    /// The end of a plan's name if the command line has added an ablation to it.
-    package static let ablationEnding = "-ablation"
-
-    /// Whether the files of its only test set are also found directly in the results folder.
-    package var isSingleAblation: Bool {
-        suites.count == 1 && experiment?.name?.hasSuffix(Self.ablationEnding) == true
-    }
-
     package var isOneSuiteOfSweep: Bool { experiment == nil && runs[0].isOfSweep }
     package var isLastExperiment: Bool { experiment != nil && experiment?.id == last?.id }
 

@@ -78,33 +78,37 @@ package final class ResultFiles {
         retiredFor = last
 
         let results = try ExperimentResults(in: store, folder: home)
+        let hasSubfolders = results.suites.count > 1
+        // These may take their pictures from the places that are cleared next.
+        for run in results.runs where hasSubfolders && !pending.contains(run.name) { try renew(run) }
         try removeLeftovers(beside: results)
-        if results.isSweep { try retire(home, unless: subject(of: results), results.statusText) }
+        if hasSubfolders { try retire(home, unless: subject(of: results), results.statusText) }
 
-        for run in results.runs {
-            if !results.isSweep || pending.contains(run.name) {
-                let subject = try run.status == .current ? subject(of: run) : nil
-                try retire(run.home, unless: subject, "\(run.name) (\(run.status.label))")
-            } else {
-                try renew(run)
-            }
+        for run in results.runs where !hasSubfolders || pending.contains(run.name) {
+            let subject = try run.status == .current ? subject(of: run) : nil
+            try retire(run.destination, unless: subject, "\(run.name) (\(run.status.label))")
         }
     }
 
-    /// Removes the reports of suites that the experiment does not have, and the tables of a single run from a sweep's folder.
+    /// Removes the reports that have no place in the experiment's layout. Files that the user has added or edited stay.
     package func removeLeftovers(beside results: ExperimentResults) throws {
-        let used = results.runs.filter(\.isOfSweep).map { SweepDocument.folder(ofSuite: $0.name) }
+        let hasSubfolders = results.suites.count > 1
+        let current = results.runs.map { SweepDocument.folder(ofSuite: $0.name) }
         let known = try store.lastRunsOfSuites().keys.flatMap(ExperimentResults.subfolders)
-        for name in Set(known).subtracting(used) {
+        for name in Set(known).subtracting(hasSubfolders ? current : []) {
             let folder = home.appendingPathComponent(name, isDirectory: true)
             // It may have become the results folder of another command.
-            guard !FileManager.default.fileExists(atPath: folder.path + "/store.sqlite") else { continue }
+            guard !FileManager.default.fileExists(atPath: folder.path + "/store.sqlite"),
+                ReportFolder(folder).hasReport
+            else { continue }
             try remove(Set(Group.allCases), from: folder)
+            // Earlier experiments still need their input images.
+            try ReportFolder.moveMedia(from: folder, to: home)
+            rmdir(folder.path)
         }
-        guard results.isSweep else { return }
+        guard hasSubfolders else { return }
         try remove(
-            Set(Group.allCases).subtracting([.markdown, .html, .charts, .paperTables, .plan, .links]),
-            from: home)
+            Set(Group.allCases).subtracting([.markdown, .html, .charts, .paperTables, .plan]), from: home)
     }
 
     private func remove(_ groups: Set<Group>, from url: URL) throws {
@@ -145,10 +149,10 @@ package final class ResultFiles {
 
     /// Writes the report of a suite that the command does not work on, if it is superseded or gone.
     private func renew(_ run: ExperimentResults.Run) throws {
-        let folder = ReportFolder(run.home)
+        let folder = ReportFolder(run.destination)
         let isMissing = Self.isPostponed(run) ? writesReports : folder.paths(in: .markdown).isEmpty
         guard try folder.subject != subject(of: run) || isMissing else { return }
-        _ = try write(run.report(), to: run.home)
+        _ = try write(run.report(), to: run.destination, from: run.home)
     }
 
     /// The report in a folder, if writing it again would give the same files.
@@ -176,8 +180,11 @@ package final class ResultFiles {
     }
 
     /// Writes the standard formats, and the exports that were asked for in this folder before.
-    package func write(_ run: StoredRun, to folder: URL, inputs: ReportWriter.Inputs? = nil) throws -> Report
-    {
+    ///
+    /// - Parameter source: the folder of its earlier report, if that is another one.
+    package func write(
+        _ run: StoredRun, to folder: URL, from source: URL? = nil, inputs: ReportWriter.Inputs? = nil
+    ) throws -> Report {
         guard writesReports else { return try postpone(run, in: folder, inputs: inputs) }
         onWriting(true)
         defer { onWriting(false) }
@@ -190,7 +197,8 @@ package final class ResultFiles {
         writer.source = Self.source(of: run)
         writer.note = note
         let written = try writer.write(
-            JoinedReport(run, home: folder, withPublished: withPublished), to: folder, inputs: inputs)
+            JoinedReport(run, home: source ?? folder, withPublished: withPublished), to: folder,
+            inputs: inputs)
 
         pages[subject] = written
         return written.report
@@ -209,18 +217,18 @@ package final class ResultFiles {
         }
     }
 
-    /// Writes the page for all suites of a sweep. Returns the report of each suite by its name.
+    /// Writes the page for all suites of a sweep, if it has several. Returns the report of each suite by its name.
     package func writeOverview(of results: ExperimentResults) throws -> [String: Report] {
         var reports: [String: Report] = [:]
-        var document = try results.document { run in
+        let document = try results.document { run in
             try renew(run)
             let built =
                 try pages[self.subject(of: run)]
-                ?? Self.pages(of: run.report().report(withPublished: withPublished), in: run.home)
+                ?? Self.pages(of: run.report().report(withPublished: withPublished), in: run.destination)
             reports[run.name] = built.report
             return built
         }
-        document.linksDetails = results.isSingleAblation
+        guard results.suites.count > 1 else { return reports }
 
         let subject = try self.subject(of: results)
         if writesReports {
@@ -232,17 +240,7 @@ package final class ResultFiles {
         } else if ReportFolder(home).subject != subject || results.runs.contains(where: Self.isPostponed) {
             try withdrawReport(in: home, subject: subject, leaving: nil)
         }
-        try Self.linkReport(of: results, from: home, note: note)
         return reports
-    }
-
-    /// Makes the files of a single ablation available directly in the folder above its report, where released programs read them.
-    package static func linkReport(
-        of results: ExperimentResults, from folder: URL, note: @escaping (Note) -> Void
-    ) throws {
-        guard results.isSingleAblation else { return }
-        let subfolder = SweepDocument.folder(ofSuite: results.suites[0].name)
-        try ReportFolder.linkReport(in: subfolder, from: folder, note: note)
     }
 
     private static func pages(of report: Report, in folder: URL) -> ReportPages {
@@ -255,7 +253,7 @@ package final class ResultFiles {
 // Reports that are left out.
 extension ResultFiles {
     private static func isPostponed(_ run: ExperimentResults.Run) -> Bool {
-        PostponedReport.read(in: run.home) != nil
+        PostponedReport.read(in: run.destination) != nil
     }
 
     /// Keeps what `i2vbench report` cannot take from the database.

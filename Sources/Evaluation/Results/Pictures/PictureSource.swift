@@ -38,9 +38,9 @@ struct PictureSource {
 
     /// The full path of a file in this report, or else in that of one of its runs.
     func find(_ name: String) -> String? {
-        ([folder] + runs.map(\.home)).map { $0.appendingPathComponent(name).path }.first {
-            PathKind(at: $0) == .file
-        }
+        let inReports = ([folder] + runs.map(\.home)).map { $0.appendingPathComponent(name).path }
+        // A test set that was once the only one has left its images in the results folder.
+        return (inReports + runs.map { $0.report.store.absolute(name) }).first { PathKind(at: $0) == .file }
     }
 
     /// Puts a picture into the report. It is drawn only if neither this report nor those of its runs have it.

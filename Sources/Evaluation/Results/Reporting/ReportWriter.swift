@@ -85,6 +85,7 @@ package struct ReportWriter {
             }
 
             let pages = ReportPages(report)
+            pages.isBesidePaperTables = subject != nil
             let animated = formats.contains(.markdown) ? pages.firstPage.sideBySide : nil
             if let animated, let inputs { try pictures.copyInputs(of: animated.samples, from: inputs.plan) }
             // The animation reads the gallery's previews.

@@ -264,6 +264,7 @@ package struct StoredRun {
         content.addedDefaults = plan.findings.defaultMetrics?.added ?? []
         content.leftOutDefaults = plan.findings.defaultMetrics?.leftOut ?? []
         content.omissions = [plan.findings.omittedMetrics, plan.stoppingNote].compactMap(\.self)
+        if let only = experiment?.suites, only.count == 1 { content.paperTable = only[0].paperTable }
         content.margins = plan.hashed.reportSettings?.margins
         content.allowed = plan.hashed.reportSettings?.allowed
         return content

@@ -38,12 +38,12 @@ package struct EarlierWork {
             let source = VideoDirectory(inResults: path.parentFolder)
             let files = source.files(of: fresh.map(\.row.file.path).sorted())
             let renamed = try source.placeFiles(files, in: videos, linking: true)
-            try store.take(found.values.map(\.row), from: path)
+            try store.copy(.videos(found.values.map(\.row)), from: path)
             try store.record(renamed)
         }
         let contents = contents(of: Array(found.values))
         if !contents.isEmpty {
-            try store.takeFeatures(of: contents, madeBy: Compute.current.kernels, from: path)
+            try store.copy(.features(of: contents, kernels: Compute.current.kernels), from: path)
         }
         return fresh.count
     }

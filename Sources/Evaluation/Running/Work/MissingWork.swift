@@ -144,10 +144,12 @@ package struct MissingWork {
 
         let kernels = Compute.current.kernels
         let scores = offers.reduce(into: Set<String>()) { $0.formUnion($1.scores) }
-        try store.take(offers.map(\.video.row), withScores: scores, madeBy: kernels, fromNeighbour: neighbour)
+        try store.copy(
+            .neighboursVideos(offers.map(\.video.row), scores: scores, kernels: kernels), from: neighbour.path
+        )
         try store.record(moves)
-        try store.takeFeatures(
-            of: work.contents(of: offers.map(\.video)), madeBy: kernels, fromNeighbour: neighbour)
+        try store.copy(
+            .features(of: work.contents(of: offers.map(\.video)), kernels: kernels), from: neighbour.path)
     }
 
     package mutating func settle(_ offers: [Offer]) {

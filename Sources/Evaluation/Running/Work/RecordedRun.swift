@@ -65,6 +65,18 @@ package final class RecordedRun {
     /// The videos of this process's part, as the store has them now.
     package func units() throws -> [RunUnit] { part.units(try store.units(run: id)) }
 
+    /// Gives each finished video the values that tables have for it.
+    package func saveRatings() throws {
+        guard !resolved.ratings.columns.isEmpty else { return }
+        try store.together {
+            for unit in try units() where unit.file != nil {
+                for score in resolved.ratings.scores(of: unit) {
+                    try store.show(score, video: unit.video, run: id)
+                }
+            }
+        }
+    }
+
     /// The sets as they are now.
     func videoSets(_ interruption: Interruption) throws -> VideoSets {
         VideoSets(
@@ -116,7 +128,7 @@ package final class RecordedRun {
         let lacking = units.map { missing.metrics(for: member($0), $0, settled[$0.video]) }
         let open = lacking.map(\.count)
         outcome.scoredVideos = zip(units, open).count { $0.status == .finished && $1 == 0 }
-        outcome.scores = units.count * resolved.metrics.count
+        outcome.scores = units.count * (resolved.metrics.count + resolved.ratings.columns.count)
         outcome.finishedScores = scores[.finished] ?? 0
         outcome.failedScores = scores[.failed] ?? 0
         outcome.skippedScores = outcome.scores - outcome.finishedScores - open.reduce(0, +)

@@ -94,3 +94,17 @@ extension Store {
         }
     }
 }
+
+extension PlannedRatings {
+    /// The value of a video is the mean over its judges.
+    package func scores(of unit: RunUnit) -> [ScoreRecord] {
+        let judged = Dictionary(grouping: entries(of: unit)) { ExternalJudge.id($0.metric) }
+        return columns.map { metric in
+            guard let values = judged[metric.id]?.map(\.value) else {
+                return ScoreRecord(metric, status: .skipped, reason: "the table has no value for this video")
+            }
+            let mean = values.reduce(0, +) / Double(values.count)
+            return ScoreRecord(metric, status: .finished, value: mean, parts: ["judges": values])
+        }
+    }
+}

@@ -1,15 +1,22 @@
 import Benchmarks
 import Files
 import Foundation
-import Harness
+import Planning
 import Reports
+import Results
 import Store
 
 /// The tables and figures that a plan lists for a paper, and the folder that gets them.
 package struct PlannedPaper: Sendable {
     let planFile: String
     let folder: String
-    let items: [Placed<ExcerptRequest>]
+    package let items: [Placed<ExcerptRequest>]
+
+    package init(planFile: String, folder: String, items: [Placed<ExcerptRequest>]) {
+        self.planFile = planFile
+        self.folder = folder
+        self.items = items
+    }
 
     private var url: URL { URL(fileURLWithPath: folder, isDirectory: true) }
     private var shownFolder: String {
@@ -31,7 +38,9 @@ package struct PlannedPaper: Sendable {
         }
     }
 
-    func reasonToKeep(_ reason: String) -> Note { .warning("\(shownFolder) was not refreshed: \(reason)") }
+    package func reasonToKeep(_ reason: String) -> Note {
+        .warning("\(shownFolder) was not refreshed: \(reason)")
+    }
 
     /// Writes the files if all test sets are finished and current.
     ///
@@ -39,7 +48,7 @@ package struct PlannedPaper: Sendable {
     ///   - name: of the plan.
     ///   - options: those that changed its results.
     /// - Returns: false if an entry could not be made. Its earlier files stay.
-    func refresh(
+    package func refresh(
         from experiment: ExperimentResults, of driver: EvaluationDriver, name: String, options: [String],
         note: @escaping (Note) -> Void
     ) throws -> Bool {

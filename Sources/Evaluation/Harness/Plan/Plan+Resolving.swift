@@ -1,0 +1,67 @@
+import Benchmarks
+import Generators
+import Planning
+import Reports
+
+extension Plan {
+    /// Resolves one of its configurations, with the checks that only a whole plan allows.
+    package func resolve(_ configuration: RunConfiguration, with resolver: PlanResolver) throws
+        -> ResolvedPlan
+    {
+        guard let testSet = testSets.first(where: { $0.name == configuration.reportFolder }) else {
+            return try resolver.resolve(configuration)
+        }
+        let resolved: ResolvedPlan
+        do {
+            resolved = try resolver.resolve(configuration)
+        } catch let error as RunnerError {
+            guard case .unknown(RunnerError.category, _, _, _) = error else { throw error }
+            throw problem("categories: \(error)", at: testSet.line)
+        }
+        try checkProtocol(of: resolved, testSet)
+        return resolved
+    }
+
+    /// Videos of one table are compared, so all of them have to have one size, length and rate where the plan fixes
+    /// these. The variants of one model may differ in them if they are factors.
+    private func checkProtocol(of resolved: ResolvedPlan, _ suite: TestSet) throws {
+        func refuse(_ text: String) -> RunnerError {
+            problem("contradictory protocols: " + text, at: comparisonLine)
+        }
+        struct Form {
+            var model: String
+            var label: String
+            var form: String
+        }
+        let made = resolved.sources.compactMap { source in
+            source.cost.map {
+                Form(
+                    model: source.system.model ?? source.system.id, label: source.system.id,
+                    form: "\($0.width)×\($0.height), \($0.frames) frames")
+            }
+        }
+        guard let first = made.first else { return }
+        let forms = Set(made.filter { $0.model == first.model }.map(\.form))
+        let models = made.grouped(by: \.model)
+        let allowed = resolved.plan.hashed.reportSettings?.allowed ?? Allowances()
+        let isAllowed = [BasisDifference.Kind.size, .length].contains(where: allowed.contains)
+        if !isAllowed, let other = models.first(where: { forms.isDisjoint(with: $0.map(\.form)) })?.first {
+            throw refuse(
+                "in the test set “\(suite.id)”, “\(first.label)” generates videos of \(first.form), "
+                    + "“\(other.label)” of \(other.form); set the same size and length under “options”, or add --allow size,length"
+            )
+        }
+        let imported = try suite.systems.first.flatMap { try ImportedSystem(file: $0).comparison }
+        guard let named = run.comparison ?? imported, named != System.nativeProtocol else { return }
+        let rule = try ComparisonProtocol.named(named)
+        let rate = resolved.plan.suite.settings.framesPerSecond
+        let form = "\(rule.width)×\(rule.height), \(rule.frames) frames"
+        if let first = rate == rule.framesPerSecond ? made.first(where: { $0.form != form }) : first {
+            throw refuse(
+                "\(rule.id) is \(form), \(rule.framesPerSecond) fps; in the test set “\(suite.id)”, "
+                    + "“\(first.label)” generates videos of \(first.form), \(rate) fps; set that size and "
+                    + "length under “options”, or use the protocol native"
+            )
+        }
+    }
+}

@@ -1,0 +1,191 @@
+import Benchmarks
+import Generators
+import Planning
+import Tensor
+
+/// What an experiment evaluates: test sets × models × settings × ablations × seeds × metrics.
+///
+/// A plan file and the options of `sweep`, `ablate` and `score` only fill it, and `EvaluationDriver` runs it.
+package struct Plan: Sendable {
+    package enum Origin: Sendable {
+        case file
+        /// The user has named only a test set, so there is no file whose lines a message could name.
+        case testSet
+        /// The options of `score`, or the configuration of a program. `run` has everything.
+        case configuration
+    }
+
+    /// A test set with its own run and report.
+    package struct TestSet: Sendable {
+        /// Unique in the plan.
+        package var name: String
+        package var id: String
+        package var line: Int
+        /// The data set, sample list or files.
+        package var data: String?
+        /// Of the options that each test set may have, such as `limit`.
+        package var values = PlanValues()
+        /// Files of imported models.
+        package var systems: [String] = []
+        /// The dataset's annotation file; nil for those that the test set looks for.
+        package var annotations: String?
+        /// Number of the ConsistI2V paper's table that its results fill.
+        package var table: Int?
+        /// Its own metrics and ablations; nil for the plan's.
+        package var metrics: [String]?
+        package var ablations: AblationRows?
+        /// Over the plan's.
+        package var settings: [GivenSetting] = []
+        /// Whether its samples are those of the plan's folders of videos.
+        package var scoresFolders = false
+        /// False if `--table` leaves it out. It is still part of the experiment.
+        package var isSelected = true
+
+        package init(name: String, id: String, line: Int) {
+            self.name = name
+            self.id = id
+            self.line = line
+        }
+    }
+
+    package let origin: Origin
+    /// Path of the file, as given.
+    package let file: String
+    /// Name of the results folder.
+    package var name: String
+    package var testSets: [TestSet]
+    /// What holds for all test sets.
+    package var run: RunConfiguration
+    /// nil for the device's default.
+    package var precision: Precision?
+    /// Whether reports include published tables.
+    package var withPublished = false
+    /// Where `protocol`, or else `models`, stands.
+    package var comparisonLine = PlanProblem.commandLine
+    /// The devices that share the work. `run.compute` has the one that this process uses.
+    package var devices = DeviceList.cpu
+    /// The tables and figures that a finished sweep writes; nil for none.
+    package var paper: PlannedPaper?
+    /// The command that runs all test sets.
+    package var command: [String] = []
+    /// As YAML, with the changes of the command line.
+    package var text: String?
+    /// The options that can make the results differ from those of the plan as it is written.
+    package var changingOptions: [String] = []
+
+    /// Stands for the name of each test set in paths.
+    package static let suiteField = "{suite}"
+
+    package init(_ origin: Origin, file: String, name: String, testSets: [TestSet], run: RunConfiguration) {
+        self.origin = origin
+        self.file = file
+        self.name = name
+        self.testSets = testSets
+        self.run = run
+    }
+
+    package init(_ configuration: RunConfiguration) {
+        let id = configuration.task.suite
+        let testSet = TestSet(name: id, id: id, line: PlanProblem.commandLine)
+        self.init(.configuration, file: "", name: id, testSets: [testSet], run: configuration)
+    }
+}
+
+extension Plan {
+    package func compute(threads: Int) -> Compute {
+        var compute = run.compute
+        compute.threads = threads
+        compute.choosePrecision(precision)
+        return compute
+    }
+
+    /// - Throws: `RunnerError.unknown` with the nearest names.
+    package func testSets(in part: PlanFilter) throws -> [TestSet] {
+        let selected = testSets.filter(\.isSelected)
+        let known = selected.map(\.name)
+        let wanted = try part.suites.flatMap { name -> [String] in
+            if let own = known.spelt(like: name) { return [own] }
+            // The id of a test set stands for all entries that run it.
+            let entries = selected.filter { Spelling($0.id) == Spelling(name) }.map(\.name)
+            guard !entries.isEmpty else {
+                throw RunnerError.unknownName(kind: "test set in \(file)", name, known)
+            }
+            return entries
+        }
+        return part.suites.isEmpty ? selected : selected.filter { wanted.contains($0.name) }
+    }
+
+    package func configurations(_ part: PlanFilter = PlanFilter()) throws -> [RunConfiguration] {
+        try testSets(in: part).map { configuration(of: $0, part) }
+    }
+
+    package func configuration(of testSet: TestSet, _ part: PlanFilter) -> RunConfiguration {
+        guard origin != .configuration else { return run }
+        func filled(_ path: String) -> String { path.replacing(Self.suiteField, with: testSet.name) }
+
+        var run = run
+        run.folders = Self.named(run.folders).map(filled)
+        run.task =
+            testSet.scoresFolders
+            ? .score(videos: run.folders, prompts: nil, images: nil)
+            : .generate(suite: testSet.id, files: testSet.data)
+        let paths = testSet.values.of { $0.paths != nil }.mapValues { $0.mapTexts(filled) }
+        run.apply(checked: testSet.values.replaced(by: paths))
+        run.systems = testSet.systems
+        run.annotations = testSet.annotations
+        run.metrics = part.metrics ?? testSet.metrics ?? run.metrics
+        run.onlySystems = part.systems
+        run.ablations = testSet.ablations ?? run.ablations
+        if testSet.ablations != nil { run.ablationsOrigin = .suite }
+        run.settings += testSet.settings
+        run.reportFolder = testSet.name
+        run.suiteCount = testSets.count(where: \.isSelected)
+        // A run has one test set, and its command makes that one.
+        let isPlain = origin == .testSet || run.suiteCount == 1 && testSet.name == testSet.id
+        run.record(part.words(suite: isPlain ? nil : testSet.name))
+        return run
+    }
+
+    /// Names the models whose paths have `{suite}`, so that `seine/{suite}` is `seine` in every test set.
+    private static func named(_ folders: [String]) -> [String] {
+        // The parts of each path that are the same for all its videos and test sets.
+        let parts = folders.map { folder -> [String] in
+            let fixed = folder.split(separator: "/").prefix { part in
+                !part.replacing(suiteField, with: "").contains(where: "{*?[".contains)
+            }
+            guard folder.hasPrefix("/"), !folder.contains("{model}"),
+                fixed.contains(where: { $0.contains(suiteField) })
+            else { return [] }
+            let isWholePath = fixed.count == folder.split(separator: "/").count
+            guard isWholePath || folders.count > 1 else { return [] }
+            return fixed.map { String($0.replacing(#/[-_.]\{suite\}|\{suite\}[-_.]?/#, with: "")) }.filter {
+                !$0.isEmpty
+            }
+        }
+
+        return folders.indices.map { index in
+            // In `a/{suite}/videos` and `b/{suite}/videos`, the last part names no model.
+            let others = parts.indices.filter { $0 != index }.map { parts[$0] }
+            let own = parts[index].last { part in !others.contains { $0.contains(part) } }
+            return own.map { "\($0)=\(folders[index])" } ?? folders[index]
+        }
+    }
+
+    func problem(_ text: String, at line: Int) -> RunnerError {
+        .plan(
+            file: file, problems: [PlanProblem(line: origin == .file ? line : PlanProblem.commandLine, text)])
+    }
+}
+
+/// A value of a plan file, with its line.
+package struct Placed<Value> {
+    package var value: Value
+    package var line: Int
+
+    package init(value: Value, line: Int) {
+        self.value = value
+        self.line = line
+    }
+}
+
+extension Placed: Sendable where Value: Sendable {}

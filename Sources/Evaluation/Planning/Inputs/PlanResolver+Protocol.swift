@@ -1,0 +1,55 @@
+import Benchmarks
+import Files
+import Media
+import Tensor
+
+// Brings finished videos to one size, length and frame rate.
+extension PlanResolver {
+    /// Gives the models of folders and manifests the converted copies of their selected videos. A video that cannot be converted is
+    /// missing. In a dry run, the originals stand for their copies.
+    func convert(_ sources: inout RunSources, toProtocol name: String?) throws {
+        guard let name, name != System.nativeProtocol else { return }
+        let rule = try ComparisonProtocol.named(name)
+        let samples = sources.samples.map(\.id)
+        for (index, model) in sources.finished.models.enumerated() {
+            // `import` has converted its models.
+            guard case .files(let files) = model.producer,
+                model.system.generator?.settings[System.protocolSetting] != name
+            else { continue }
+
+            let originals = files.readable(of: samples)
+            let copies = PlanningProgress.map(originals, "converting video") { video in
+                Result { try copy(of: video, following: rule) }
+            }
+            var videos: [ImportedSystem.Video] = []
+            var reasons: [String] = []
+            for copy in copies {
+                do { videos.append(try copy.get()) } catch  where !error.endsRun {
+                    reasons.append(error.readableDescription)
+                }
+            }
+            if let first = reasons.first {
+                guard !videos.isEmpty else {
+                    throw SuiteError.definition(file: model.system.id, reason: first)
+                }
+                let problem =
+                    "\(CountText.text(reasons.count, "video")) of \(model.system.id) cannot be converted to \(name)"
+                sources.notes.append(
+                    .changing(
+                        nil, of: [model.system.id], "\(problem): \(first.withoutFullStop)", brief: problem))
+            }
+            sources.finished.models[index].producer = .files(SystemVideos(model.system.id, videos))
+            sources.finished.models[index].system.generator?.settings[System.protocolSetting] = name
+        }
+    }
+
+    private func copy(of video: ImportedSystem.Video, following rule: ComparisonProtocol) throws
+        -> ImportedSystem.Video
+    {
+        guard let file = try host.copy(of: video, following: rule) else { return video }
+        return ImportedSystem.Video(
+            sample: video.sample, index: video.index, file: file, sha256: try FileHash.of(file),
+            original: video.file,
+            originalSHA256: video.sha256)
+    }
+}

@@ -1,0 +1,132 @@
+import Analysis
+import Benchmarks
+import Files
+import Hashing
+import Metrics
+
+/// A metric whose values come from a table of scores.
+package struct RatedMetric: Metric {
+    package let descriptor: MetricDescriptor
+    /// As the table spells it.
+    package let name: String
+    let table: Ratings
+
+    /// Whether an entry of `metrics` names a table. A YAML file describes a custom metric instead.
+    package static func isTable(_ name: String) -> Bool {
+        PathKind(at: name) == .file && ManifestText.isTable(name)
+            && !["yaml", "yml"].contains(name.fileEnding)
+    }
+
+    /// - Parameter lower: the names of metrics in which lower values are better.
+    /// - Throws: `SuiteError` for names that would give one id.
+    package static func all(in table: Ratings, lower: [String]) throws -> [RatedMetric] {
+        for (id, names) in Dictionary(grouping: table.metrics, by: ExternalJudge.id)
+        where id == ExternalJudge.id("") || names.count > 1 {
+            let list = names.map { "“\($0)”" }.joined(separator: " and ")
+            throw SuiteError.definition(
+                file: table.file,
+                reason: "expected metric names that differ in their letters or digits, found \(list)")
+        }
+        let weights = WeightIdentity(
+            provenance: .custom, name: table.file.fileName, sha256: try SHA256.hex(ofFile: table.file))
+        return table.metrics.map {
+            RatedMetric($0, in: table, weights, isLowerBetter: lower.spelt(like: $0) != nil)
+        }
+    }
+
+    private init(_ name: String, in table: Ratings, _ weights: WeightIdentity, isLowerBetter: Bool) {
+        self.name = name
+        self.table = table
+        let judges = table.judges(of: name)
+        let judge = judges.count > 1 ? "\(judges.count) judges" : judges.first ?? "external"
+        var column = MetricInfo(
+            id: ExternalJudge.id(name), version: 1, title: "\(name) (\(judge))",
+            direction: isLowerBetter ? .lower : .higher,
+            scale: 1, source: "imported from \(table.file.fileName)")
+        column.components = [NetworkWeights(extractor: judge, version: 1, weights: weights)]
+
+        var descriptor = MetricDescriptor(
+            id: column.id, version: 1, family: .realism, title: column.title,
+            range: -.infinity...Double.infinity,
+            direction: column.direction, features: [], source: "")
+        descriptor.info = column
+        self.descriptor = descriptor
+    }
+}
+
+extension [RatedMetric] {
+    /// - Throws: `RunnerError.unknown` for a name in `--lower` that no table has.
+    package func require(_ names: [String]) throws {
+        if let odd = names.first(where: { map(\.name).spelt(like: $0) == nil }) {
+            throw RunnerError.unknownName(kind: "metric", odd, map(\.name))
+        }
+    }
+}
+
+/// What the tables of scores say of the videos of a plan.
+package struct PlannedRatings: Sendable {
+    private struct Key: Hashable {
+        var system: Int
+        var sample: String
+        var seed: Int
+    }
+
+    package private(set) var columns: [MetricInfo] = []
+    private var entries: [Key: [ScoreTable.Entry]] = [:]
+
+    package init() {}
+
+    /// - Throws: `SuiteError` if the table rates a model that the plan lacks.
+    package mutating func add(_ metrics: [RatedMetric], from table: ScoreTable, in plan: RunPlan) throws {
+        let systems = plan.systems
+        let ids = metrics.map(\.descriptor.id)
+        columns += plan.metrics.filter { ids.contains($0.id) }
+        let names = Set(metrics.map(\.name))
+        for own in table.entries.filter({ names.contains($0.metric) }).grouped(by: \.system) {
+            let name = own[0].system
+            let id = systems.called(name)?.id ?? systems.map(\.id).spelt(like: name)
+            guard
+                let position = systems.firstIndex(where: { $0.id == name })
+                    ?? systems.firstIndex(where: { $0.id == id })
+            else {
+                throw SuiteError.definition(
+                    file: metrics[0].table.file,
+                    reason:
+                        "it rates “\(name)”, but the models are \(systems.map(\.id).joined(separator: ", ")); "
+                        + "name them in a column “model”")
+            }
+            for entry in own {
+                entries[Key(system: position, sample: entry.sample, seed: entry.index), default: []].append(
+                    entry)
+            }
+        }
+    }
+
+    /// One for each judge and metric.
+    package func entries(of unit: RunUnit) -> [ScoreTable.Entry] {
+        entries[Key(system: unit.system, sample: unit.sample, seed: unit.seed)] ?? []
+    }
+}
+
+extension RunSources {
+    /// Matches the tables among the metrics with the videos. The notes name the rows without a sample.
+    func ratings(in plan: RunPlan) throws -> (ratings: PlannedRatings, notes: [Note]) {
+        var ratings = PlannedRatings()
+        var notes: [Note] = []
+        let videos = finished.all.filter(\.hasSample).map {
+            ScoreTable.Video(model: $0.model, sample: $0.sample.id, index: $0.seed, file: $0.video)
+        }
+        let models = plan.systems.filter { $0.kind != .reference }
+        for metrics in selection.metrics.compactMap({ $0 as? RatedMetric }).grouped(by: \.table.file) {
+            let table = try ScoreTable(
+                metrics[0].table, samples: suite.samples, videos: videos,
+                onlyModel: models.count == 1 ? models[0].id : nil)
+            try ratings.add(metrics, from: table, in: plan)
+            guard let stray = table.strays.first else { continue }
+            let rows = CountText.text(table.strays.count, "row")
+            notes.append(
+                .warning("\(metrics[0].table.file): \(rows) skipped, such as \(stray.file): \(stray.reason)"))
+        }
+        return (ratings, notes)
+    }
+}

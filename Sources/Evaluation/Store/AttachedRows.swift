@@ -1,0 +1,314 @@
+internal import Foundation
+internal import GRDB
+
+/// The rows of a store that is attached as `other`. They find those here by what they stand for, never by their numbers.
+struct AttachedRows {
+    let database: Database
+
+    /// Tables whose rows have numbers, which others name in a column called like the table, and what tells their rows apart.
+    private static let keys = [
+        "engine": ["code", "kernels"], "suite": ["hash"], "sample": ["hash"], "generator": ["hash"],
+        "extractor": ["hash"], "video": ["sample", "generator", "seed", "encoding"], "run": [],
+        "score": ["score_key"], "program": ["key"],
+    ]
+
+    /// The number here of what has another one there.
+    static let numbers = """
+        CREATE TEMP TABLE same (
+            kind TEXT NOT NULL, number INTEGER NOT NULL, own INTEGER NOT NULL, PRIMARY KEY (kind, number)
+        ) WITHOUT ROWID
+        """
+
+    /// Some columns of a table there, with the numbers that are used here, and where they come from.
+    private func source(_ table: String, _ columns: [String]) -> (values: String, rows: String) {
+        let numbers = columns.filter { Self.keys[$0] != nil }
+        let joins = numbers.map { name in
+            // Nobody knows any more what has computed some rows.
+            "\(name == "engine" ? "LEFT " : "")JOIN temp.same AS own_\(name) "
+                + "ON own_\(name).kind = '\(name)' AND own_\(name).number = theirs.\(name)"
+        }
+        let values = columns.map { numbers.contains($0) ? "own_\($0).own" : "theirs.\($0)" }
+        return (
+            values.joined(separator: ", "), (["other.\(table) AS theirs"] + joins).joined(separator: " ")
+        )
+    }
+
+    /// Notes which rows are the same here and there.
+    func match(_ table: String) throws {
+        let keys = Self.keys[table] ?? []
+        let (values, rows) = source(table, keys)
+        try database.execute(
+            sql: """
+                INSERT OR IGNORE INTO temp.same SELECT '\(table)', theirs.id, own.id
+                FROM \(rows) JOIN main.\(table) AS own
+                    ON (\(keys.map { "own.\($0)" }.joined(separator: ", "))) = (\(values))
+                \(table == "video" ? "WHERE own.is_current AND theirs.is_current" : "")
+                """)
+    }
+
+    /// Adds the rows that are not here yet.
+    ///
+    /// - Parameters:
+    ///   - condition: which rows.
+    ///   - key: what is unique in the table, where a row may take the place of the one that is here.
+    ///   - isBetter: whether it does.
+    func copy(
+        _ table: String, where condition: String = "true", _ arguments: StatementArguments = [],
+        replacing key: String? = nil, if isBetter: String = ""
+    ) throws {
+        let names = try String.fetchAll(
+            database, sql: "SELECT name FROM pragma_table_info(?, 'main')", arguments: [table])
+        // Costs that come from elsewhere belong to no session of this store.
+        let columns = names.filter { !["id", "session"].contains($0) }
+        let (values, rows) = source(table, columns)
+        let replacement = key.map { key in
+            let all = columns.map { "\($0) = excluded.\($0)" }.joined(separator: ", ")
+            return "ON CONFLICT \(key) DO UPDATE SET \(all) WHERE \(isBetter)"
+        }
+        try database.execute(
+            sql: """
+                INSERT \(key == nil ? "OR IGNORE " : "")INTO main.\(table) (\(columns.joined(separator: ", ")))
+                SELECT \(values) FROM \(rows) WHERE \(condition) \(names.contains("id") ? "ORDER BY theirs.id" : "")
+                \(replacement ?? "")
+                """, arguments: arguments)
+        if Self.keys[table]?.isEmpty == false { try match(table) }
+    }
+
+    /// Copies what videos are made of, and notes which videos both stores know.
+    func matchVideos() throws {
+        for table in ["engine", "suite", "sample", "generator", "extractor"] { try copy(table) }
+        try match("video")
+    }
+
+    /// Copies runs, videos and scores. What is finished here stays.
+    func copyResults(withFeatures: Bool) throws {
+        try copyRuns()
+        for table in ["run_sample", "variant", "derived_seed"] { try copy(table) }
+        try copyPrograms()
+        try copy(
+            "video", where: "theirs.is_current",
+            replacing: "(sample, generator, seed, encoding) WHERE is_current",
+            if: "video.status <> 'finished' AND excluded.status <> 'planned'")
+        for table in ["run_video", "file_note", "timing", "run_frames"] { try copy(table) }
+        if withFeatures { try copy("feature") }
+        try copy("inspection", replacing: "(sha256, crop, rate)", if: "excluded.version > inspection.version")
+        try copy(
+            "score", replacing: "(score_key)", if: "score.status = 'failed' AND excluded.status <> 'failed'")
+        try copy(
+            "run_score", replacing: "(video, run, metric)",
+            if:
+                "(SELECT status FROM main.score WHERE id = run_score.score) = 'failed'"
+        )
+    }
+
+    /// Copies finished videos with their samples, generators, times and scores.
+    func copy(
+        _ videos: [Store.GeneratedFile], scoresWhere condition: String = "true",
+        _ scoreArguments: StatementArguments = [:]
+    ) throws {
+        let arguments: StatementArguments = [
+            "rows": try CanonicalJSON.text(videos.map(\.video)),
+            "contents": try CanonicalJSON.text(videos.map(\.file.sha256)),
+        ]
+        func taken(_ column: String) -> String {
+            """
+            SELECT \(column) FROM other.video WHERE is_current AND id IN (SELECT value FROM json_each(:rows))
+                AND sha256 IN (SELECT value FROM json_each(:contents))
+            """
+        }
+        try copy("engine")
+        for table in ["sample", "generator"] {
+            try copy(table, where: "theirs.id IN (\(taken(table)))", arguments)
+        }
+        try copy(
+            "video", where: "theirs.id IN (\(taken("id")))", arguments,
+            replacing: "(sample, generator, seed, encoding) WHERE is_current",
+            if: "video.status <> 'finished'")
+        try copy("timing", where: "theirs.video IN (\(taken("id")))", arguments)
+        try copy(
+            "score", where: "theirs.status <> 'failed' AND theirs.video IN (\(taken("id"))) AND \(condition)",
+            arguments + scoreArguments, replacing: "(score_key)", if: "score.status = 'failed'")
+    }
+
+    func copy(_ videos: [Store.GeneratedFile], withScores columns: Set<String>, madeBy kernels: String) throws
+    {
+        try match("program")
+        try copy("program_package")
+        let condition = """
+            theirs.metric || ' ' || theirs.version || ' ' || theirs.weights IN (SELECT value FROM json_each(:columns))
+                AND theirs.engine IN (SELECT id FROM other.engine WHERE kernels = :kernels)
+            """
+        try copy(
+            videos, scoresWhere: condition, ["columns": try CanonicalJSON.text(columns), "kernels": kernels])
+    }
+
+    /// Copies the features of some files, and what was found in their frames.
+    func copyFeatures(of contents: Set<String>, madeBy kernels: String) throws {
+        // Stores of early versions do not say what computed a feature.
+        let version = try Int.fetchOne(database, sql: "PRAGMA other.user_version") ?? 0
+        guard version >= Migrations.firstReusableVersion else { return }
+        for table in ["engine", "extractor"] { try copy(table) }
+        try copy(
+            "feature",
+            where: """
+                theirs.id IN (
+                    SELECT id FROM other.feature WHERE content_sha256 IN (SELECT value FROM json_each(:contents)))
+                    AND theirs.engine IN (SELECT id FROM other.engine WHERE kernels = :kernels)
+                """, ["contents": try CanonicalJSON.text(contents), "kernels": kernels])
+        try copy(
+            "inspection", where: "theirs.sha256 IN (SELECT value FROM json_each(?))",
+            [try CanonicalJSON.text(contents)])
+        // Real videos with features are not decoded again, which is when their traits are found.
+        try database.execute(
+            sql: """
+                INSERT OR IGNORE INTO main.file_note (content_sha256, notes)
+                SELECT * FROM (
+                    SELECT content_sha256, notes FROM other.file_note UNION ALL SELECT sha256, notes FROM other.video)
+                WHERE notes <> '[]' AND content_sha256 IN (SELECT value FROM json_each(?))
+                """, arguments: [try CanonicalJSON.text(contents)])
+    }
+
+    /// Results must not arrive without the record of the code that has made them.
+    func copyPrograms() throws {
+        for table in ["program", "program_file", "program_package", "harmless_edit"] { try copy(table) }
+    }
+
+    /// Gives videos with relative paths their full ones, in the folder of the store that they came from.
+    func anchorPaths(at store: String) throws {
+        let folder = URL(fileURLWithPath: store).standardizedFileURL.deletingLastPathComponent().path
+        try database.execute(
+            sql: "UPDATE main.video SET path = ? || '/' || path WHERE path NOT GLOB '/*'", arguments: [folder]
+        )
+    }
+
+    /// The runs of the other store that are not finished here still have work to do.
+    func markRunsAsPending() throws {
+        try database.execute(
+            sql: """
+                UPDATE main.run SET state = 'interrupted'
+                WHERE state <> 'finished' AND id IN (SELECT own FROM temp.same WHERE kind = 'run')
+                """)
+    }
+
+    /// Makes the last experiment of the other store the last one here. A suite that has no run there keeps the one that it has here.
+    func copyLastExperiment() throws {
+        let theirs = "(SELECT max(id) FROM other.recorded_experiment)"
+        try copy("recorded_experiment", where: "theirs.id = \(theirs)")
+        try database.execute(
+            sql: """
+                INSERT INTO main.recorded_suite
+                SELECT :new, theirs.position, theirs.name, theirs.plan_key, theirs.generators, coalesce(own, earlier.run),
+                    CASE WHEN own IS NULL THEN 'outdated' ELSE theirs.coverage END, theirs.analysis,
+                    CASE WHEN own IS NULL THEN earlier.run_plan ELSE theirs.run_plan END, theirs.paper_table
+                FROM other.recorded_suite AS theirs
+                LEFT JOIN temp.same ON kind = 'run' AND number = theirs.run
+                LEFT JOIN main.recorded_suite AS earlier ON earlier.experiment = :new - 1 AND earlier.name = theirs.name
+                WHERE theirs.experiment = \(theirs)
+                """, arguments: ["new": database.lastInsertedRowID])
+    }
+
+    /// Finds the run of the same plan for each run of the other store, or makes one. Of runs with other weights or settings for a
+    /// metric, each stays a run of its own.
+    func copyRuns() throws {
+        for theirs in try Int64.fetchAll(database, sql: "SELECT id FROM other.run ORDER BY id") {
+            var own = try Int64.fetchOne(
+                database,
+                sql: """
+                    SELECT run.id FROM main.run AS run JOIN other.run AS theirs ON theirs.plan_hash = run.plan_hash
+                    WHERE theirs.id = ? AND json_extract(run.plan, '$.reportFolder') IS json_extract(theirs.plan, '$.reportFolder')
+                    AND json_extract(run.plan, '$.earlierColumns') IS json_extract(theirs.plan, '$.earlierColumns')
+                    AND NOT EXISTS (
+                        SELECT 1 FROM main.run_metric AS own_metric
+                        JOIN other.run_metric AS their_metric ON their_metric.metric = own_metric.metric
+                        WHERE own_metric.run = run.id AND their_metric.run = theirs.id
+                            AND own_metric.status = 'available' AND their_metric.status = 'available'
+                            AND (own_metric.version, own_metric.weights) <> (their_metric.version, their_metric.weights))
+                    ORDER BY run.id DESC LIMIT 1
+                    """, arguments: [theirs])
+            if own == nil {
+                try copy("run", where: "theirs.id = ?", [theirs])
+                own = database.lastInsertedRowID
+                try database.execute(
+                    sql:
+                        "UPDATE main.run SET state = 'interrupted', requested = (SELECT max(requested) + 1 FROM main.run) WHERE id = ?",
+                    arguments: [own])
+            }
+            try database.execute(
+                sql: "INSERT INTO temp.same VALUES ('run', ?, ?)", arguments: [theirs, own])
+            try copy("run_metric", where: "theirs.run = ?", [theirs])
+        }
+    }
+
+    /// Copies the values of sets, and finishes the runs that are finished there and have the same videos here.
+    func copyEndedRuns() throws {
+        let finished = """
+            SELECT same.number FROM temp.same JOIN other.run AS theirs ON theirs.id = same.number
+            JOIN main.run AS own ON own.id = same.own
+            WHERE kind = 'run' AND theirs.state = 'finished' AND own.state <> 'finished' AND NOT EXISTS (
+                SELECT 1 FROM other.run_video JOIN other.video ON other.video.id = other.run_video.video
+                WHERE other.run_video.run = theirs.id AND NOT other.video.is_current)
+            """
+        let own = "SELECT own FROM temp.same WHERE kind = 'run' AND number IN (\(finished))"
+        for table in ["set_score", "set_failure", "run_reference"] {
+            // What an unfinished run has here was computed from a part of its videos.
+            try database.execute(sql: "DELETE FROM main.\(table) WHERE run IN (\(own))")
+            try copy(table, where: "own_run.own NOT IN (SELECT id FROM main.run WHERE state = 'finished')")
+        }
+        try database.execute(
+            sql: """
+                UPDATE main.run SET state = 'finished', finished = (
+                    SELECT max(theirs.finished) FROM temp.same JOIN other.run AS theirs ON theirs.id = same.number
+                    WHERE kind = 'run' AND same.own = main.run.id)
+                WHERE id IN (\(own))
+                """)
+    }
+
+    func hasEveryVideo() throws -> Bool {
+        try Bool.fetchOne(
+            database,
+            sql: """
+                SELECT NOT EXISTS (
+                    SELECT sha256 FROM other.video WHERE sha256 IS NOT NULL EXCEPT SELECT sha256 FROM main.video)
+                """) == true
+    }
+
+    /// Compares what both stores have finished.
+    func checkAgreement(_ path: String, _ other: String) throws {
+        let videos = """
+            FROM temp.same JOIN other.video AS theirs ON theirs.id = same.number
+            JOIN main.video AS video ON video.id = same.own JOIN main.sample AS sample ON sample.id = video.sample
+            """
+        let video = try Row.fetchOne(
+            database,
+            sql: """
+                SELECT sample.name, video.seed, video.sha256 AS own, theirs.sha256 AS others \(videos)
+                WHERE kind = 'video' AND theirs.status = 'finished' AND video.status = 'finished'
+                    AND theirs.sha256 <> video.sha256
+                ORDER BY video.id LIMIT 1
+                """)
+        if let video {
+            throw StoreError.differs(
+                path: path, other: other,
+                what: "the video of “\(video["name"] as String)”, seed \(video["seed"] as Int)",
+                found: [video["own"], video["others"]])
+        }
+        // Two samples with equal files share a key. Machines may differ in its last digits, which is no conflict.
+        let score = try Row.fetchOne(
+            database,
+            sql: """
+                SELECT sample.name, video.seed, score.metric, score.value AS own, theirs.value AS others
+                FROM other.score AS theirs JOIN main.score AS score ON score.score_key = theirs.score_key
+                JOIN main.video AS video ON video.id = score.video JOIN main.sample AS sample ON sample.id = video.sample
+                JOIN temp.same ON (kind, number, same.own) = ('video', theirs.video, score.video)
+                WHERE score.value <> theirs.value
+                ORDER BY score.id LIMIT 1
+                """)
+        if let score {
+            throw StoreError.differs(
+                path: path, other: other,
+                what:
+                    "\(score["metric"] as String) of “\(score["name"] as String)”, seed \(score["seed"] as Int)",
+                found: [score["own"] as Double, score["others"] as Double].map { "\($0)" })
+        }
+    }
+}
