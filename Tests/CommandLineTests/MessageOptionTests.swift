@@ -56,7 +56,7 @@ struct MessageOptionTests {
         "--seeds: expected": generating,
         "--model small": generating,
         "To try the built-in model": generating,
-        "note: for photographs": generating,
+        "for photographs": generating,
         "--shard: expected": ["sweep"],
         "; skip such files with": ["score"],
         // Other commands print these without the option.

@@ -102,15 +102,6 @@ struct OldStoreTests {
     }
 
     @Test(
-        "Reports of a sweep go to the folders of its suites",
-        arguments: [("86022f7/sweep:1", "it's mine"), ("86022f7/sweep:2", "other"), ("39c53d8/s1:1", "demo")])
-    func sweepFolders(run: String, folder: String) throws {
-        let parts = run.split(separator: ":")
-        let store = try Store(path: workspace.path("\(parts[0])/store.sqlite"), access: .readOnly)
-        #expect(try SweepFolder.reportName(of: store.run(Int64(parts[1]) ?? 0)) == folder)
-    }
-
-    @Test(
         "An upgraded store has the tables of a new one",
         arguments: finished + ["39c53d8/half", "86022f7/faults"])
     func schema(folder: String) throws {

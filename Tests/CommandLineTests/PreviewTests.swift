@@ -167,7 +167,7 @@ struct PreviewTests {
         try FileManager.default.removeItem(atPath: project.path("out/assets/previews"))
         var warnings: [String] = []
         var writer = ReportWriter(formats: [.html])
-        writer.note = { warnings.append($0) }
+        writer.note = { warnings.append($0.line) }
         try report(to: "out", by: writer)
         #expect(try previews(in: "out").count == 5)
         #expect(warnings.count { $0.contains("A/v0.npy") } == 1)

@@ -43,10 +43,10 @@ struct NameTests {
             ablations: [full, "w/o FrameInit, T.Cond. & S.Cond."]
             metrics: [FVD, flicker]
             """)
-        #expect(plan.suites.map(\.id) == ["folder", "demo", "folder"])
-        #expect(plan.suites.map(\.name) == ["mine", "demo", "few"])
-        #expect(plan.suites[0].data?.hasSuffix("/sets/mine") == true)
-        let runs = plan.configurations()
+        #expect(plan.testSets.map(\.id) == ["folder", "demo", "folder"])
+        #expect(plan.testSets.map(\.name) == ["mine", "demo", "few"])
+        #expect(plan.testSets[0].data?.hasSuffix("/sets/mine") == true)
+        let runs = try plan.configurations()
         #expect(try runs[0].ablations?.ofConsistI2V == [Ablation(), Ablation.paperRows[3]])
         #expect(try runs[2].ablations?.ofConsistI2V == [Ablation(spatialConditioning: false)])
         #expect(runs.map(\.metrics) == [["FVD", "flicker"], ["FVD", "flicker"], ["IS"]])

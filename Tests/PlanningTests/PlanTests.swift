@@ -73,13 +73,13 @@ struct PlanTests {
         let plan = try Bench().plan().plan
         var other = plan
         other.inputs.promptIssues = ["a": "no row"]
-        other.findings.frameNotes = ["a note"]
+        other.findings.notes = [.routine("a note")]
         other.invocation.words = ["i2vbench", "sweep"]
         #expect(try other.hash == plan.hash)
 
         let text = try CanonicalJSON.text(other)
         let object = try #require(JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
-        #expect(Set(object.keys).isSuperset(of: ["variants", "promptIssues", "frameNotes", "words"]))
+        #expect(Set(object.keys).isSuperset(of: ["variants", "promptIssues", "notes", "words"]))
         #expect(try CanonicalJSON.text(RunPlan(stored: text)) == text)
     }
 

@@ -92,7 +92,7 @@ struct VideoTableTests {
         try outputs.lines(["video,sample,image,prompt"] + rows, to: "mine.csv")
         let plan = try outputs.resolve(["@mine.csv"], testSet: "@list.csv")
         outputs.expectTruth(in: plan)
-        #expect(plan.plan.findings.notices.contains { $0.contains("another prompt") })
+        #expect(plan.plan.noteTexts(at: .note).contains { $0.contains("another prompt") })
     }
 
     @Test func anImportStopsWithATableThatItAccepts() throws {
@@ -444,7 +444,7 @@ struct VideoTableTests {
             for sample in animals.indices { try outputs.video("\(folder)/\(animals[sample])", of: sample) }
         }
         let guessed = try outputs.resolve(["@a", "@b"], testSet: "@list.csv")
-        let words = guessed.plan.findings.notices.joined().matches(of: #/'([^' ]*\{seed\}[^']*)'/#).map {
+        let words = guessed.plan.noteTexts(at: .note).joined().matches(of: #/'([^' ]*\{seed\}[^']*)'/#).map {
             String($0.1)
         }
         let stated = try outputs.resolve(words, testSet: "@list.csv")

@@ -11,7 +11,7 @@ final class ReportFolderTests {
     deinit { try? FileManager.default.removeItem(at: root) }
 
     private func write(_ paths: String...) throws {
-        try ReportFolder.update(url, replacing: [.charts], note: { self.notes.append($0) }) { folder in
+        try ReportFolder.update(url, replacing: [.charts], note: { self.notes.append($0.line) }) { folder in
             for path in paths { try folder.write("ours", as: path, in: .charts) }
         }
     }

@@ -20,7 +20,8 @@ struct SchemaTests {
             .filter {
                 ![
                     "timelines", "sequences", "mainMetrics", "videoForms", "chosenCategories",
-                    "metricsOutsideSubset", "hasTimesOfWholeSet", "facts", "addedDefaults", "leftOutDefaults",
+                    "metricsOutsideSubset", "hasTimesOfWholeSet", "paperTable", "facts", "addedDefaults",
+                    "leftOutDefaults",
                     "projectFolders",
                 ].contains($0)
             }

@@ -8,11 +8,11 @@ import Testing
 
 @Testing.Suite("Progress within a video")
 struct StepProgressTests {
-    private final class Recorder: NoticeObserver {
+    private final class Recorder: NoteObserver {
         let reports = Mutex<[StepProgress]>([])
 
         func receive(_ progress: StepProgress) { reports.withLock { $0.append(progress) } }
-        func receive(_ notice: Notice) {}
+        func receive(_ note: Note) {}
         func begin(_ stage: RunStage, total: Int, done: Int) {}
         func advance(_ stage: RunStage, done: Int) {}
         func step(_ stage: RunStage, unit: String, step: Int, of steps: Int) {}

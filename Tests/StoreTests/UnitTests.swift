@@ -122,7 +122,7 @@ struct UnitTests {
         // Both are kept apart when stores are joined.
         let target = try Scratch()
         let joined = try Store(path: target.store)
-        for _ in 0..<2 { try joined.join(scratch.store) }
+        for _ in 0..<2 { try joined.copy(.shard, from: scratch.store) }
         #expect(
             try joined.rows("SELECT run, weights FROM run_metric WHERE position = 0") == [
                 "1 | \"\"", "2 | \"other\"",

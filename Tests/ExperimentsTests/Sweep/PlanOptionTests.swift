@@ -184,6 +184,6 @@ struct PlanOptionTests {
         overrides.modelOptions = ["steps=2"]
         let source = try source(plan, overrides)
         #expect(throws: RunnerError.self) { try source.text(suites: SuiteRegistry()) }
-        #expect(try SweepEvaluation(plan: folder.file, overrides: overrides).plan.suites.count == 2)
+        #expect(try SweepEvaluation(plan: folder.file, overrides: overrides).plan.testSets.count == 2)
     }
 }

@@ -13,7 +13,7 @@ struct SweepPlanTests {
     @Test("A plan of two words is a whole plan")
     func short() throws {
         let plan = try PlanFolder().read("suites: demo\nsystems: consisti2v\n")
-        #expect(plan.name == "plan" && plan.suites.map(\.id) == ["demo"] && plan.suites[0].name == "demo")
+        #expect(plan.name == "plan" && plan.testSets.map(\.id) == ["demo"] && plan.testSets[0].name == "demo")
         let run = plan.run
         #expect(run.generators.map(\.id) == ["consisti2v"] && run.seeds == [0] && run.ablations == nil)
         #expect(run.metrics == nil && run.weights == nil && run.encoding == .standard)
@@ -52,14 +52,15 @@ struct SweepPlanTests {
             precision: int16
             exact: true
             """)
-        #expect(plan.name == "table-6" && plan.suites.map(\.name) == ["demo", "own"])
-        let own = plan.suites[1]
+        #expect(plan.name == "table-6" && plan.testSets.map(\.name) == ["demo", "own"])
+        let own = plan.testSets[1]
+        let ofOwn = try plan.configurations()[1]
         #expect(
             own.data == folder.folder + "/clips"
-                && plan.configurations()[1].reference == [folder.folder + "/real"])
+                && ofOwn.reference == [folder.folder + "/real"])
         #expect(
-            plan.configurations()[1].limit == 3 && plan.configurations()[1].categories == ["cats", "dogs"])
-        #expect(own.systems == [folder.folder + "/SEINE.json"] && plan.suites[0].systems.isEmpty)
+            ofOwn.limit == 3 && ofOwn.categories == ["cats", "dogs"])
+        #expect(own.systems == [folder.folder + "/SEINE.json"] && plan.testSets[0].systems.isEmpty)
         let run = plan.run
         #expect(run.seeds == [0, 1, 7])
         #expect(try run.ablations?.ofConsistI2V == AblationRows("full,frameinit+tcond").ofConsistI2V)
@@ -71,8 +72,8 @@ struct SweepPlanTests {
             ])
         #expect(settings["generator-weights"] == "demo" && settings["negative-prompt"] == "blur")
         #expect(settings["steps"] == "4" && settings["text-guidance"] == "2")
-        #expect(run.encoding == .ffv1 && plan.comparison == "native")
-        let second = plan.configurations()[1]
+        #expect(run.encoding == .ffv1 && plan.run.comparison == "native")
+        let second = try plan.configurations()[1]
         #expect(second.limit == 3 && second.systems == own.systems && second.seeds == run.seeds)
         #expect(
             plan.compute(threads: 1) == Compute(threads: 1, precision: .int16, allowsWinograd: false))
