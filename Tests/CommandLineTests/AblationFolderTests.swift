@@ -44,9 +44,8 @@ struct AblationFolderTests {
         #expect(try script.run("sweep outdoor --rows paper \(options)").calls == 0)
 
         #expect(try testSets(in: "runs/indoor-ablation/scores.csv") == ["indoor"])
-        for folder in ["outdoor-ablation", "outdoor-ablation/outdoor"] {
-            #expect(try testSets(in: "runs/\(folder)/scores.csv") == ["outdoor"])
-            #expect(try testSets(in: "runs/\(folder)/aggregates.csv") == ["outdoor"])
+        for file in ["scores.csv", "aggregates.csv"] {
+            #expect(try testSets(in: "runs/outdoor-ablation/\(file)") == ["outdoor"])
         }
 
         #expect(try FileManager.default.contentsOfDirectory(atPath: project.path("runs")).count == 2)
@@ -66,7 +65,7 @@ struct AblationFolderTests {
         try project.write(output("ablate indoor \(options) --print-plan"), to: "printed.yaml")
         #expect(try script.run("sweep printed.yaml").calls == 0)
         #expect(
-            try project.text("runs/printed/indoor/scores.csv")
+            try project.text("runs/printed/scores.csv")
                 == project.text("runs/indoor-ablation/scores.csv"))
     }
 

@@ -60,7 +60,7 @@ struct DatasetProcessTests {
     }
 
     private func report() throws -> String {
-        try String(contentsOfFile: workspace.path("out/msr-vtt/details.md"), encoding: .utf8)
+        try String(contentsOfFile: workspace.path("out/details.md"), encoding: .utf8)
     }
 
     @Test("Distribution and paired metrics see the same clip, also after a run of version 1.0", .withReports)

@@ -184,7 +184,7 @@ struct EventProcessTests {
         }
         try project.run(["merge", "plan.yaml", "s1", "s2", "--out", "out"])
         #expect(try texts("SELECT count(*) || ' ' || count(events) FROM event_counts") == ["4 4"])
-        #expect(try project.text("out/demo/events.csv") == project.text("whole/demo/events.csv"))
+        #expect(try project.text("out/events.csv") == project.text("whole/events.csv"))
         #expect(
             try project.run(["show", "out", "--per-frame"]).output
                 == project.run(["show", "whole", "--per-frame"]).output)

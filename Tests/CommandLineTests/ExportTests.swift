@@ -55,7 +55,7 @@ struct ExportTests {
             #expect(try project.text("paper/table.\(ending)") == printed)
         }
         try clips.run("report runs/clips --out all.csv")
-        #expect(try project.text("all.csv") == project.text("runs/clips/clips/scores.csv"))
+        #expect(try project.text("all.csv") == project.text("runs/clips/scores.csv"))
 
         try clips.run("report runs/clips --table main --formats csv --out other.tex", status: 64)
         try project.write("mine", to: "mine.tex")

@@ -21,9 +21,9 @@ import Testing
     }
 
     @Test func resultsStayCurrent() throws {
-        let scores = try project.scoresWithoutTestSet(in: "two/A")
+        let scores = try project.scoresWithoutTestSet(in: "two")
         #expect(try script.sweep(out: "two").calls == 0)
-        #expect(try project.scoresWithoutTestSet(in: "two/A") == scores)
+        #expect(try project.scoresWithoutTestSet(in: "two") == scores)
         #expect(try script.column("SELECT count(*) FROM experiments", in: "two") == [2])
         let seeds: [String] = try script.column(
             "SELECT DISTINCT model_seed FROM video_scores WHERE run = 1 AND sample = 'c0/s000'", in: "two")

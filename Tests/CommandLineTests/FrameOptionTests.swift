@@ -59,7 +59,7 @@ struct FrameOptionTests {
             crop: left
             """, to: "plan.yaml")
         try project.run(["sweep", "plan.yaml", "--out", "out"])
-        let report = try project.text("out/real/details.md")
+        let report = try project.text("out/details.md")
         #expect(report.contains("1 excluded file (c.npy)"))
         #expect(report.contains("N = 2 videos per variant"))
         #expect(report.contains("frames were selected with --crop left"))

@@ -111,7 +111,7 @@ struct GeneratorPromptTests {
             shown.contains(
                 "set/dark.png, prompt “\(request.prompt)”, negative prompt “blurry”, seed \(request.seed)"
             ))
-        #expect(try project.text("runs/set/set/scores.csv").contains(",12000000000000000001,"))
+        #expect(try project.text("runs/set/scores.csv").contains(",12000000000000000001,"))
     }
 
     @Test(arguments: [75, 76])

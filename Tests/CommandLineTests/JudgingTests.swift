@@ -27,7 +27,7 @@ struct JudgingTests {
         #expect(try script.column("SELECT variant FROM variants WHERE is_baseline") == ["Model (level z)"])
         #expect(try lab.judgement(of: "out@1") == first)
         #expect(try lab.judgement(of: "out") != first)
-        #expect(try lab.written(in: "out/A") == lab.judgement(of: "out"))
+        #expect(try lab.written(in: "out") == lab.judgement(of: "out"))
         #expect(try script.project.run(["reproduce", "out@1"]).output.contains("50%"))
         try script.run("reproduce out@1 --execute")
     }
@@ -240,7 +240,7 @@ private final class JudgingHistory {
         try lab.script.run(words.joined(separator: " "))
 
         let numbers: [Int] = try lab.script.column("SELECT experiment FROM experiments WHERE is_current")
-        let report = try lab.written(in: "out/samples")
+        let report = try lab.written(in: "out")
         #expect(try lab.judgement(of: "out") == report, "\(history)")
         #expect(original[numbers[0]] ?? report == report, "\(history)")
         original[numbers[0]] = report

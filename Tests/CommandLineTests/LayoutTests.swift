@@ -25,7 +25,7 @@ struct LayoutTests {
 
     @Test func allCommandsWriteTheSameFiles() throws {
         try sweep.project.put("videos/0.npy", 1)
-        try sweep.run("sweep A --model model.py --metrics flicker --out runs/x-ablation")
+        try sweep.run("sweep A --model model.py --option ckpt=last.ckpt --metrics flicker --out runs/x-ablation")
         try sweep.run("ablate demo --limit 1 --steps 1 --rows full,frameinit --metrics flicker")
         try sweep.run("score videos --metrics flicker")
         for folder in ["x-ablation", "demo-ablation", "videos"] {
@@ -53,16 +53,6 @@ struct LayoutTests {
         #expect(try files(in: "runs/plan") == several)
     }
 
-    @Test func oneTestSetKeepsThePageOfThePaper() throws {
-        try sweep.project.write(
-            "{ test_sets: [{ test_set: demo, limit: 2, table: 1 }], options: { steps: 1 }, metrics: [clipsim] }",
-            to: "plan.yaml")
-        try sweep.run("sweep plan.yaml")
-        try sweep.run("report runs/plan --out page.md")
-        for page in ["runs/plan/report.md", "page.md"] {
-            #expect(try sweep.project.text(page).hasPrefix("# Reproducing the ConsistI2V paper"))
-        }
-    }
 
     @Test func aBundleHasNothingElseOfTheDatabase() throws {
         try sweep.run("sweep plan.yaml")

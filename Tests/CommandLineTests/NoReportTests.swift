@@ -105,10 +105,10 @@ import Testing
         try script.sweep("--no-report")
 
         #expect(try script.column("SELECT count(*) FROM run") == [1])
-        for page in ["report.md", "report.html", "A/report.md", "A/report.html"] {
+        for page in ["report.md", "report.html"] {
             #expect(try script.project.text("out/\(page)").contains("No report yet"), "\(page)")
         }
-        #expect(!FileManager.default.fileExists(atPath: script.project.path("out/A/scores.csv")))
+        #expect(!FileManager.default.fileExists(atPath: script.project.path("out/scores.csv")))
     }
 
     @Test func testSetsThatAreNotSelectedFollow() throws {

@@ -113,6 +113,23 @@ struct PaperSweepTests {
         #expect(printed.map { $0["warnings"] as? [String] } == bundled.map { $0["warnings"] as? [String] })
     }
 
+    @Test(.withReports) func oneTestSetKeepsThePageOfThePaper() throws {
+        try makeDatasets()
+        try workspace.write(
+            """
+            test_sets: [{ test_set: msr-vtt, data: data/MSRVTT, table: 1 }]
+            options: { steps: 1 }
+            metrics: [clipsim]
+            weights: demo
+            """, to: "plan.yaml")
+        #expect(try sweep(["plan.yaml"]).status == 0)
+        #expect(try Tool.run(["report", "runs/plan", "--out", "page.md"], in: workspace.folder).status == 0)
+        for file in ["runs/plan/report.md", "page.md"] {
+            let page = try String(contentsOfFile: workspace.path(file), encoding: .utf8)
+            #expect(page.matches(of: #/## Table (\d)/#).map(\.1) == ["1"], "\(page)")
+        }
+    }
+
     @Test("All tables are filled, and a video that two of them share is generated once", .withReports)
     func tables() throws {
         try makeDatasets()

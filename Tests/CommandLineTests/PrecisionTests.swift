@@ -225,7 +225,7 @@ struct PrecisionTests {
         #expect(try latestRun().decodedPlan().scoringArithmetic == "bf16")
         #expect(try project.printed(["show", "out"]).values("temporal_flickering").count == 1)
         try project.run(line: "report out")
-        #expect(try project.text("out/set/details.md").contains("bf16"))
+        #expect(try project.text("out/details.md").contains("bf16"))
         try project.run(line: Self.sweep + "--precision bf16", status: 64)
     }
 }

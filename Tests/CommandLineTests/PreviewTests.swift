@@ -149,8 +149,8 @@ struct PreviewTests {
         try project.run(line: "sweep plan.yaml --out out")
 
         let inGallery = try #require(
-            try project.text("out/real/report.html").firstMatch(of: #/"input":"([^"]+)"/#))
-        for file in ["out/real/\(inGallery.1)", "paper/frames/sample1-row1-input.png"] {
+            try project.text("out/report.html").firstMatch(of: #/"input":"([^"]+)"/#))
+        for file in ["out/\(inGallery.1)", "paper/frames/sample1-row1-input.png"] {
             #expect(try Set(MediaDecoder().image(at: project.path(file)).pixels) == [90], "\(file)")
         }
     }

@@ -330,7 +330,7 @@ private final class SweepHistory {
         let fresh = try project.printed(["show", freshFolder])
         #expect(found.metrics == metrics, context)
         // The hash covers the files that a script was known to read when the command began.
-        let changed = try project.differences(between: "out/mine", and: "\(freshFolder)/mine")
+        let changed = try project.differences(between: "out", and: freshFolder)
         #expect(changed.filter { !$0.contains("provenance.plan_hash") } == [], context)
         for metric in metrics {
             #expect(found.numbers(metric).count == (metric == fid ? variants.count : videos.count), context)

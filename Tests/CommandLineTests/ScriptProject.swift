@@ -147,7 +147,7 @@ struct ScriptProject {
             struct Content: Decodable { var notes: [String] }
             var content: Content
         }
-        return try JSONDecoder().decode(Report.self, from: Data(project.text("\(out)/A/report.json").utf8))
+        return try JSONDecoder().decode(Report.self, from: Data(project.text("\(out)/report.json").utf8))
             .content.notes
     }
 }

@@ -44,7 +44,7 @@ import Testing
         try project.run(["sweep", "plan.yaml"])
         #expect(project.takeCalls() == 0)
         try project.run(["sweep", "plan.yaml", "--out", "alone"])
-        #expect(try project.text("runs/plan/A/scores.csv") == project.text("alone/A/scores.csv"))
+        #expect(try project.text("runs/plan/scores.csv") == project.text("alone/scores.csv"))
     }
 
     @Test func showHasTheResultsOfShardsBeforeTheMerge() throws {

@@ -122,7 +122,7 @@ struct SuiteProcessTests {
                 "temporal_flickering", "--out", workspace.path("out"), "--json", "--weights", "synthetic",
             ])
         #expect(run.status == 2, "\(run.errors)")
-        let report = try String(contentsOfFile: workspace.path("out/ucf-101/details.md"), encoding: .utf8)
+        let report = try String(contentsOfFile: workspace.path("out/details.md"), encoding: .utf8)
         #expect(report.contains("SEINE") && report.contains("I2VGen-XL"))
         #expect(report.contains("I2VGen-XL has no video for this sample"), "\(report)")
     }

@@ -13,14 +13,14 @@ struct SweepProcessTests {
             "{ suites: [\(TinyInputs.suite(limit: 1, name: "a b"))], systems: still, metrics: flicker, weights: demo }"
         )
         func isRewritten(_ options: [String] = []) throws -> Bool {
-            let before = FileStamp(path: fixture.path("out/a b/report.md"))
+            let before = FileStamp(path: fixture.path("out/report.md"))
             #expect(try fixture.sweep("out", options).status == 0)
-            return FileStamp(path: fixture.path("out/a b/report.md")) != before
+            return FileStamp(path: fixture.path("out/report.md")) != before
         }
         #expect(try isRewritten() && !isRewritten())
-        try FileManager.default.removeItem(atPath: fixture.path("out/a b/assets"))
+        try FileManager.default.removeItem(atPath: fixture.path("out/assets"))
         #expect(try isRewritten() && !isRewritten())
-        #expect(try Tool.run(["report", fixture.path("out")]).output.hasSuffix("/out/a b/report.md\n"))
+        #expect(try Tool.run(["report", fixture.path("out")]).output.hasSuffix("/out/report.md\n"))
         #expect(try Tool.run(["report", fixture.path("out"), "--formats", "json"]).status == 0)
         #expect(try isRewritten() && !isRewritten())
     }
@@ -46,7 +46,7 @@ struct SweepProcessTests {
         #expect(status == -SIGKILL)
         #expect(try second.wait() == 0)
         #expect(try DemoRun.contents(fixture.path("out")) == undisturbed.contents)
-        let left = try SweepFixture.report(fixture.path("out/tiny"))
+        let left = try SweepFixture.report(fixture.path("out"))
         #expect(left.keys.sorted() == undisturbed.report.keys.sorted())
     }
 

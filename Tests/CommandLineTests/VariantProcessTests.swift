@@ -54,10 +54,10 @@ struct VariantProcessTests {
                 "dynamic_degree,subject_consistency", "--out", out,
             ] + Self.common)
         #expect(result.status == 0, "\(result.errors)")
-        let report = try String(contentsOfFile: out + "/demo/details.md", encoding: .utf8).withoutPadding
+        let report = try String(contentsOfFile: out + "/details.md", encoding: .utf8).withoutPadding
         #expect(report.contains("| tau | 700 | 700 | 1000 | 1000 | – |"))
         #expect(report.contains("✓ |"))
-        let assets = try FileManager.default.contentsOfDirectory(atPath: out + "/demo/assets").sorted()
+        let assets = try FileManager.default.contentsOfDirectory(atPath: out + "/assets").sorted()
         #expect(assets.contains("grid-subject_consistency.svg"))
         #expect(assets.count { $0.hasPrefix("grid1-") && $0.hasSuffix(".png") } == 1)
         for asset in assets where asset.hasPrefix("grid") { #expect(report.contains("assets/" + asset)) }

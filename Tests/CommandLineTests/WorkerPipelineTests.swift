@@ -237,7 +237,7 @@ import Testing
         #expect(loading.dropLast() == Array(repeating: 0, count: 8)[...])
         #expect(try #require(loading.last) >= 0.5)
         #expect(try seconds(of: "generate").count == 9)
-        let details = try project.text("out/A/details.md")
+        let details = try project.text("out/details.md")
         #expect(details.contains("Load, s"))
         #expect(details.contains("Wait, s"))
     }
@@ -286,6 +286,6 @@ import Testing
         try writeModel()
         try project.run(line: "sweep A --limit 1 --generator model.py --metrics flicker --out out")
         #expect(try seconds(of: "generate").isEmpty)
-        #expect(try project.text("out/A/details.md").contains("Load, s"))
+        #expect(try project.text("out/details.md").contains("Load, s"))
     }
 }

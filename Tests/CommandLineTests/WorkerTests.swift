@@ -116,8 +116,8 @@ import Testing
         #expect(merged.status == 0, "\(merged.errors)")
         let asked = try String(contentsOfFile: workspace.path("asked"), encoding: .utf8)
         #expect(asked.split(separator: "\n").count == 8)
-        let report = try String(contentsOfFile: fixture.path("out/tiny/details.md"), encoding: .utf8)
-        let summary = try String(contentsOfFile: fixture.path("out/tiny/tables/summary.md"), encoding: .utf8)
+        let report = try String(contentsOfFile: fixture.path("out/details.md"), encoding: .utf8)
+        let summary = try String(contentsOfFile: fixture.path("out/tables/summary.md"), encoding: .utf8)
         for name in ["with", "without"] {
             #expect(summary.withoutPadding.contains("| \(name) |"), "\(summary)")
         }

@@ -4,6 +4,7 @@ package enum FormerFormat {
         ALTER TABLE run ADD COLUMN has_carried INTEGER NOT NULL DEFAULT 1;
         ALTER TABLE run_score ADD COLUMN is_carried INTEGER NOT NULL DEFAULT 0;
         ALTER TABLE recorded_suite ADD COLUMN carried TEXT;
+        ALTER TABLE recorded_suite RENAME COLUMN paper_table TO unused;
         CREATE TABLE carried_metric (run INTEGER, position INTEGER, metric TEXT, details TEXT);
         UPDATE grdb_migrations SET identifier = '19-origins';
         PRAGMA user_version = 20;

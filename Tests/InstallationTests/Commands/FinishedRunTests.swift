@@ -33,7 +33,7 @@ import Testing
             text.contains("ConsistI2V (published)") && text.contains("Variance between samples and seeds"))
         // The contact sheets of the run came along.
         #expect(text.contains("](assets/samples-"))
-        let plain = try String(contentsOfFile: first + "/demo/details.md", encoding: .utf8)
+        let plain = try String(contentsOfFile: first + "/details.md", encoding: .utf8)
         #expect(!plain.contains("ConsistI2V (published)"))
         let odd = try Tool.run(["report", first, "--formats", "markdwon"])
         #expect(odd.status == 64 && odd.errors.contains("Did you mean markdown"))

@@ -12,9 +12,9 @@ import Testing
         let (workspace, before, files) = try DemoRun.undisturbed.get()
         let out = workspace.path("out")
         for name in ["report.md", "report.json", "scores.csv"] {
-            #expect(FileManager.default.fileExists(atPath: "\(out)/demo/\(name)"))
+            #expect(FileManager.default.fileExists(atPath: "\(out)/\(name)"))
         }
-        let markdown = try String(contentsOfFile: out + "/demo/details.md", encoding: .utf8)
+        let markdown = try String(contentsOfFile: out + "/details.md", encoding: .utf8)
         #expect(markdown.contains("demo weights") && markdown.contains("N = "))
         let stamps = try DemoRun.videoStamps(out)
         let again = try Tool.run(DemoRun.arguments(out))

@@ -15,13 +15,13 @@ import Testing
         #expect(report.keys.contains("report.md") && report.keys.contains("scores.csv"))
         let text = String(decoding: report["details.md"] ?? Data(), as: UTF8.self)
         #expect(text.contains("i2vbench sweep") && text.contains("demo weights"))
-        let page = fixture.path("out/demo/report.html")
+        let page = fixture.path("out/report.html")
         let written = FileStamp(path: page)
         let again = try fixture.sweep("out")
         #expect(written != nil && FileStamp(path: page) == written)
         #expect(again.status == 0 && again.output.hasSuffix("/out/report.md\n"))
         #expect(try DemoRun.contents(fixture.path("out")) == undisturbed.contents)
-        #expect(try SweepFixture.report(fixture.path("out") + "/demo") == report)
+        #expect(try SweepFixture.report(fixture.path("out")) == report)
     }
 
     @Test("Shards that are joined end in the same rows and the same bytes of the report")

@@ -87,26 +87,24 @@ package struct SweepFixture: Sendable {
     package struct Undisturbed: Sendable {
         package let fixture: SweepFixture
         package let text: String
-        package let suite: String
         /// The rows of its store.
         package let contents: [String]
         package let report: [String: Data]
 
-        fileprivate init(_ text: String, suite: String) throws {
+        fileprivate init(_ text: String) throws {
             self.text = text
-            self.suite = suite
             let fixture = try SweepFixture(text)
             self.fixture = fixture
             let result = try ReportsTrait.apply { try fixture.sweep("out") }
             guard result.status == 0 else { throw DemoRun.UnexpectedStatus(result: result) }
             contents = try DemoRun.contents(fixture.path("out"))
-            report = try SweepFixture.report(fixture.path("out/\(suite)"))
+            report = try SweepFixture.report(fixture.path("out"))
         }
     }
 
-    package static let undisturbed = Swift.Result { try Undisturbed(text, suite: "tiny") }
+    package static let undisturbed = Swift.Result { try Undisturbed(text) }
     package static let undisturbedWithNetworks = Swift.Result {
-        try Undisturbed(textWithNetworks, suite: "demo")
+        try Undisturbed(textWithNetworks)
     }
 
     /// The text of a report's file without the folders of its plan and its run, which stand in its commands.
@@ -118,21 +116,20 @@ package struct SweepFixture: Sendable {
 
     /// Runs a plan in shards, merges them, and expects the rows and the report of its undisturbed sweep.
     package static func expectTheResult(of undisturbed: Undisturbed, fromShards count: Int) throws {
-        let suite = undisturbed.suite
         let report = undisturbed.report
         let fixture = try SweepFixture(undisturbed.text)
         for position in 1...count {
             let result = try fixture.shard(position, of: count, "shard \(position)")
             #expect(result.status == 0, "\(result.errors)")
             #expect(result.output.hasPrefix("shard \(position)/\(count): "))
-            #expect(!FileManager.default.fileExists(atPath: fixture.path("shard \(position)/\(suite)")))
+            #expect(!FileManager.default.fileExists(atPath: fixture.path("shard \(position)/report.json")))
         }
         let result = try fixture.merge((1...count).map { "shard \($0)" }, "out")
         #expect(result.status == 0, "\(result.errors)")
         let out = fixture.path("out")
         #expect(result.output.hasSuffix("/out/report.md\n"))
         #expect(try DemoRun.contents(out) == undisturbed.contents)
-        let merged = try SweepFixture.report("\(out)/\(suite)")
+        let merged = try SweepFixture.report(out)
         #expect(merged.keys.sorted() == report.keys.sorted())
         for (name, bytes) in merged {
             #expect(withoutPath(bytes) == withoutPath(report[name] ?? Data()), "\(name)")
