@@ -92,8 +92,8 @@ extension Suite {
 
     /// All that decides an input image as a version of this program reads it; nil where no file does.
     package func stamp(ofInput sample: Sample, by version: String) -> FileStamp? {
-        guard let rule = sample.image == nil ? inputRule(of: sample) : "of \(id)",
-            let file = sample.image ?? sample.video ?? sample.reference, let content = try? FileHash.of(file)
+        guard let rule = inputRule(of: sample), let file = sample.video ?? sample.reference,
+            let content = try? FileHash.of(file)
         else { return nil }
         return FileStamp(
             path: "\(file)?pixels of \(sample.id)", text: "frame \(rule) of \(content) by \(version)")

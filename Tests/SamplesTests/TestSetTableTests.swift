@@ -117,9 +117,7 @@ final class TestSetTableTests {
         let table =
             "id,label,template,duration\n"
             + (0..<2000).map { "\($0),pushing the box \($0),Pushing [something] away,5000\n" }.joined()
-        let guessed = try data.read(table, .data)
-        #expect(guessed.warnings.count == 1)
-        #expect(guessed.samples.map(\.category) == ["all", "all"])
+        #expect(throws: SuiteError.self) { try data.read(table, .data) }
 
         let stated = try data.read(table, .data, columns: [.prompt: "label", .category: "template"])
         #expect(stated.samples.map(\.id) == ["7", "1900"])

@@ -22,10 +22,12 @@ final class InputImage {
     }
 
     private(set) lazy var pixels: Pixels? = {
+        if let file = sample.image {
+            return (try? ImageFacts.of(file)).map { Pixels(hash: nil, width: $0.width, height: $0.height) }
+        }
         func look() throws -> Pixels {
             let image = try read(sample)
-            let hash = sample.image == nil ? image.contentHash : nil
-            return Pixels(hash: hash, width: image.width, height: image.height)
+            return Pixels(hash: image.contentHash, width: image.width, height: image.height)
         }
         guard let stamp = suite.stamp(ofInput: sample, by: I2VBenchVersion.text) else { return try? look() }
         return try? FileDigests.current.fact(stamp, find: look)

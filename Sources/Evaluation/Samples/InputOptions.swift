@@ -25,6 +25,8 @@ public struct InputOptions: Sendable, Hashable {
     package var naming: VideoRow.FormerNaming?
     /// A table that lies apart from a test set's files, and selects among them.
     package var table: String?
+    /// Whether a pattern gives the samples their ids, instead of their files.
+    var hasPattern = false
     /// A file with the prompts of a test set's input images. It takes precedence over those found beside them.
     package var prompts: String?
     /// What the user says about matching names with prompts; nil if nothing.

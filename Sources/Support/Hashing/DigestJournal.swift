@@ -7,6 +7,8 @@ import Foundation
 package struct DigestJournal: Sendable {
     /// Smaller files are hashed again, which takes no time.
     static let smallestFile = 1 << 18
+    /// Smaller images are decoded again. A plot of 12 megapixels can have 40 kB.
+    static let smallestCompressedFile = 1 << 13
     /// Only the end of the journal is read, which has about 100,000 files.
     private static let mostBytes: UInt64 = 1 << 24
 
@@ -40,7 +42,7 @@ package struct DigestJournal: Sendable {
     /// Adds a line at once, so that processes which write at the same time do not mix theirs. Where that is not possible, the
     /// file is hashed again the next time.
     package func add(_ digest: String, of file: FileStamp) {
-        guard file.size >= Self.smallestFile, !file.path.contains(where: { "\t\n".contains($0) }) else {
+        guard !file.path.contains(where: { "\t\n".contains($0) }) else {
             return
         }
         let folder = (path as NSString).deletingLastPathComponent

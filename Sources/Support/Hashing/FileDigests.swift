@@ -56,6 +56,7 @@ package final class FileDigests: Sendable {
         /// Bytes of the journal that have been read.
         var journalOffset: UInt64 = 0
         var ofJournal: [FileStamp: String] = [:]
+        var ofCommand: [FileStamp: any Sendable] = [:]
     }
 
     private let state: Mutex<State>
@@ -86,7 +87,8 @@ package final class FileDigests: Sendable {
     package func digest(_ stamp: FileStamp, compute: () throws -> String) rethrows -> String {
         state.withLock { _ = $0.seen.insert(stamp) }
         return try known(stamp) {
-            if let shared = digestInJournal(stamp) { return shared }
+            guard stamp.size >= DigestJournal.smallestFile else { return try compute() }
+            if let shared = entryInJournal(stamp) { return shared }
             let digest = try compute()
             journal?.add(digest, of: stamp)
             return digest
@@ -94,8 +96,8 @@ package final class FileDigests: Sendable {
     }
 
     /// Another shard may have hashed the file a moment ago.
-    private func digestInJournal(_ stamp: FileStamp) -> String? {
-        guard let journal, stamp.size >= DigestJournal.smallestFile else { return nil }
+    private func entryInJournal(_ stamp: FileStamp) -> String? {
+        guard let journal else { return nil }
         return state.withLock { state in
             if let digest = state.ofJournal[stamp] { return digest }
             let added = journal.digests(after: &state.journalOffset)
@@ -108,6 +110,38 @@ package final class FileDigests: Sendable {
     package func fact<Fact: Codable>(_ stamp: FileStamp, find: () throws -> Fact) throws -> Fact {
         let text = try known(stamp) { String(decoding: try JSONEncoder().encode(find()), as: UTF8.self) }
         return try JSONDecoder().decode(Fact.self, from: Data(text.utf8))
+    }
+
+    /// A value that takes decoding a file. Dry runs and other results folders find it in the journal.
+    ///
+    /// - Parameter question: names the value, and whatever it depends on besides the file.
+    package func fact<Fact: Codable>(_ question: String, about path: String, find: () throws -> Fact) throws
+        -> Fact
+    {
+        guard let file = FileStamp(path: path) else { return try find() }
+        state.withLock { _ = $0.seen.insert(file) }
+        let stamp = FileStamp(path: "\(file.path)?\(question)", text: file.text)
+        let isShared = file.size >= DigestJournal.smallestCompressedFile
+        let text = try known(stamp) {
+            if isShared, let shared = entryInJournal(stamp) { return shared }
+            let text = String(decoding: try JSONEncoder().encode(find()), as: UTF8.self)
+            if isShared { journal?.add(text, of: stamp) }
+            return text
+        }
+        return try JSONDecoder().decode(Fact.self, from: Data(text.utf8))
+    }
+
+    /// A value that depends on the files of a folder, which its stamp does not cover. It is kept only until the command ends, and
+    /// not at all outside a command.
+    package func once<Value: Sendable>(_ question: String, aboutFolder path: String, find: () throws -> Value)
+        rethrows -> Value
+    {
+        guard journal != nil, let folder = FileStamp(path: path) else { return try find() }
+        let stamp = FileStamp(path: "\(folder.path)?\(question)", text: folder.text)
+        if let value = state.withLock({ $0.ofCommand[stamp] }) as? Value { return value }
+        let value = try find()
+        state.withLock { $0.ofCommand[stamp] = value }
+        return value
     }
 
     private func known(_ stamp: FileStamp, compute: () throws -> String) rethrows -> String {

@@ -302,7 +302,11 @@ package enum FileHash {
     private static func hash(_ path: String) throws -> String {
         let media = MediaPath(path)
         if let moment = media.moment {
-            return SHA256.hex(of: "\(try of(media.wholeVideo)) #\(moment.fragment)\(media.timeOrigin)".utf8)
+            // A folder of frames may have thousands of moments.
+            let whole = try FileDigests.current.once("hash", aboutFolder: media.wholeVideo) {
+                try of(media.wholeVideo)
+            }
+            return SHA256.hex(of: "\(whole) #\(moment.fragment)\(media.timeOrigin)".utf8)
         }
         if let range = media.range {
             return SHA256.hex(of: "\(try of(media.path(withRange: nil))) #\(range.rawValue)".utf8)

@@ -136,7 +136,9 @@ struct ImportScoresCommand: ExampleCommand {
 
     func run() throws {
         let choice = try own.choice(named: suite, data: data)
-        let folder = choice.files.flatMap { PathKind(at: $0) == .folder ? $0.standardizedPath.fileName : nil }
+        let folder = choice.files.map(FieldPattern.place).flatMap {
+            PathKind(at: $0) == .folder ? $0.standardizedPath.fileName : nil
+        }
         var options = InputOptions()
         options.columns = testSet.options.columns
         var selection = testSet.options

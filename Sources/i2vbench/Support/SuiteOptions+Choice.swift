@@ -18,7 +18,8 @@ extension SuiteOptions {
         if known == nil, let data, PathKind(at: name) == .file {
             return Choice(id: "folder", files: data, table: name)
         }
-        guard known != name, !isDataset, data == nil, PathKind(at: name) != nil else {
+        guard known != name, !isDataset, data == nil, PathKind(at: FieldPattern.place(ofTestSet: name)) != nil
+        else {
             return Choice(id: known ?? name, files: data)
         }
         return Choice(id: "folder", files: name)

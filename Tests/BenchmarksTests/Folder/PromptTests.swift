@@ -52,8 +52,11 @@ struct PromptTests {
         try videos(["a cat runs-0.mkv", "a dog sits-0.mkv"])
         #expect(try prompts().1 == ["a cat runs", "a dog sits"])
         try folder.write("name,prompt\nx,one\n", to: "p.csv")
-        let (set, found) = try prompts(prompts: "p.csv")
-        #expect(found == [nil, nil] && set.samples.allSatisfy { $0.promptIssue?.contains("p.csv") == true })
+        #expect(try rejection(of: "p.csv").contains("p.csv"))
+    }
+
+    private func rejection(of file: String) throws -> String {
+        "\(try #require(throws: SuiteError.self) { try prompts(prompts: file) })"
     }
 
     @Test(arguments: [
@@ -72,8 +75,7 @@ struct PromptTests {
     func linesThatAreNoPromptsAreTold(_ text: String, reason: String) throws {
         try videos(["a.mkv", "b.mkv"])
         try folder.write(text, to: "p.txt")
-        let (set, found) = try prompts(prompts: "p.txt")
-        #expect(found == [nil, nil] && set.samples[0].promptIssue?.contains(reason) == true)
+        #expect(try rejection(of: "p.txt").contains(reason))
     }
 
     /// Names of columns as people write them, or none at all.
@@ -202,9 +204,7 @@ struct PromptTests {
         #expect(try prompts(prompts: "p.csv").1 == ["one", "ten", "hundred"])
         // Where several names fit, the file is unclear.
         try folder.write("name,prompt\nclip_01,one\nclip_001,other\nclip_10,ten\n", to: "p.csv")
-        let (set, found) = try prompts(prompts: "p.csv")
-        #expect(found == [nil, nil, nil])
-        #expect(set.samples[0].promptIssue?.contains("clip_01 and clip_001 both match clip_1") == true)
+        #expect(try rejection(of: "p.csv").contains("clip_01 and clip_001 both match clip_1"))
     }
 
     @Test func linesWithNamesAreNeverReadByTheirOrder() throws {
@@ -266,7 +266,7 @@ struct PromptTests {
             #expect(found == [nil, nil])
             #expect(set.samples.allSatisfy { $0.promptIssue?.contains(file) == true }, "\(file)")
             #expect(set.counts.notes.contains { $0.contains(file) })
-            #expect(try prompts("a.mkv", "b.mkv", prompts: file).1 == [nil, nil])
+            #expect(try rejection(of: file).contains(file))
         }
     }
 

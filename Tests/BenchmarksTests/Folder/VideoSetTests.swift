@@ -59,7 +59,7 @@ struct VideoSetTests {
     @Test func aPromptOfAnotherVideoIsNotTaken() throws {
         let path = folder.path + "/one/a.mkv"
         let others = try folder.write("clip_0043: a red fox\n", to: "others.txt")
-        #expect(try VideoSet(paths: [path], prompts: others).samples[0].prompt == nil)
+        #expect(throws: SuiteError.self) { try VideoSet(paths: [path], prompts: others) }
         let plain = try folder.write("Morning: a red fox\n", to: "plain.txt")
         #expect(try VideoSet(paths: [path], prompts: plain).samples[0].prompt == "Morning: a red fox")
     }
@@ -150,7 +150,7 @@ struct VideoSetTests {
         #expect(try message([path + "/gone.mp4"]).contains("gone.mp4: cannot be read: no such file"))
         #expect(try message([path + "/*.mp4"]).contains("no file matches"))
         try folder.write("x: y\n", to: "strangers.txt")
-        #expect(try message([path + "/one"], prompts: path + "/strangers.txt") == "no error")
+        #expect(try message([path + "/one"], prompts: path + "/strangers.txt").contains("strangers.txt"))
         #expect(try message([path + "/one"], prompts: path + "/none.txt").contains("no such file"))
         try folder.image("first/z.png")
         #expect(

@@ -25,7 +25,9 @@ extension PlanOverrides {
         if !planned.contains(where: { [.dataset, .user].contains($0?.source) }) {
             // Without a dataset, `--data` is the folder of the plan's tables.
             for (index, entry) in entries.enumerated()
-            where FileKind(path: entry["test_set"]?.string ?? "") == .text {
+            where FileKind(path: entry["test_set"]?.string ?? "") == .text
+                || ManifestText.isTable(entry["test_set"]?.string ?? "")
+            {
                 planned[index] = try suites.definition("folder")
             }
         }

@@ -13,7 +13,7 @@ extension PlanSource {
 
         /// A file of the user's takes precedence over a bundled plan of the same name.
         package init(_ name: String) {
-            let found = PathKind(at: name)
+            let found = FieldPattern(testSet: name) == nil ? PathKind(at: name) : .folder
             if found == .file {
                 self = Self.isTable(name) ? .testSet : .file
             } else if PlanSource.bundled.contains(name.lowercased()) {

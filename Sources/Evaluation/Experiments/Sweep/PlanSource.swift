@@ -40,7 +40,7 @@ package struct PlanSource: Sendable {
     /// Names the results folder, and is where relative paths start.
     private var file: String {
         guard kind == .testSet else { return name }
-        let url = URL(fileURLWithPath: name).standardizedFileURL
+        let url = URL(fileURLWithPath: FieldPattern.place(ofTestSet: name)).standardizedFileURL
         return (PathKind(at: name) == .file ? url.deletingPathExtension() : url).lastPathComponent + ".yaml"
     }
 
@@ -49,7 +49,8 @@ package struct PlanSource: Sendable {
         switch kind {
         case .file: name
         case .bundled: nil
-        case .testSet: PathKind(at: name) == nil ? overrides.data.first : name
+        case .testSet:
+            FieldPattern(testSet: name)?.root ?? (PathKind(at: name) == nil ? overrides.data.first : name)
         }
     }
 

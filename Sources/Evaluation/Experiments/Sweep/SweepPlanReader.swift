@@ -199,12 +199,13 @@ extension SweepPlanReader {
         var name = id
         var data = fields?.text("data")
         var annotations = fields?.text("annotations")
-        if !suites.ids.contains(id), data == nil || PathKind(at: path(id)) == .file, !id.isEmpty,
-            PathKind(at: path(id)) != nil,
+        let place = FieldPattern.place(ofTestSet: path(id))
+        if !suites.ids.contains(id), data == nil || PathKind(at: place) == .file, !id.isEmpty,
+            PathKind(at: place) != nil || place != path(id),
             suites.ids.spelt(like: id).map(isDataset) != true
         {
             // A folder or manifest of the user's is a suite by itself.
-            let url = URL(fileURLWithPath: path(id))
+            let url = URL(fileURLWithPath: place).standardizedFileURL
             name = (PathKind(at: url.path) == .folder ? url : url.deletingPathExtension()).lastPathComponent
             if data == nil { data = given } else { annotations = annotations ?? given }
             id = "folder"
@@ -252,11 +253,12 @@ extension SweepPlanReader {
         if !needsData {
             problems.add("the test set “\(suite.id)” has its own samples; remove “data”", at: data.line)
         }
-        guard PathKind(at: path(data.value)) == nil, !(mayBeMissing && isOfPaper)
+        let place = suite.source == .user ? FieldPattern.place(ofTestSet: path(data.value)) : path(data.value)
+        guard PathKind(at: place) == nil, !(mayBeMissing && isOfPaper)
         else { return }
         guard isOfPaper, suite.source == .dataset else {
             return problems.add(
-                "data: \(path(data.value)) does not exist"
+                "data: \(place) does not exist"
                     + (isImplied ? "" : " (paths are relative to the plan)"), at: data.line)
         }
         let advice = (try? DatasetRelease(suiteFolder: suites.folder(of: suite)))?.advice(for: suite)

@@ -4,6 +4,7 @@ import Planning
 import Reports
 import Results
 import Running
+import Samples
 import Store
 import StoredWork
 
@@ -32,7 +33,7 @@ extension EvaluationDriver {
         switch configuration.task {
         case .score(let videos, _, let images): inputs += videos + [images].compactMap(\.self)
         case .generate(_, let files):
-            testSet = files
+            testSet = files.map(FieldPattern.place)
             outputs.append((home.path + "/videos").realFolder)
         }
 

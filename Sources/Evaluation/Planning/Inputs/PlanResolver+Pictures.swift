@@ -63,19 +63,11 @@ extension PlanResolver {
 
     /// Says which input images have transparent pixels, since the networks see what is stored behind them.
     static func transparency(of samples: [Sample]) -> [String] {
-        func trait(_ image: String) -> FileTrait? {
-            (try? MediaDecoder.traits(ofImage: image))?.first {
-                [.droppedTransparency, .whiteTransparency].contains($0)
-            }
-        }
-        let all = samples.compactMap(\.image).uniqued()
-        let areTransparent = PlanningProgress.map(all, "reading input image") { image in
-            // JPEG, which most data sets have, knows no transparency.
-            !["jpg", "jpeg"].contains((image as NSString).pathExtension.lowercased())
-                && FileDigests.current.answer("is transparent", about: image) { trait(image) != nil }
-        }
-        let images = zip(all, areTransparent).filter(\.1).map(\.0)
-        guard let first = images.first, let text = trait(first) else { return [] }
+        // JPEG, which most data sets have, knows no transparency.
+        let all = samples.compactMap(\.image).uniqued().filter { !["jpg", "jpeg"].contains($0.fileEnding) }
+        let traits = PlanningProgress.map(all, "reading input image") { try? ImageFacts.of($0).transparency }
+        let images = zip(all, traits).filter { $1 != nil }.map(\.0)
+        guard let first = images.first, let text = traits.lazy.compactMap(\.self).first else { return [] }
         let name = (first as NSString).lastPathComponent
         let subject =
             images.count == 1 ? "input image \(name)" : "\(images.count) input images, such as \(name)"

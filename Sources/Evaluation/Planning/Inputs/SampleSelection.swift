@@ -110,6 +110,13 @@ extension PlanResolver {
     ) throws -> SampleSelection {
         let names = suite.categoryCounts.map(\.name)
         if let odd = configuration.categories.first(where: { !names.contains($0) }) {
+            if let pattern = suite.samples.lazy.compactMap({ $0.pattern(withCategory: odd) }).first {
+                throw RunnerError.option(
+                    "--categories", expected: "an innermost folder, such as \(names[0])", found: odd,
+                    advice:
+                        "To make the folders of that level the categories, give '\(pattern)' instead of the folder."
+                )
+            }
             throw RunnerError.unknownName(kind: RunnerError.category, odd, names)
         }
         let used = Set(

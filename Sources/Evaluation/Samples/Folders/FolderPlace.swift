@@ -4,8 +4,8 @@ import Records
 /// The folders around a sample, which give it its category unless a column states one.
 struct FolderPlace: Sendable {
     /// Below the root, from the outside in. Only those whose names say more than `train` or `videos`.
-    private var folders: [String]
-    private let name: String
+    private(set) var folders: [String]
+    let name: String
     /// The category if none of them does.
     private var fallback: String?
     /// The folder of the table that lists the sample, if it has such a name.
@@ -42,14 +42,25 @@ struct FolderPlace: Sendable {
     /// Gives the samples the innermost folders in which they differ.
     ///
     /// - Parameter places: by sample; nil keeps its category.
-    static func assignCategories(to samples: inout [Sample], at places: [FolderPlace?]) {
-        let members = places.indices.filter { places[$0] != nil }
-        var places = places.compactMap(\.self)
+    /// - Parameter isSelected: by sample. The selected ones decide whether a folder is a sample's own.
+    static func assignCategories(
+        to samples: inout [Sample], at given: [FolderPlace?], isSelected: [Bool]? = nil
+    ) {
+        let members = given.indices.filter { given[$0] != nil }
+        var places = given.compactMap(\.self)
+        let depths = places.map(\.folders.count)
         dropCommonInnerFolders(of: &places)
-        // In `fast/clip1/video.mp4`, the innermost folder names the sample.
-        if places.count > 1, Set(places.map(\.name)).count == 1 {
-            for index in places.indices where places[index].folders.count > 1 {
+
+        let selected = SampleFolders(zip(members, places).map { isSelected?[$0] == false ? nil : $1 })
+        let areOwn =
+            selected.haveOneFileEach && (selected.looksLikeSamples || SampleFolders(places).looksLikeSamples)
+        // In `fast/clip1/0.mp4`, the innermost folder names the sample, too.
+        if areOwn || places.count > 1 && Set(places.map(\.name)).count == 1 {
+            for (index, place) in places.enumerated() {
+                let isDirectlyInside = place.folders.count == 1 && depths[index] == 1
+                guard place.folders.count > 1 || areOwn && isDirectlyInside else { continue }
                 places[index].folders.removeLast()
+                places[index].fallback = nil
             }
             dropCommonInnerFolders(of: &places)
         }
@@ -72,5 +83,17 @@ struct FolderPlace: Sendable {
             guard names.count == 1, hasSeveralPaths else { return }
             for index in deepest { places[index].folders.removeLast() }
         }
+    }
+}
+
+extension Sample {
+    /// The pattern under which one of the folders in its id is its category; nil if there is no such folder.
+    package func pattern(withCategory name: String) -> String? {
+        let folders = id.split(separator: "/").dropLast().map(String.init)
+        guard let level = folders.firstIndex(of: name), let file, file.withoutEnding.hasSuffix("/" + id)
+        else { return nil }
+        let fields = folders.indices.map { $0 == level ? "{\(FieldPattern.category)}" : "{folder\($0 + 1)}" }
+        return file.withoutEnding.dropLast(id.count)
+            + (fields + ["{\(FieldPattern.sample)}"]).joined(separator: "/")
     }
 }

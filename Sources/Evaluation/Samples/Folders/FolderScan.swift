@@ -28,8 +28,15 @@ package struct FolderScan {
     var join = TableJoin()
     /// The samples that `options` leave out.
     package private(set) var excluded: [Sample] = []
+    /// What names the files of a test set, if not its folder.
+    private(set) var pattern: InputPattern?
+    /// The files of the samples that no manifest lists.
+    private(set) var foundFiles: Set<String> = []
 
-    package init(root: String, purpose: Purpose, options: InputOptions = InputOptions()) throws {
+    /// - Parameter root: for a test set, it may be a pattern.
+    package init(root given: String, purpose: Purpose, options: InputOptions = InputOptions()) throws {
+        let written = purpose == .inputs ? FieldPattern(testSet: given) : nil
+        let root = written?.root ?? given
         self.purpose = purpose
         self.options = options
         guard !ResultsLocation.holdsResults(root) else {
@@ -40,14 +47,16 @@ package struct FolderScan {
         }
         tree = try FileTree(root: root)
         counts = FileCounts(noun: purpose == .inputs ? "sample" : "video")
+        if let written { pattern = try InputPattern(written, in: tree, &counts) }
         // Texts may name the samples, or hold their prompts.
         let hasTexts = !tree.files.allSatisfy { FileKind(path: $0).isMedia }
         let (free, issues) = try hasTexts ? addManifests() : (tree.folders, [])
         let contents = FolderContents(
-            free, of: tree, findsFrames: purpose != .inputs,
+            free, of: tree, findsFrames: purpose != .inputs || pattern?.namesFolders == true,
             leavesOutReal: purpose == .videos)
         try collect(contents)
-        FolderPlace.assignCategories(to: &samples, at: places)
+        if purpose == .inputs { joinReferences(areStated: pattern?.namesSampleFolders == true) }
+        FolderPlace.assignCategories(to: &samples, at: places, isSelected: samples.map(isSelected))
         if purpose == .videos { readConsistI2VOutputs() }
         guard !samples.isEmpty else {
             let archive = tree.files.first { ManifestText.archives.contains($0.fileEnding) }
@@ -57,21 +66,22 @@ package struct FolderScan {
                     expected: purpose == .inputs ? "at least one image or video" : "at least one video",
                     found: Self.summary(of: tree))
         }
-        samples.sort { NaturalOrder.precedes($0.id, $1.id) }
         counts.samples += samples.count
-        excluded = options.select(from: &samples, below: root, &counts)
+        let unnamed = try applyPattern()
+        samples.sort { NaturalOrder.precedes($0.id, $1.id) }
+        excluded = options.select(from: &samples, below: root, &counts) + unnamed
         countExcludedFrames(of: contents.videos)
         if purpose != .inputs {
             VBenchLeftovers.remove(from: &samples, in: tree, &counts)
             DuplicateVideos.remove(from: &samples, &counts)
             noteTwins(of: contents.videos)
         }
-        if hasTexts {
-            try addCaptions(free, to: Array(samples.indices))
-            try addPrompts(free)
-            tell(try issues.filter { try !addPrompts(in: $0) })
-            useNamedPrompts()
-            if purpose == .inputs { try addOnlyTables() }
+        do {
+            if hasTexts { try addTexts(in: free, issues) }
+        } catch {
+            // A list has too few lines if files are taken for samples.
+            if purpose == .inputs { try requireOneInput(among: samples) }
+            throw error
         }
         join.apply(to: &samples, &counts)
         // A test set counts its files when it has read `--prompts`.
@@ -96,6 +106,31 @@ package struct FolderScan {
             append(.init(name), id: name.withoutEnding, image: nil, video: name)
         }
         try addCaptions(tree.folders, to: Array(samples.indices[start...]))
+    }
+
+    private mutating func addTexts(in folders: [FileTree.Folder], _ issues: [Issue]) throws {
+        try addCaptions(folders, to: Array(samples.indices))
+        try addPrompts(folders)
+        tell(try issues.filter { try !addPrompts(in: $0) })
+        useNamedPrompts()
+        if purpose == .inputs { try addOnlyTables() }
+    }
+
+    func isSelected(_ sample: Sample) -> Bool {
+        options.selects(sample.files.first ?? sample.id, below: tree.root)
+            && (pattern == nil || pattern?.reading(of: sample) != nil)
+    }
+
+    /// - Returns: the samples that do not fit it.
+    private mutating func applyPattern() throws -> [Sample] {
+        guard let pattern else { return [] }
+        let others = samples.filter { pattern.reading(of: $0) == nil }
+        samples.removeAll { pattern.reading(of: $0) == nil }
+        for other in others {
+            counts.dismiss(other.file ?? other.id, as: other.video == nil ? .picture : .unmatched)
+        }
+        try pattern.name(&samples) { [foundFiles] in foundFiles.contains($0.file ?? "") }
+        return others
     }
 
     /// An excluded folder of frames has been counted as one file.
@@ -129,10 +164,35 @@ package struct FolderScan {
     private mutating func collectInputs(_ pictures: [FolderContents.Item]) throws {
         let unused = pictures.filter { !used.contains($0.path) }
         let plain = unused.filter { !FolderKind.isAboutVideos($0.path) }
-        let lone = plain.isEmpty && samples.isEmpty ? unused : plain
-        try requireDifferentNames(lone)
+        func isChosen(_ picture: FolderContents.Item) -> Bool {
+            let path = tree.absolute(picture.path)
+            return options.selects(path, below: tree.root) && pattern?.fits(path) != false
+        }
+        let hasOthers = samples.contains(where: isSelected)
+        let chosen = plain.filter(isChosen)
+        let inputs = unused.filter { FolderKind.input.holds($0.path) && isChosen($0) }
+        if pattern == nil, !hasOthers, let other = chosen.first, inputs.count >= chosen.count {
+            throw question(about: inputs[0].path, beside: other.path)
+        }
+        let takesAll = pattern != nil || chosen.isEmpty && !hasOthers
+        let lone = unused.filter {
+            !FolderKind.isAboutVideos($0.path) || takesAll && (isChosen($0) || plain.isEmpty)
+        }
+        try requireDifferentNames(pattern == nil ? lone : lone.filter(isChosen))
         for image in lone { append(image, id: image.id, image: image.path, video: nil) }
         used.formUnion(lone.map(\.path))
+    }
+
+    /// - Parameter input: lies in a folder such as `images`.
+    private func question(about input: String, beside other: String) -> SuiteError {
+        let folder = input.split(separator: "/").first { FolderKind($0) == .input } ?? ""
+        return .unmatched(
+            """
+            \(tree.absolute(input)) and \(tree.absolute(other)) may each be an input image:
+              if the inputs are in “\(folder)”, add --include '\(folder)'
+              if they are the other images, add --exclude '\(folder)'
+              if every image is a sample, give '\(tree.root)/**' as the test set
+            """)
     }
 
     private func requireDifferentNames(_ items: [FolderContents.Item]) throws {
@@ -146,6 +206,7 @@ package struct FolderScan {
             id: id, category: Manifest.defaultCategory, image: image.map(tree.absolute),
             video: video.map(tree.absolute))
         if purpose != .inputs { sample.imageGuess = image.map(ImageGuess.init(path:)) }
+        foundFiles.insert(sample.file ?? "")
         samples.append(sample)
         places.append(FolderPlace(path: item.path))
     }

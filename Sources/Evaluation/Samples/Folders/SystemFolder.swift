@@ -113,6 +113,7 @@ extension SystemFolder {
             let prefix = group[0].variant.map { $0 + "/" } ?? ""
             var own = position == 0 ? given : VideoSet()
             own.unmatchedImages = given.unmatchedImages
+            own.unmatchedPrompts = given.unmatchedPrompts
             own.samples = group
             for index in group.indices { own.samples[index].id.trimPrefix(prefix) }
             guard !settings.isEmpty else {

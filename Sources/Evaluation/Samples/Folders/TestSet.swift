@@ -15,6 +15,7 @@ package struct TestSet: Sendable {
     /// - Throws: `SuiteError` with the file and line.
     package init(at path: String, options given: InputOptions) throws {
         var options = given
+        options.hasPattern = FieldPattern(testSet: path) != nil
         var scan = try read(path, &options)
         var absent = options.patterns(absentFrom: samples + excluded)
         if options.sharesPatterns, !absent.include.isEmpty, absent.include == options.include {
@@ -27,8 +28,16 @@ package struct TestSet: Sendable {
         if options.sharesPatterns { swap(&videoPatterns.exclude, &absent.exclude) }
         guard !samples.isEmpty else { throw options.nothingSelected(in: path, of: excluded) }
         for note in absent.unusedPatterns(among: []) { counts.note(.routine(note)) }
-        if let file = options.prompts { try addPrompts(from: file, &scan, options) }
+        do {
+            if let file = options.prompts { try addPrompts(from: file, &scan, options) }
+        } catch {
+            try scan?.requireOneInput(among: samples)
+            throw error
+        }
         if var scan {
+            try scan.requireOneInput(among: samples)
+            // A row replaces the category of a folder, but not that of the user's pattern.
+            try scan.pattern?.name(&samples) { _ in false }
             if remarks.hasColumns { scan.use(samples.flatMap(\.files), in: scan.tree.folders) }
             counts.see(scan.tree, using: scan.used)
             if let warning = scan.warningAboutFrames(among: samples) { remarks.warnings.append(warning) }
@@ -48,11 +57,12 @@ package struct TestSet: Sendable {
     /// - Parameter options: a table that does not have the exact names of the files becomes their `prompts`.
     /// - Returns: nil if a table has named the samples.
     private mutating func read(_ path: String, _ options: inout InputOptions) throws -> FolderScan? {
-        guard let kind = PathKind(at: path) else {
-            throw SuiteError.unreadable(file: path, reason: "no such file or folder")
+        let place = FieldPattern.place(ofTestSet: path)
+        guard let kind = PathKind(at: place) else {
+            throw SuiteError.unreadable(file: place, reason: "no such file or folder")
         }
         if let table = options.table {
-            guard kind == .folder else {
+            guard PathKind(at: path) == .folder else {
                 throw SuiteError.definition(
                     file: path, reason: "expected the folder with the files of \(table)")
             }
@@ -106,6 +116,7 @@ package struct TestSet: Sendable {
     private mutating func addPrompts(from file: String, _ scan: inout FolderScan?, _ options: InputOptions)
         throws
     {
+        if let pattern = FieldPattern(file) { return try addPrompts(at: pattern, &scan, options) }
         let source = try PromptSource(named: file, by: options.match, options: options)
         if source.meansFileNames {
             for index in samples.indices {
@@ -130,6 +141,37 @@ package struct TestSet: Sendable {
             counts.samples -= unlisted.count
             samples = samples.filter(join.hasRow)
         }
+        join.apply(to: &samples, &counts)
+    }
+
+    /// The paths have fields, as in `tasks/{category}/{sample}/task.txt` or `lists/{category}.txt`.
+    private mutating func addPrompts(
+        at pattern: FieldPattern, _ scan: inout FolderScan?, _ options: InputOptions
+    ) throws {
+        let values = samples.map { sample in
+            let usual = [FieldPattern.sample: sample.id.fileName, FieldPattern.category: sample.category]
+            return usual.merging(scan?.pattern?.reading(of: sample)?.values ?? [:]) { _, stated in stated }
+        }
+        let files = values.map { pattern.existingPaths(with: $0).first }
+        guard files.contains(where: { $0 != nil }) else {
+            throw SuiteError.unreadable(file: pattern.filled(with: values[0]), reason: "no such file")
+        }
+        var join = TableJoin()
+        for members in samples.indices.grouped(by: { files[$0] }) {
+            guard let file = files[members[0]] else { continue }
+            let source = PromptSource(file: file, by: options.match, options: options)
+            let own = members.map { samples[$0] }
+            if let prompt = try pattern.fields.contains(FieldPattern.sample)
+                ? Caption.prompt(in: file)
+                : source.sharedPrompt(of: own, isOfCategory: file.fileEnding == "txt")
+            {
+                for index in members { samples[index].prompt = prompt }
+            } else {
+                try join.add(source, to: own, besides: excluded, in: scan?.tree)
+            }
+        }
+        if let folders = scan?.tree.folders { scan?.use(files.compactMap(\.self), in: folders) }
+        remarks.add(join.remarks)
         join.apply(to: &samples, &counts)
     }
 

@@ -7,9 +7,12 @@ extension VideoSet {
     ///
     /// - Parameter root: the folder that the user named; a list of prompts may lie above it.
     mutating func addInputs(above root: String?) throws {
-        var rejections: [String] = []
+        var rejections: [SuiteError] = []
+        var areAllRejected = false
         if let prompts = given.prompts {
-            rejections = try places(of: prompts).compactMap { try add(prompts: $0) }
+            let places = try places(of: prompts)
+            rejections = try places.compactMap { try add(prompts: $0) }
+            areAllRejected = rejections.count == places.count
         } else if !samples.allSatisfy({ $0.row.origins[.prompt] == .stated }) {
             takePromptsFromNames()
             if let root { try takePrompts(above: root) }
@@ -19,7 +22,8 @@ extension VideoSet {
             try add(images: images)
             if takeRowsOfImages() { return }
         }
-        for rejection in rejections { counts.explain(rejection) }
+        for rejection in rejections { counts.explain(rejection.readableDescription) }
+        if areAllRejected { unmatchedPrompts = rejections.first }
     }
 
     /// Applies what the rows of a list mean together.
@@ -67,7 +71,7 @@ extension VideoSet {
     }
 
     /// Returns why the file does not fit these videos; nil if it does.
-    private mutating func add(prompts place: InputPlace) throws -> String? {
+    private mutating func add(prompts place: InputPlace) throws -> SuiteError? {
         let file = place.found[0]
         guard place.found.count == 1 else {
             throw SuiteError.definition(
@@ -100,7 +104,7 @@ extension VideoSet {
             for index in place.members where samples[index].prompt == nil {
                 samples[index].promptIssue = error.readableDescription
             }
-            return error.readableDescription
+            return error
         }
     }
 

@@ -20,6 +20,8 @@ package struct VideoSet: Sendable {
     package internal(set) var seedNote: String?
     /// Why the names of the given images fit no video; see `InputOptions.checksFrames`.
     package internal(set) var unmatchedImages: SuiteError?
+    /// Why the given prompts fit no video.
+    var unmatchedPrompts: SuiteError?
     /// How each video fits its pattern, by its path.
     var readings: [String: FieldPattern.Reading] = [:]
     /// What the videos are matched with.
@@ -58,6 +60,13 @@ package struct VideoSet: Sendable {
             unmatchedImages = folders[0].given.unmatchedImages
         }
         if let unmatchedImages, !options.checksFrames { throw unmatchedImages }
+        // First frames may still find each video's image, and so its row.
+        let mayFindRows = unmatchedImages != nil || options.checksFrames && !given.samples.isEmpty
+        if !mayFindRows, folders.allSatisfy({ $0.given.unmatchedPrompts != nil }),
+            let error = folders[0].given.unmatchedPrompts
+        {
+            throw error
+        }
         let videos = folders.map { $0.videos.compactMap(\.video) }
         let all = folders.flatMap { $0.videos + $0.given.excluded }
         for note in options.unusedPatterns(among: all) { counts.note(.routine(note)) }
@@ -66,18 +75,17 @@ package struct VideoSet: Sendable {
 
     /// - Parameters:
     ///   - paths: files, folders or patterns with `*`, `?` and `[…]`. A folder's manifest is used when there is one.
-    ///   - prompts: a file that gives names or lines their prompts; it wins over prompts found beside the videos. Where it
-    ///     cannot be used, the samples say so.
+    ///   - prompts: a file that gives names or lines their prompts; it wins over prompts found beside the videos.
     ///   - images: a folder of first frames, matched by name, or `noImages`.
     ///   - choice: what the user says of the names of prompts and images.
     ///
-    /// Throws: `SuiteError` when something is missing, two videos cannot be told apart, or images fit none.
+    /// Throws: `SuiteError` when something is missing, two videos cannot be told apart, or prompts or images fit none.
     package init(
         paths: [String], prompts: String? = nil, images: String? = nil,
         by choice: SampleMatching.Choice? = nil
     ) throws {
         try self.init(paths, for: .videos, given: InputSamples(prompts: prompts, images: images, by: choice))
-        if let unmatchedImages { throw unmatchedImages }
+        if let error = unmatchedImages ?? unmatchedPrompts { throw error }
         counts.describeMatches()
         divideByDimensions()
     }
@@ -88,7 +96,7 @@ package struct VideoSet: Sendable {
     package init(references paths: [String]) throws {
         let plain = paths.filter { FieldPattern($0) == nil }
         if plain.isEmpty { self.init() } else { try self.init(plain, for: .references) }
-        for pattern in paths.compactMap(FieldPattern.init) { try add(references: pattern) }
+        for pattern in paths.compactMap(FieldPattern.init(_:)) { try add(references: pattern) }
         try requireUniqueIDs()
         samples.settleArrayRanges(of: \.video)
     }

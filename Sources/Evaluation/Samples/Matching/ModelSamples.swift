@@ -91,6 +91,7 @@ struct ModelSamples {
                 video.isStated = true
             } else if let sample = found.statedSample {
                 video.sample = sample
+                video.name.path = sample
                 if let seed = found.row.seed, !ignoresSeeds { video.assign(sample: sample, seed: seed) }
                 video.group = found.group
                 video.isStated = true

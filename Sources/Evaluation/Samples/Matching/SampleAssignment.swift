@@ -24,12 +24,47 @@ struct SampleAssignment {
     private(set) var notes: [String]
     /// The one of `notes` that is about guessed seeds.
     let seedNote: String?
+    /// Whether every model has samples in common with another.
+    private var isShared = true
     private let models: [SystemFolder]
     private let videos: [ModelSamples.Video]
     private let choice: SampleMatching.Choice?
 
     /// - Parameter references: what `--reference` names.
     init(_ models: [SystemFolder], by choice: SampleMatching.Choice?, references: [String]) {
+        func assign(_ some: [SystemFolder]) -> SampleAssignment {
+            SampleAssignment(together: some, by: choice, references: references)
+        }
+        self = assign(models)
+        guard !isShared, models.count > 2 else { return }
+
+        // A model without partners costs the others nothing.
+        let groups = Self.groups(of: models, assign)
+        let paired = groups.filter { $0.count > 1 }
+        guard !paired.isEmpty else { return }
+        let positions = videos.indices.grouped { videos[$0].model }
+        var taken: Set<String> = []
+        notes = []
+        for group in paired {
+            let part = assign(group.map { models[$0] })
+            var rows = part.table.rows
+            let isClashing = rows.contains { taken.contains($0.sample.id) }
+            for index in rows.indices where isClashing {
+                rows[index].sample.id = "\(models[group[0]].name)/\(rows[index].sample.id)"
+            }
+            taken.formUnion(rows.map(\.sample.id))
+            for (position, row) in zip(group.flatMap { positions[$0] }, rows) { table.rows[position] = row }
+            notes += part.notes
+        }
+        let examples = groups.map { group in
+            "\(group.map { models[$0].name }.joined(separator: ", ")) (such as “\(models[group[0]].videos[0].id)”)"
+        }
+        notes.append(
+            "no names or inputs pair the videos of \(examples.joined(separator: " with those of ")); to pair them, correct the "
+                + "column “sample” in a copy of videos.csv, and score that table")
+    }
+
+    private init(together models: [SystemFolder], by choice: SampleMatching.Choice?, references: [String]) {
         let gathered = ModelSamples(models, references: references)
         self.models = models
         self.choice = choice
@@ -44,8 +79,33 @@ struct SampleAssignment {
         }
         let own = equalNames(acrossModels: false)
         let shared = match(own)
-        write(shared ?? own, isShared: shared != nil)
+        isShared = shared != nil
+        write(shared ?? own, isShared: isShared)
     }
+
+    /// The models in groups that have samples in common. Those that fit the others best come first, so that a model with odd names
+    /// joins a group only if the group stays paired.
+    private static func groups(of models: [SystemFolder], _ assign: ([SystemFolder]) -> SampleAssignment)
+        -> [[Int]]
+    {
+        let byName = models.indices.sorted { models[$0].name < models[$1].name }
+        let names = models.map { $0.videos.map { $0.matchingNames[0] } }
+        let rules = SampleMatching.Rule.allCases
+        let distances = models.indices.map { model in
+            byName.prefix(mostComparedModels).filter { $0 != model }.map { other in
+                let rule = try? SampleMatching([names[model], names[other]], for: .systems).rule
+                return rule.flatMap(rules.firstIndex) ?? rules.count
+            }.min() ?? 0
+        }
+        var groups: [[Int]] = []
+        for model in byName.sorted(by: { distances[$0] < distances[$1] }) {
+            let fitting = groups.firstIndex { assign(($0 + [model]).sorted().map { models[$0] }).isShared }
+            if let fitting { groups[fitting].append(model) } else { groups.append([model]) }
+        }
+        return groups.map { $0.sorted() }
+    }
+
+    private static let mostComparedModels = 8
 
     /// Joins the samples of each model. nil if the models have no samples in common.
     private mutating func match(_ own: Placement) -> Placement? {
@@ -158,9 +218,7 @@ extension SampleAssignment {
     /// Whether manifests name all samples, or patterns do and some name occurs in two models. Then only equal names mean the
     /// same sample.
     private var shareStatedSamples: Bool {
-        if videos.allSatisfy({ $0.found.statedSample != nil && $0.found.row.origins[.sample] == .stated }) {
-            return true
-        }
+        if videos.allSatisfy({ $0.found.statedSample != nil }) { return true }
         let areNamed = videos.allSatisfy {
             models[$0.model].fields(of: $0.found)[FieldPattern.sample] != nil || $0.found.statedSample != nil
         }

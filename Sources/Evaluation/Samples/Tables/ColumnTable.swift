@@ -27,6 +27,11 @@ struct ColumnTable {
         var holdsNumbers: Bool { mostly { Double($0) != nil } }
         var holdsSentences: Bool { mostly(ColumnTable.isSentence) }
 
+        /// Whether it is called a label, but has a phrase for each row instead of a few classes.
+        var isLabelOfEachRow: Bool {
+            name == "label" && mostly { $0.contains(" ") } && 2 * Set(cells).count > cells.count
+        }
+
         /// nil unless only its sentences suggest that it has the prompts.
         var warningAsPrompt: String? {
             guard hasHeader, !isNamed(withOneOf: ColumnTable.promptWords.union(ColumnTable.textWords)) else {
@@ -123,6 +128,7 @@ struct ColumnTable {
     private static let otherTextWords: Set<String> = [
         "negative", "neg", "n", "note", "notes", "comment", "comments", "remark", "remarks", "license",
         "licence", "error", "reason", "source", "author", "category", "class", "label", "model", "system",
+        "credit", "credits", "copyright", "attribution", "photographer", "artist", "creator",
     ]
 
     /// The places of the columns with prompts, in order of precedence; empty if there is none.
@@ -152,10 +158,16 @@ struct ColumnTable {
             texts.filter { columns[$0].isNamed(withOneOf: Self.textWords) },
             texts.filter { columns[$0].holdsSentences },
         ]
+        // Some datasets call their captions labels.
+        let labels = columns.indices.filter { $0 != key && columns[$0].isLabelOfEachRow }
+        if tiers.allSatisfy(\.isEmpty), usual.isEmpty, labels.count == 1, columns[labels[0]].holdsSentences {
+            return labels
+        }
         guard var found = tiers.first(where: { !$0.isEmpty }) else { return usual }
         if found.count > 1, found.contains(where: { columns[$0].holdsSentences }) {
             found = found.filter { columns[$0].holdsSentences }
         }
+        if tiers[0].isEmpty, tiers[1].isEmpty { found = (found + labels).sorted() }
         guard found.count == 1 else {
             throw SuiteError.definition(
                 file: file,

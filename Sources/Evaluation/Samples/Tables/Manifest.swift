@@ -19,6 +19,9 @@ package struct Manifest: Sendable {
     /// The line of each video.
     private(set) var lines: [String: Int] = [:]
 
+    /// Read only if a cell is no path.
+    private var filesByName: [String: [String]]?
+
     /// The category of samples that name none.
     package static let defaultCategory = "all"
 
@@ -221,7 +224,10 @@ package struct Manifest: Sendable {
     {
         for names in [ManifestColumns.image, ManifestColumns.video, ManifestColumns.reference] {
             guard let entry = try record.text(names) else { continue }
-            let path = Self.resolved(entry.text, in: file)
+            var path = Self.resolved(entry.text, in: file)
+            if !MediaPath(path).exists {
+                path = similarFile(to: entry.text, under: entry.name, names) ?? path
+            }
             if !MediaPath(path).exists {
                 FileDigests.current.see(path)
                 missing.append(.init(line: entry.line, column: entry.name, path: entry.text))
@@ -238,6 +244,31 @@ package struct Manifest: Sendable {
                 sample.video = sample.video ?? path
             }
         }
+    }
+
+    /// The only file below the table that a cell names without its ending or its outer folders, or in another letter case.
+    private mutating func similarFile(to cell: String, under header: String, _ names: [String]) -> String? {
+        if filesByName == nil {
+            let tree = try? FileTree(root: file.parentFolder.isEmpty ? "." : file.parentFolder)
+            let media = (tree?.files ?? []).filter { FileKind(path: $0).isMedia }
+            filesByName = Dictionary(grouping: media) { $0.fileName.withoutEnding.lowercased() }
+        }
+        let written = "/" + cell.replacing("\\", with: "/").lowercased()
+        let hasEnding = FileKind(path: written).isMedia
+        let found = filesByName?[hasEnding ? written.fileName.withoutEnding : written.fileName]?.filter {
+            path in
+            let isImage = FileKind(path: path) == .image
+            let isOfKind =
+                hasEnding || ManifestColumns.eitherKind.contains(header)
+                || isImage == (names == ManifestColumns.image)
+            // A missing video is not replaced with its mask or its ground truth.
+            let isAboutOthers =
+                FolderKind.isFromVideos(path)
+                || FolderKind.real.holds(path) && names != ManifestColumns.reference
+            return isOfKind && !isAboutOthers
+                && "/\((hasEnding ? path : path.withoutEnding).lowercased())".hasSuffix(written)
+        }
+        return found?.count == 1 ? found.map { file.resolving($0[0]) } : nil
     }
 
     /// Paths are relative to the manifest, or to a folder above it, as in published repositories, whose lists are read from

@@ -36,9 +36,8 @@ package struct ManifestRoles {
         }
 
         // Some datasets call their captions labels.
-        if !closed.contains(.category), let label = column(of: .category), label.name == "label",
-            column(of: .prompt) == nil,
-            label.holdsSentences, 2 * Set(label.cells).count > label.cells.count
+        if !closed.contains(.category), let label = column(of: .category), label.isLabelOfEachRow,
+            label.holdsSentences, column(of: .prompt) == nil
         {
             assign(.category, to: nil)
         }
@@ -131,7 +130,7 @@ extension ManifestRoles {
             guard
                 key != nil
                     ? !ManifestColumns.prompt.contains(column.name)
-                    : !ManifestColumns.known.contains(column.name)
+                    : !ManifestColumns.known.contains(column.name) || column.isLabelOfEachRow
             else { return }
             assign(.prompt, to: column)
             if let warning = column.warningAsPrompt { warnings.append("\(table.file): \(warning)") }

@@ -69,6 +69,7 @@ struct PromptSource {
             guard !excluded.isEmpty, let whole = try? assign(to: videos) else { throw error }
             assignment = whole
         }
+        try requireUseOfAllLines(assignment, by: videos, besides: excluded)
         let reading = assignment.reading
         let rows = assignment.matching.pairs.map(\.1)
         let areRowsShared = Set(rows).count < rows.count
@@ -131,10 +132,37 @@ struct PromptSource {
         return report
     }
 
+    /// A test set's files may contain some lines of a list by chance, such as its headings. Finished videos may simply be missing.
+    private func requireUseOfAllLines(
+        _ assignment: PromptAssignment, by samples: [Sample], besides excluded: [Sample]
+    ) throws {
+        guard !options.takesWholeRows, options.needsPrompts, choice == nil, assignment.reading.kind == .none,
+            assignment.matching.rule != .order
+        else { return }
+        func unusedLine(_ found: PromptAssignment) -> String? {
+            let prompts = found.reading.entries.map(\.prompt)
+            let used = Set(found.matching.pairs.map { prompts[$0.1] })
+            return prompts.first { !$0.isEmpty && !used.contains($0) }
+        }
+        guard let line = unusedLine(assignment) else { return }
+        if !excluded.isEmpty, let whole = try? assign(to: (samples + excluded).uniqued(by: \.id)),
+            unusedLine(whole) == nil
+        {
+            return
+        }
+        throw SuiteError.unmatched(
+            """
+            \(file): some lines occur in the names of the files, but others do not, such as “\(line.prefix(60))”:
+              if the files are named after their prompts, add --match name
+              otherwise write each line as “NAME: PROMPT”, where NAME is a file or a category
+            """)
+    }
+
     /// The one line of `cat/prompt.txt`, which holds for all videos of that folder, as on a project page. nil for other files,
     /// and if the line names one of the videos.
-    func sharedPrompt(of videos: [Sample]) -> String? {
-        guard videos.count > 1, file.fileName.lowercased() == "prompt.txt", let lines = try? Self.lines(file),
+    func sharedPrompt(of videos: [Sample], isOfCategory: Bool = false) -> String? {
+        guard videos.count > 1, file.fileName.lowercased() == "prompt.txt" || isOfCategory,
+            let lines = try? Self.lines(file),
             (try? namesVideos(videos)) == false
         else { return nil }
         let prompts = lines.filter { !$0.isEmpty && !PromptLine.isComment($0) }
@@ -173,12 +201,18 @@ struct PromptSource {
 
     /// Finished videos get the rows that a test set would get, where matching the table's columns by similar names does less.
     private func assignRows(to videos: [Sample]) throws -> PromptAssignment {
-        let similar = Result {
-            try best(of: PromptTable(file: file, options: options).readings, for: videos, by: choice)
+        let readings = Result { try PromptTable(file: file, options: options).readings }
+        let similar = Result { try best(of: readings.get(), for: videos, by: choice) }
+        let found = try? similar.get()
+        let isByNames =
+            found?.matching.rule?.isExact == true && found?.reading.kind != PromptReading.Kind.none
+        if choice != .order,
+            let ofCategories = PromptReading(categoriesIn: (try? readings.get()) ?? [], of: videos),
+            !isByNames || ofCategories.entries.count > found?.count ?? 0
+        {
+            return try best(of: [ofCategories], for: videos, by: .name)
         }
         guard options.takesWholeRows, choice != .order else { return try similar.get() }
-
-        let found = try? similar.get()
         let tellsRowsApart = found?.reading.repeatsMoments == true || found?.reading.conflict != nil
         if let found, found.count == videos.count, !tellsRowsApart { return found }
         guard let named = try PromptReading(rowsOf: file, naming: videos, options: options) else {
@@ -197,6 +231,18 @@ struct PromptSource {
                 of: [PromptReading(lines: [lines.joined(separator: "\n")])], for: samples, by: choice)
         }
         lines.removeAll(where: PromptLine.isComment)
+        if choice == nil,
+            let (heading, text) = zip(lines, lines.dropFirst()).first(where: {
+                $0.0.hasSuffix(":") && !$0.1.isEmpty
+            })
+        {
+            throw SuiteError.unmatched(
+                """
+                \(file): “\(heading.prefix(60))” may be a heading or a prompt:
+                  if it names a file or a category, join it with its prompt, as in “\(heading.prefix(60)) \(text.prefix(60))”
+                  if every line is a prompt, add --match order, or --match name for files that are named after them
+                """)
+        }
         // A blank line stands for a video without a prompt only if there is a line for every video.
         if lines.count != samples.count { lines.removeAll(where: \.isEmpty) }
         do {

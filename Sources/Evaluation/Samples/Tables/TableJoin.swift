@@ -29,9 +29,9 @@ struct TableJoin {
     ) throws -> Bool {
         var owners: [String: Sample] = [:]
         for sample in samples {
-            guard sample.id.fileName == sample.file?.fileName.withoutEnding, sample.moment == nil else {
-                return false
-            }
+            let isNamedByFile =
+                options.hasPattern || sample.id.fileName == sample.file?.fileName.withoutEnding
+            guard isNamedByFile, sample.moment == nil else { return false }
             for path in sample.files { owners[path] = sample }
         }
         let index = FileIndex(owners.keys.sorted(), below: tree?.root ?? file.parentFolder)

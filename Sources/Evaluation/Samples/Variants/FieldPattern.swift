@@ -35,7 +35,7 @@ package struct FieldPattern: Sendable {
 
     let text: String
     /// The folder above the first field or wildcard.
-    let root: String
+    package let root: String
     /// Of the part below the root.
     private var tokens: [Token] = []
 
@@ -47,6 +47,19 @@ package struct FieldPattern: Sendable {
         guard text.contains("{"), text.contains(Self.fieldSyntax), PathKind(at: text) == nil else {
             return nil
         }
+        self.init(parsing: text)
+    }
+
+    /// For the files of a test set, where `*` alone makes a pattern, too.
+    package init?(testSet text: String) {
+        guard text.contains("*") && PathKind(at: text) == nil || FieldPattern(text) != nil else { return nil }
+        self.init(parsing: text)
+    }
+
+    /// The folder or file in which a test set lies, whether it is given by its path or by a pattern.
+    package static func place(ofTestSet text: String) -> String { FieldPattern(testSet: text)?.root ?? text }
+
+    private init(parsing text: String) {
         self.text = text
         let names = text.split(separator: "/", omittingEmptySubsequences: false)
         let fixed = names.prefix { !$0.contains("*") && !$0.contains(Self.fieldSyntax) }

@@ -74,7 +74,8 @@ struct PatternMatches {
     ///
     /// - Parameter isCounted: whether another argument accounts for a file that this pattern does not use, by its full path.
     mutating func read(options: InputOptions, isCounted: (String) -> Bool) throws {
-        matches = zip(candidates, chooseReadings(of: candidates)).map { Match(path: $0.path, reading: $1) }
+        let chosen = pattern.choose(among: candidates.map { ($0.path, $0.readings) }, &counts)
+        matches = zip(candidates, chosen).map { Match(path: $0.path, reading: $1) }
         let matched = candidates.flatMap(\.videos)
         let paths = Set(matched.map(\.path))
         let own = Set(matched.flatMap(\.files))
@@ -146,54 +147,25 @@ struct PatternMatches {
         }
     }
 
-    /// `wo_cfg_red_boat` fits `{model}_{sample}` in three ways. The right one has values that many other paths allow, too.
-    private mutating func chooseReadings(of candidates: [Candidate]) -> [FieldPattern.Reading] {
-        guard let example = candidates.firstIndex(where: { $0.readings.count > 1 }) else {
-            return candidates.map { $0.readings[0] }
-        }
-        var frequencies: [[String]: Double] = [:]
-        for candidate in candidates {
-            let values = Set(candidate.readings.flatMap { $0.values.map { [$0.key, $0.value] } })
-            for value in values { frequencies[value, default: 0] += 1 }
-        }
-        func support(_ reading: FieldPattern.Reading) -> Double {
-            pattern.fields.reduce(1) { $0 * frequencies[[$1, reading.values[$1] ?? ""], default: 1] }
-        }
-
-        func isWorse(_ one: FieldPattern.Reading, than other: FieldPattern.Reading) -> Bool {
-            support(one) == support(other)
-                ? one.wildcardLength > other.wildcardLength : support(one) < support(other)
-        }
-
-        let clashing = clashingSamples(among: candidates)
-        let chosen = candidates.map { candidate in
-            let usable = candidate.readings.filter { !clashing.contains($0.values[FieldPattern.sample]) }
-            let fullest = candidate.readings.min { $0.wildcardLength < $1.wildcardLength }
-            return usable.max(by: isWorse) ?? fullest ?? candidate.readings[0]
-        }
-        let values = pattern.fields.map { "\($0) “\(chosen[example].values[$0] ?? "")”" }
-        counts.note(
-            .routine(
-                "\(candidates[example].path) fits the pattern in several ways; it was read as \(values.joined(separator: ", "))"
-            ))
-        return chosen
-    }
-
-    /// The values of `{sample}` that would give two files the same sample, seed and variant, such as `A` for `A_fox_0304` and
-    /// `A_owl_0305` in `{sample}_*`. They are discarded for all variants, so that these keep the same samples.
-    private func clashingSamples(among candidates: [Candidate]) -> Set<String?> {
-        guard pattern.fields.contains(FieldPattern.sample) else { return [] }
-        let possible = candidates.flatMap { Set($0.readings.map(\.values)) }
-        return Set(possible.twins(by: \.self).map { $0[0][FieldPattern.sample] })
-    }
-
     /// Finds the prompts and input images that the videos have as part of their folder.
     ///
     /// - Returns: the files that were used for that.
     private mutating func describe(_ videos: [FolderContents.Item], _ options: InputOptions) throws -> Set<
         String
     > {
-        let scan = try FolderScan(describing: videos, in: tree, options: options)
+        var scan = try FolderScan(describing: videos, in: tree, named: [:], options: options)
+        // A list may call the videos what the pattern calls their samples.
+        let names = Dictionary(
+            matches.compactMap { match in
+                match.reading.values[FieldPattern.sample].map { (tree.absolute(match.path), $0) }
+            }
+        ) { first, _ in first }
+        if !names.isEmpty, scan.samples.contains(where: { $0.prompt == nil }),
+            tree.files.contains(where: { FileKind(path: $0) == .text })
+        {
+            let byFields = try FolderScan(describing: videos, in: tree, named: names, options: options)
+            if byFields.promptCount > scan.promptCount { scan = byFields }
+        }
         let samples = Dictionary(scan.samples.map { ($0.video?.standardizedPath, $0) }) { first, _ in first }
         for index in matches.indices {
             let file = tree.absolute(matches[index].path)
@@ -217,8 +189,15 @@ struct PatternMatches {
 }
 
 extension FolderScan {
+    fileprivate var promptCount: Int { samples.count { $0.prompt != nil } }
+
     /// Only these videos of a tree, and all of them.
-    fileprivate init(describing videos: [FolderContents.Item], in tree: FileTree, options: InputOptions)
+    ///
+    /// - Parameter names: by path, what lists of prompts call a video instead of its file's name.
+    fileprivate init(
+        describing videos: [FolderContents.Item], in tree: FileTree, named names: [String: String],
+        options: InputOptions
+    )
         throws
     {
         purpose = .videos
@@ -236,6 +215,9 @@ extension FolderScan {
         var contents = FolderContents(free, of: tree, findsFrames: false)
         contents.keep(videos.filter { !listed.contains(tree.absolute($0.path).standardizedPath) })
         collectVideos(contents)
+        for (index, sample) in samples.enumerated() {
+            if let name = names[sample.video ?? ""] { samples[index].id = sample.id.resolving(name) }
+        }
         try addCaptions(free, to: Array(samples.indices))
         try addPrompts(free)
         tell(try issues.filter { try !addPrompts(in: $0) })

@@ -105,6 +105,13 @@ final class FolderSource: FrameSource {
     init(path: String, _ pace: DecodingPace) throws {
         self.path = path
         batch = pace == .hasty ? min(Compute.current.threads, 8) : 1
+        (names, properties) = try FileDigests.current.once("frames", aboutFolder: path) {
+            try Self.list(path)
+        }
+        waiting = ArraySlice(names.indices)
+    }
+
+    private static func list(_ path: String) throws -> (names: [String], MediaProperties) {
         let all: [String]
         do {
             all = try FileManager.default.contentsOfDirectory(atPath: path)
@@ -117,8 +124,7 @@ final class FolderSource: FrameSource {
                 && MediaContents.imageExtensions.contains(suffix)
         }.sorted(by: NaturalOrder.precedes)
         let (frames, others) = FrameNames.split(images)
-        names = FrameNames.byTime(frames) ?? frames
-        waiting = ArraySlice(names.indices)
+        let names = FrameNames.byTime(frames) ?? frames
         guard let first = names.first else {
             throw MediaError.noFrames(
                 path: path,
@@ -133,7 +139,7 @@ final class FolderSource: FrameSource {
             properties.traits.append("pictures other than the numbered frames were ignored")
         }
         if FrameNames.gap(frames) != nil { properties.traits.append("some frame numbers are missing") }
-        self.properties = properties
+        return (names, properties)
     }
 
     /// Skips all other frames. Call it before the first frame is read.

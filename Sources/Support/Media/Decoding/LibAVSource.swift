@@ -69,6 +69,15 @@ package final class LibAVSource: FrameSource {
         return next
     }
 
+    /// Decodes the next frame for its stored size and its transparency; nil after the last.
+    func skipFrame() throws -> (width: Int, height: Int)? {
+        try withNextFrame { decoded in
+            traits.add(frame, of: input)
+            traits.add(seconds: nil, isTransparent: decoded.hasTransparency)
+            return (Int(decoded.pointee.width), Int(decoded.pointee.height))
+        }
+    }
+
     private var isAnimation: Bool { ["gif", "apng"].contains(properties.codec) }
 
     /// The traits of the frames that have been read.
@@ -368,6 +377,17 @@ extension UnsafePointer<AVFrame> {
             return (0..<height).contains { row in
                 let line = addresses[0]! + row * Int(lineSizes[0])
                 return (0..<width).contains { addresses[1]![4 * Int(line[$0]) + 3] < 255 }
+            }
+        }
+        if AVPixelFormat(pointee.format) == AV_PIX_FMT_RGBA {
+            // Plots are saved like this, and are large. Reading a component through libav would take longer than decoding.
+            return (0..<height).contains { row in
+                let line = UnsafeRawPointer(addresses[0]! + row * Int(lineSizes[0]))
+                var common = UInt32.max
+                for column in 0..<width {
+                    common &= line.loadUnaligned(fromByteOffset: 4 * column, as: UInt32.self)
+                }
+                return common.littleEndian >> 24 < 255
             }
         }
         let alpha = Int32(format.pointee.nb_components) - 1

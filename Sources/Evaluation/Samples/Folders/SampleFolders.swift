@@ -1,0 +1,168 @@
+import Files
+import Records
+
+/// Tells whether the innermost folders belong to one sample each, as in `maze/m1/first_frame.png`, or are categories.
+struct SampleFolders {
+    struct File {
+        /// Its position among all.
+        var index: Int
+        /// Its name without the ending, with `*` for the name of its folder.
+        var role: String
+        var isVideo: Bool
+
+        /// Whether the name only counts the files of a folder, as `cat_01` and `a` do.
+        var isCounted: Bool {
+            let lastWord = role.split { "_-. ".contains($0) }.last ?? ""
+            return role.last?.isNumber == true || lastWord.count == 1 && lastWord != "*"
+        }
+    }
+
+    /// The files of each folder.
+    let folders: [[File]]
+    /// Whether all folders have numbers in their names.
+    let areNumbered: Bool
+
+    /// - Parameter places: nil for a file that does not count.
+    init(_ places: [FolderPlace?]) {
+        let placed = places.enumerated().compactMap { index, place in
+            place.flatMap { $0.folders.isEmpty ? nil : (index: index, place: $0) }
+        }
+        let groups = placed.grouped(by: \.place.folders)
+        areNumbered = groups.allSatisfy { $0[0].place.folders.last?.contains(where: \.isNumber) == true }
+        folders = groups.map { files in
+            files.map {
+                File(
+                    index: $0.index, role: Self.role(of: $0.place),
+                    isVideo: FileKind(path: $0.place.name) != .image)
+            }
+        }
+    }
+
+    private static func role(of place: FolderPlace) -> String {
+        let name = place.name.withoutEnding
+        guard let folder = place.folders.last, name.hasPrefix(folder) else { return name }
+        let rest = name.dropFirst(folder.count)
+        return rest.first.map("_-. ".contains) ?? true ? "*" + rest : name
+    }
+
+    /// Whether the same names recur in most folders, or numbered folders have an image and a video at most.
+    var looksLikeSamples: Bool {
+        let roles = folders.flatMap { $0.uniqued(by: \.role) }.twins(by: \.role)
+        let recurring = roles.filter { 2 * $0.count > folders.count }.joined()
+        let areAlike = !recurring.isEmpty && 2 * recurring.count >= folders.joined().count
+        if areAlike, recurring.contains(where: { !$0.isCounted }) { return true }
+        guard areNumbered else { return false }
+        // More numbered images are a category's samples, or frames.
+        if areAlike { return folders.allSatisfy { $0.count <= 2 } }
+        return folders.count > 2 && folders.allSatisfy { $0.twins(by: \.isVideo).isEmpty }
+    }
+
+    var haveOneFileEach: Bool { folders.allSatisfy { $0.count == 1 } }
+}
+
+extension FolderScan {
+    /// Makes the only video in a sample's folder the reference of its only image.
+    ///
+    /// - Parameter areStated: whether a pattern says that each folder is a sample.
+    mutating func joinReferences(areStated: Bool) {
+        let found = SampleFolders(places)
+        guard areStated || found.looksLikeSamples else { return }
+        let captions = Set(tree.files.filter(Caption.isText).map { tree.absolute($0.withoutEnding) })
+        // Patterns that choose the input images do not filter references.
+        var unwanted = InputOptions()
+        unwanted.exclude = options.exclude
+
+        for folder in found.folders {
+            let images = folder.map(\.index).filter { samples[$0].video == nil && isSelected(samples[$0]) }
+            let videos = folder.map(\.index).filter {
+                samples[$0].video != nil && unwanted.selects(samples[$0].file ?? "", below: tree.root)
+            }
+            guard images.count == 1, videos.count == 1, let video = samples[videos[0]].video else { continue }
+            let haveOwnPrompts = (images + videos).allSatisfy {
+                captions.contains(samples[$0].file?.withoutEnding ?? "")
+            }
+            let isOtherSample = samples[videos[0]].image != nil && isSelected(samples[videos[0]])
+            if haveOwnPrompts || isOtherSample { continue }
+            samples[images[0]].reference = video
+            samples[videos[0]].video = nil
+            samples[videos[0]].image = nil
+        }
+        let kept = samples.indices.filter { !samples[$0].files.isEmpty }
+        samples = kept.map { samples[$0] }
+        places = kept.map { places[$0] }
+    }
+
+    /// Files that may be one sample's, such as its first and its last frame, do not become samples unasked.
+    ///
+    /// - Parameter described: the samples with their prompts. Different prompts tell files apart.
+    /// - Throws: `SuiteError` with the option or pattern for each reading.
+    func requireOneInput(among described: [Sample]) throws {
+        guard pattern == nil else { return }
+        let own = described.filter { foundFiles.contains($0.file ?? "") }.uniqued(by: \.file)
+        let paths = own.map { tree.relative($0.file ?? "") }
+        func areUntold(_ files: [SampleFolders.File]) -> Bool {
+            files.count > 1 && Set(files.compactMap { own[$0.index].prompt }).count < 2
+        }
+
+        let found = SampleFolders(paths.map(FolderPlace.init(path:)))
+        var doubtful = found.looksLikeSamples ? found.folders.filter(areUntold) : []
+        // Without any sign of a sample, `drawn/cat.png` and `filmed/cat.png` are in categories.
+        let hasSigns =
+            found.areNumbered
+            || doubtful.joined().contains {
+                Self.inputSuffix(of: $0.role) != nil || own[$0.index].prompt != nil
+            }
+            || doubtful.contains { Set($0.map(\.isVideo)).count > 1 }
+        if !hasSigns || doubtful.isEmpty { doubtful = Self.namesakesOfInputs(in: paths).filter(areUntold) }
+        guard let files = doubtful.max(by: { $0.count < $1.count }) else { return }
+
+        let images = files.filter { !$0.isVideo }
+        let choices = (images.isEmpty ? files : images).sorted {
+            Self.inputSuffix(of: $0.role) != nil && Self.inputSuffix(of: $1.role) == nil
+        }
+        let lines = choices.prefix(4).map { choice in
+            let others = choices.filter { $0.index != choice.index }.map { "--exclude '\($0.role)'" }
+            // A further `--include` would add files instead.
+            let option =
+                options.include.isEmpty || others.isEmpty
+                ? "--include '\(choice.role)'" : others.joined(separator: " ")
+            return "  if \(paths[choice.index].fileName) is the input, add \(option)"
+        }
+        let names = files.prefix(4).map { tree.absolute(paths[$0.index]) }.joined(separator: ", ")
+        throw SuiteError.unmatched(
+            (["\(names) may belong to one sample:"] + lines
+                + ["  if every file is a sample, give '\(tree.root)/**' as the test set"]).joined(
+                    separator: "\n"))
+    }
+
+    /// `first_frame` of `cat_first_frame`; nil unless the name says that the file is an input.
+    private static func inputSuffix(of name: String) -> Substring? {
+        let words = name.split(omittingEmptySubsequences: false) { "_-. ".contains($0) }
+        let last =
+            words.last.map { ["frame", "image", "img"].contains($0.lowercased()) } == true
+            ? words.dropLast().last : words.last
+        guard let last, ["first", "start", "initial", "input"].contains(last.lowercased()) else { return nil }
+        return name[last.startIndex...]
+    }
+
+    /// The images that begin like one that is called an input, as `cat_last.png` beside `cat_first.png` does.
+    private static func namesakesOfInputs(in paths: [String]) -> [[SampleFolders.File]] {
+        let images = paths.indices.filter { FileKind(path: paths[$0]) == .image }
+        let starts = Set(
+            images.compactMap { index -> String? in
+                let path = paths[index].withoutEnding
+                return inputSuffix(of: path.fileName).map { String(path.dropLast($0.count)) }
+            })
+        guard !starts.isEmpty else { return [] }
+        let files = images.compactMap { index -> (start: String, file: SampleFolders.File)? in
+            let path = paths[index].withoutEnding
+            let name = path.suffix(path.fileName.count)
+            let ends =
+                [name.startIndex] + name.indices.filter { "_-. ".contains(name[$0]) }.map(name.index(after:))
+            guard let end = ends.last(where: { starts.contains(String(path[..<$0])) }) else { return nil }
+            let role = (end == name.startIndex ? "" : "*") + path[end...]
+            return (String(path[..<end]), .init(index: index, role: role, isVideo: false))
+        }
+        return files.grouped(by: \.start).map { $0.map(\.file) }
+    }
+}
