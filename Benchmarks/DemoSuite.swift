@@ -80,7 +80,7 @@ package struct DemoSuite: Suite {
     package static let bundledHashes: [String: String] = [
         "1175f6b9024511caad0b51225cb70bc1affee376ac8d66c24cbd4160acaa0a13":
             "9173165b0fc1dbe378fa52f8c94e61f61944fe3064e1b7c9efef89928bea3207",
-        "d173e294ea27bd612ae6395d453d96d2e5781fac497fa2cffa4508d670f3f5e1":
-            "598f730bc27232402cc2c652dba4d0fb266d1894da002ddd5dddb5e541e19c2f",
+        "8d8eb1ebc006073653f0072f905c010882f154ac4687d235e5b08db66f1fce82":
+            "354e65bb0413303fee1bf272bf0ab8e49aed838660e93ed059d514c97e89bfad",
     ]
 }

@@ -66,7 +66,7 @@ package enum MetricRegistry {
     /// What stands in for distribution metrics in runs that stop early. No list or group has them, but their ids are known.
     package static let standIns: [any SetMetric] = sets.compactMap(UnpairedKernelMetric.init)
 
-    /// Groups of metrics: VBench's dimensions, those that the ConsistI2V paper reports on public data sets, and the nine main ones.
+    /// Groups of metrics: VBench's dimensions, those that the ConsistI2V paper reports on public data sets, and the main ones.
     package static let groups: KeyValuePairs<String, [String]> = [
         "vbench": [
             "subject_consistency", "background_consistency", "motion_smoothness", "dynamic_degree",

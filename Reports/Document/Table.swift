@@ -129,6 +129,8 @@ package struct Table: Sendable, Equatable {
     package var groupStarts: [Int]
     /// Printed under the rows: what a reader must know of them, such as why some are not ranked.
     package var note: [Span]
+    /// How the numbers of a plain table were made. LaTeX has these sentences as comments, and other formats after the note.
+    var protocolNotes: [String] = []
     /// The note outside its document, with the caveats that earlier tables have stated there; nil if it is the same.
     var standaloneNote: [Span]?
     /// The results that it shows, which decide its caveats.

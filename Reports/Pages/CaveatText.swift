@@ -68,7 +68,7 @@ struct CaveatText {
         case .sharedSamples: return "Means are over the samples that all ranked \(context.noun)s have."
         case .stoppedEarly:
             return "With early stopping, means of \(metrics) are over each \(context.noun)'s own samples."
-        case .noise: return "Mostly noise at this N: \(metrics)."
+        case .noise: return "Biased at this N: \(metrics)."
         case .smallSet:
             return
                 "Below \(ReportContent.samplesForStableDistances) samples, \(metrics) can favour a model with less diversity."

@@ -8,6 +8,45 @@ struct CustomAblationTests {
 
     init() throws { script = try ScriptProject(samples: 1) }
 
+    @Test(.withReports) func onePlanHasRivalsAndAnAblation() throws {
+        try script.writeModel(
+            fields: "restart=['ckpt'], components={'Memory': 'memory', 'Refiner': 'refiner'}",
+            options: #""memory": {"default": True}, "refiner": {"default": True}"#)
+        try script.project.write(Project.generator, to: "rival.py")
+        try script.project.write(
+            "{test_sets: [A], models: [{model: rival.py, name: Rival}, model.py], ablations: [full, Memory], metrics: [flicker], "
+                + "paper: {folder: results, page: page.md, tables: [main]}}",
+            to: "paper.yaml")
+        try script.run("sweep paper.yaml --out out")
+        #expect(
+            Set<String>(try script.column("SELECT variant FROM variants")) == [
+                "Rival", "Model", "Model w/o Memory",
+            ])
+
+        #expect(try script.project.text("results/page.md").contains("](page-assets/"))
+
+        // The full model of a sweep has its components, too.
+        try script.run("sweep A --model model.py --metrics flicker --out alone")
+        try script.run("ablate A --model model.py --metrics flicker --out ablated")
+        for folders in [["alone", "ablated"], ["ablated", "alone"]] {
+            let table = try script.project.run(
+                ["report"] + folders + ["--table", "main", "--style", "plain"]
+            ).output
+            #expect(table.contains("Memory") && table.contains(#/✓ +\| +✓/#), "\(table)")
+        }
+    }
+
+    @Test func renamedSamplesAreNamedOnce() throws {
+        try script.sweep()
+        for ending in ["png", "txt"] {
+            try FileManager.default.moveItem(
+                atPath: script.project.path("A/0.\(ending)"), toPath: script.project.path("A/moved.\(ending)")
+            )
+        }
+        #expect(try script.sweep().messages.contains("now moved"))
+        #expect(try !script.sweep().messages.contains("now moved"))
+    }
+
     @Test func aModelWithTheThreeFlagsGetsThePapersRows() throws {
         let refused = try script.run("ablate A --generator model.py --metrics flicker --out out", status: 64)
         #expect(refused.messages.contains("components="))

@@ -28,7 +28,7 @@ struct CaveatTests {
         case separateSamples = "only models that share samples"
         case sharedSamples = "samples that all ranked"
         case stoppedEarly = "early stopping"
-        case noise = "mostly noise"
+        case noise = "biased at this n"
         case smallSet = "less diversity"
         case ceiling = "cannot exceed 2"
         case notInSubset = "only for the whole test set"

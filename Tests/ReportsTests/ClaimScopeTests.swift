@@ -16,7 +16,7 @@ import Testing
         #expect(few[0].claims.filter { $0.kind == .equivalent }.map(\.metrics) == [["imaging_quality"]])
         let most = try findings(["imaging_quality", "aesthetic_quality", "motion_smoothness"])
         #expect(most.flatMap(\.claims).map(\.kind) == [.equivalent, .equivalent, .undecided])
-        #expect(most[0].plain.contains("is undecided. MOTION_SMOOTHNESS is lower"))
+        #expect(most[0].plain.contains("MOTION_SMOOTHNESS is undecided."))
     }
 
     @Test(arguments: [-1.7, 0.5]) func aWinnerThatLosesInMostCategoriesIsQualified(elsewhere: Double) throws {

@@ -141,7 +141,7 @@ import Testing
         var content = planted(FirstPageTests.grid(guidance: [1, 2, 3], steps: [1]), metrics: [], samples: 10)
         VerdictContent.addDistance(to: &content) { $0.id.contains("guidance 1") ? 16 : 8 }
         let page = try WrittenPage(content)
-        #expect(page.text.contains("FID ↓ ° (mostly noise)"))
+        #expect(page.text.contains("FID ↓ ° (biased at this N)"))
         #expect(!page.findings.joined().contains("16"))
         #expect(page.files.keys.filter { $0.hasSuffix(".svg") } == [])
     }
@@ -153,17 +153,10 @@ import Testing
             ["old": 0, "new": sample == 3 ? 18 : 1, "still": 19][system.id]
         }
         content.metrics[0].weights = .custom
-        content.timelines = content.scores.map { score in
-            let motion = FrameSeries(
-                part: FrameSeries.motionPart, frames: [1], values: [score.video.system == "new" ? 3.6 : 5])
-            return .init(
-                video: score.video, frames: 2, framesPerSecond: 8, events: [],
-                series: [FrameSeries.motionMetric: motion])
-        }
         let finding = try page(content).findings[0]
         #expect(
-            finding.claims.map(\.kind) == [.better, .lessChange, .control, .oneSample, .weights])
-        for fact in ["change less between frames", "(s3)", "custom weights"] {
+            finding.claims.map(\.kind) == [.better, .control, .oneSample, .weights])
+        for fact in ["(s3)", "custom weights"] {
             #expect(finding.plain.contains(fact))
         }
     }

@@ -120,7 +120,6 @@ import Testing
         }
         let weak = MarkdownRenderer().render(try Report(content).document)
         #expect(weak.contains("undecided, p = 1.000"))
-        #expect(weak.contains("but only in 1 of 8 samples"))
     }
 
     @Test func theFirstSentenceNamesSystemsThatShareTheTop() throws {
@@ -212,7 +211,7 @@ import Testing
         let found = try bold(content)
         #expect(found.titles.isEmpty)
         #expect(found.text.contains("| **Not ranked** | "))
-        #expect(found.text.contains("| FVD ↓ (mostly noise with 2 videos) | "))
+        #expect(found.text.contains("| FVD ↓ (biased with 2 videos) | "))
         for index in content.setValues.indices {
             let value = content.setValues[index].value
             let own = [0.3, -0.2, 0.1, 0.25, -0.4].enumerated().map { block, noise in

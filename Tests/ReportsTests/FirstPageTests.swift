@@ -55,7 +55,7 @@ import Testing
             ])
         #expect(table[1] == ["FrameInit, T.Cond, S.Cond", "✓ ✓ ✓", "✗ ✓ ✓", "✗ ✗ ✓", "✗ ✗ ✗"])
         #expect(table[2].dropFirst(2).map(\.last) == ["=", "=", "▼"])
-        #expect(table[3][0] == "FID ↓ ° (mostly noise)")
+        #expect(table[3][0] == "FID ↓ ° (biased at this N)")
         let parts = [
             "- **S.Cond", "| Metric", "![Effect of removing", "## By category", "## Set-up", "(details.md)",
         ]
@@ -100,7 +100,7 @@ import Testing
         let findings = try WrittenPage(content).findings.map(rounded)
         #expect(
             findings.joined().contains(
-                #/QUALITY is lower without it \(with .*\.Cond already off\)/#),
+                #/Without it \(with .*\.Cond already off\), 3 samples lose/#),
             "\(findings)"
         )
     }
@@ -166,7 +166,6 @@ import Testing
         let page = try WrittenPage(content)
         #expect(page.findings[0].hasPrefix("1 of 40 videos failed, all of old."))
         #expect(page.findings[1].hasPrefix("new is significantly better than old in SUBJECT_CONSISTENCY"))
-        #expect(page.findings[1].contains("change less between frames"))
     }
 
     @Test func manyCheckpointsShowTheFirstTheBestAndTheLast() throws {

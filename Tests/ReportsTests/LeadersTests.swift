@@ -229,7 +229,7 @@ import Testing
         ablation.systems[1].toggles = Ablation(spatialConditioning: false)
         #expect(
             try Report(ablation).allFindings.last
-                == "CLIPSIM can favour static videos. Add dynamic_degree to --metrics."
+                == "CLIPSIM can favour static videos. Add dynamic_degree@flow to --metrics."
         )
         var failed = ablation
         failed.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))
@@ -248,7 +248,7 @@ import Testing
         let unchecked = try Report(still).findingsText
         #expect(unchecked.hasPrefix("B is significantly better than A in CLIPSIM ("))
         #expect(
-            unchecked.hasSuffix("CLIPSIM can favour static videos. Add dynamic_degree to --metrics."))
+            unchecked.hasSuffix("CLIPSIM can favour static videos. Add dynamic_degree@flow to --metrics."))
         func add(motion: (one: Double, other: Double)) throws -> String {
             var content = still
             content.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))

@@ -36,7 +36,8 @@ import Testing
         let finding = try PlantedScores.page(content).findings[0]
         #expect(finding.claims.map(\.kind) == (loss > 0 ? [.better, .higher, .lessMotion] : [.higher]))
         #expect(
-            finding.plain.hasPrefix(loss > 0 ? "S.Cond helps. " : "S.Cond changes the amount of motion. "))
+            finding.plain.hasPrefix(
+                loss > 0 ? "S.Cond reduces motion. " : "S.Cond changes the amount of motion. "))
         #expect(finding.plain.contains("move significantly more"))
     }
 
@@ -59,12 +60,20 @@ import Testing
                 series: [FrameSeries.motionMetric: change])
         }
         let page = try PlantedScores.page(content)
-        // Flickering is that change, so it is not flattered by it.
         let expected: [Double?: [Claim.Kind]] = [
-            nil: lead == Self.flicker ? [.better] : [.better, .lessChange], 0: [.better],
+            nil: [.better], 0: [.better],
             -40: [.better, .lessMotion],
         ]
         #expect(page.statedKinds == expected[motion])
-        #expect(page.findings[0].plain.contains("moves less") == (motion == -40))
+        #expect(page.findings[0].kind == (motion == -40 ? .motion : .effect))
+    }
+
+    @Test func aGainBeyondStillnessIsAnEffect() throws {
+        let variants = VerdictContent.variants([Ablation(), Ablation(spatialConditioning: false)])
+        let content = PlantedScores.content(variants, metrics: [Self.flicker, "clipsim", Self.motion]) {
+            system, metric, _ in
+            system == variants[0] ? 0 : metric == Self.motion ? 18 : -6
+        }
+        #expect(try PlantedScores.page(content).findings[0].kind == .effect)
     }
 }

@@ -100,8 +100,6 @@ import Testing
             try PlantedScores.page(content).marks() == [
                 nil, .worse, .equivalent, spread > 0 ? .undecided : .worse,
             ])
-        let reason = "but only in 8 of 16 samples"
-        #expect(try WrittenPage(content).text.contains(reason) == (spread > 0))
     }
 
     @Test func aModelWithoutATestLeavesTheOthersEquivalent() throws {

@@ -147,8 +147,8 @@ import Testing
     @Test func plusMinusIsHalfTheInterval() throws {
         let one = content([around(0.5, step: 0.01)])
         let interval = try #require(try Report(one).aggregates.group(system: "m0", metric: "m")?.interval)
-        let half = NumberFormat.fixed((interval.upper - interval.lower) / 2, decimals: 1, scale: 100)
-        #expect(try summaryCells(one) == ["50.0 ±\(half)"])
+        let half = NumberFormat.fixed((interval.upper - interval.lower) / 2, decimals: 2, scale: 100)
+        #expect(try summaryCells(one) == ["50.00 ±\(half)"])
     }
 
     @Test func wideIntervalsDoNotRoundValuesAway() throws {
@@ -156,9 +156,12 @@ import Testing
         #expect(cells.map { $0.prefix { $0 != " " }.filter { $0 != "*" } } == ["0.16", "0.04", "0.09"])
     }
 
-    @Test func aSignificantDifferenceGetsTheDigitsThatShowIt() throws {
-        let cells = try summaryCells(content([0.5, 0.50001].map { around($0, step: 0.01) }))
-        #expect(cells.map { $0.prefix { $0 != " " } } == ["*50.000*", "**50.001**"])
+    @Test func onlyACustomMetricGetsMoreDigits() throws {
+        var close = content([0.5, 0.50001].map { around($0, step: 0.01) })
+        #expect(try Report(close).decimals(for: close.metrics[0]) == 2)
+        close.metrics[0].id = "m@external"
+        for index in close.scores.indices { close.scores[index].metric = "m@external" }
+        #expect(try Report(close).decimals(for: close.metrics[0]) == 3)
     }
 
     @Test func equalValuesAreNotBold() throws {

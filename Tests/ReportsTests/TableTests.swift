@@ -56,24 +56,24 @@ import Testing
     @Test func theBestIsBold() throws {
         let values = [0.5, 0.9, 0.7, 0.1].map(around)
         #expect(
-            try summary(content(values)) == ["50.0 ±0.2", "**90.0** ±0.2", "70.0 ±0.2", "10.0 ±0.2"])
+            try summary(content(values)) == ["50.00 ±0.22", "**90.00** ±0.22", "70.00 ±0.22", "10.00 ±0.22"])
         #expect(
             try summary(content(values, direction: .lower)) == [
-                "50.0 ±0.2", "90.0 ±0.2", "70.0 ±0.2", "**10.0** ±0.2",
+                "50.00 ±0.22", "90.00 ±0.22", "70.00 ±0.22", "**10.00** ±0.22",
             ])
         #expect(
             try summary(content(values, direction: .neither)) == [
-                "50.0 ±0.2", "90.0 ±0.2", "70.0 ±0.2", "10.0 ±0.2",
+                "50.00 ±0.22", "90.00 ±0.22", "70.00 ±0.22", "10.00 ±0.22",
             ])
     }
 
     @Test func missingCellsAreNotRanked() throws {
         let values = [around(0.5), around(0.6), around(0.4).map { _ in nil }]
-        #expect(try summary(content(values)) == ["50.0 ±0.2", "**60.0** ±0.2", "–"])
+        #expect(try summary(content(values)) == ["50.00 ±0.22", "**60.00** ±0.22", "–"])
         var partial = values
         partial[0][9] = nil
         let common = try summary(content(partial))
-        #expect(common == ["50.0 ±0.2", "**59.9** ±0.2", "–", "9"])
+        #expect(common == ["49.95 ±0.22", "**59.95** ±0.22", "–", "9"])
     }
 
     @Test func marksTellMixedWeightsApart() throws {
@@ -100,7 +100,7 @@ import Testing
         uneven.scores[3].video.category = "d"
         let text = MarkdownRenderer().render(try Report(uneven).document).withoutPadding
         let table = rows(text, after: "### M").dropFirst(2)
-        #expect(table.map { $0[2] } == ["20.0", "100.0", "40.0"])
+        #expect(table.map { $0[2] } == ["20.00", "100.00", "40.00"])
         #expect(table.map { $0[1] } == ["3", "1", "**4**"])
     }
 

@@ -42,11 +42,13 @@ import Testing
         #expect(3 * undecidedWithAQuarter >= marks)
     }
 
-    /// The last column of the table's CSV file. Pages do not show it.
-    private func samplesNeeded(in report: Report) throws -> [Int?] {
+    /// From the table's CSV file.
+    private func samplesNeeded(in report: Report, ifReal: Bool = false) throws -> [Int?] {
         let files = try WrittenPage(report, formats: [.tables]).files
         let table = files["tables/undecided.csv"] ?? ""
-        return table.split(whereSeparator: \.isNewline).dropFirst().map { Int($0.split(separator: ",")[4]) }
+        return table.split(whereSeparator: \.isNewline).dropFirst().map {
+            Int($0.split(separator: ",", omittingEmptySubsequences: false)[ifReal ? 5 : 4])
+        }
     }
 
     /// FVD with a score for each sample, whose differences have a standard deviation of 1.
@@ -81,7 +83,7 @@ import Testing
         var shown = 0
         for seed in 0..<60 {
             let content = distances(samples: 56, difference: 0.22, seed: seed)
-            let estimates = try samplesNeeded(in: PlantedScores.report(content))
+            let estimates = try samplesNeeded(in: PlantedScores.report(content), ifReal: true)
             guard case let needed?? = estimates.first, needed < 600 else { continue }
             let gap = (content.setValues[1].result.value - content.setValues[0].result.value) / 100
             let page = try PlantedScores.page(distances(samples: needed, difference: gap, seed: 1000 + seed))
@@ -112,22 +114,40 @@ import Testing
         for (row, claim) in zip(rows, finding.claims) {
             let printed = try #require(Double(row[2]))
             #expect((0..<0.1).contains(try printed - 100 * #require(claim.bound)))
-            #expect(row.count == 5)
+            #expect(row.count == 6)
         }
         #expect(try samplesNeeded(in: report) == finding.claims.map(\.samplesNeeded))
-        #expect(!finding.plain.contains("would"))
+        #expect(finding.plain.contains(" \(try #require(finding.claims[0].samplesNeeded)) samples"))
     }
 
-    @Test func aNoisyMetricDoesNotAlwaysHaveTheClearestGap() throws {
-        let content = PlantedScores.content(
-            metrics: ["clipsim", "subject_consistency"], samples: 16, noise: 0
-        ) {
-            system, metric, sample in
-            let sign: Double = sample.isMultiple(of: 2) ? 1 : -1
-            guard system.id == "new" else { return 0 }
-            return metric == "clipsim" ? 2 + 15 * sign : 0.4 + sign
+    /// The true difference is about two standard errors of the first experiment, so the observed ones that get an estimate are too large.
+    @Test(.slow) func theEstimatedSamplesShowARealGapInMeans() throws {
+        func content(samples: Int, seed: Int) -> ReportContent {
+            PlantedScores.content(samples: samples, noise: 4, seed: seed) { system, _, _ in
+                system.id == "new" ? 2.4 : 0
+            }
         }
-        #expect(try PlantedScores.page(content).findings[0].plain.contains("SUBJECT_CONSISTENCY is higher"))
+        var pilots = 0
+        var shown = 0
+        for seed in 0..<200 {
+            let pilot = try PlantedScores.report(content(samples: 16, seed: seed))
+            guard FirstPage(pilot).findings.first?.kind == .undecided,
+                case let needed?? = try samplesNeeded(in: pilot, ifReal: true).first
+            else { continue }
+            pilots += 1
+            if try PlantedScores.page(content(samples: needed, seed: 1000 + seed)).marks()[1] == .better {
+                shown += 1
+            }
+        }
+        #expect(pilots >= 10)
+        #expect(Double(shown) / Double(pilots) >= 0.6, "\(shown) of \(pilots)")
+    }
+
+    @Test func oneSampleGivesNoEstimate() throws {
+        let content = PlantedScores.content(samples: 16, noise: 0.01) { system, _, sample in
+            system.id == "new" && sample == 0 ? -15 : 0
+        }
+        #expect(try PlantedScores.page(content).claims.compactMap(\.samplesNeeded) == [])
     }
 
     /// Differences near the limit of significance, where uncorrected intervals exclude zero.

@@ -26,6 +26,7 @@ metrics:
   - temporal_flickering
   - motion_smoothness
   - dynamic_degree
+  - dynamic_degree@flow
   - clipsim
   - fvd@i3d-tats
   - fid@inception-2015

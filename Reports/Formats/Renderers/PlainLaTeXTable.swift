@@ -80,8 +80,13 @@ struct PlainLaTeXTable {
                 : "  \\par\\smallskip\\parbox{\\linewidth}{\\fontsize{7}{8}\\selectfont\\centering \(note)}",
             "\\end{\(room.environment("table"))}",
         ]
+        // A line break in a name would end its comment.
+        let comments = table.protocolNotes.map {
+            "% " + $0.split(whereSeparator: \.isNewline).joined(separator: " ")
+        }
         return LaTeXRenderer.Float(
-            text: lines.compactMap(\.self).joined(separator: "\n"), warning: warning(layout, in: room))
+            text: (comments + lines.compactMap(\.self)).joined(separator: "\n"),
+            warning: warning(layout, in: room))
     }
 
     private func warning(_ layout: Layout, in room: PageWidth) -> String? {

@@ -83,7 +83,12 @@ extension RunComparison {
             .heading(
                 2, [names.system, names.baseline].uniqued().joined(separator: " and ")),
             table("All videos.", "Metric", all),
-        ] + totals(pair, means) + byCategory
+        ] + largestDifferences(pair) + totals(pair, means) + byCategory
+    }
+
+    private func largestDifferences(_ pair: Pair) -> [Block] {
+        let lines = extremes(of: pair).map { [Span.text("\($0.metric.title): \($0.text).")] }
+        return lines.isEmpty ? [] : [.paragraph(["The largest differences:"]), .list(lines)]
     }
 
     private func totals(_ pair: Pair, _ means: [Table.Column]) -> [Block] {

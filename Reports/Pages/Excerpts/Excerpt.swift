@@ -56,6 +56,12 @@ package struct ExcerptFiles {
     /// What does not fit or cannot be printed.
     package var warnings: [String] = []
 
+    package init(_ page: StandalonePage, name: String) {
+        text = page.markdown
+        path = name + OutputFormat.markdown.ending
+        images = page.pictures
+    }
+
     init(_ text: String, _ format: OutputFormat, _ options: ExcerptOptions) {
         self.text = text
         path = options.name + format.ending

@@ -38,7 +38,9 @@ struct PlainResultsTable {
             table.columns.append(values.column)
             for (row, cell) in (values.quoted + values.measured).enumerated() { table.rows[row].append(cell) }
         }
-        table.add(notes: legend)
+        let methods = main.testedDistances(of: measures)
+        table.add(notes: legend.filter { !methods.contains($0) })
+        if style.hasMarks { table.protocolNotes = methods }
 
         table = SelectedResults.completed(table, of: results.parts)
         if !quotedNames.isEmpty {
@@ -167,8 +169,9 @@ struct PlainResultsTable {
             sentences.append("Time: seconds to generate one video\(isSubset ? ", over all categories" : "").")
         }
         if style.hasMarks {
-            sentences += main.markLegend(of: measures, unit: "row", previous: "the row above").map(
-                Self.withoutDegrees)
+            sentences += main.markLegend(of: measures, unit: "row", previous: "the row above", isBrief: true)
+                .map(
+                    Self.withoutDegrees)
         }
         return sentences
     }

@@ -35,15 +35,18 @@ extension SelectedResults {
         if table.rows.joined().contains(where: { $0.remarks.count != nil }) {
             facts.append("(n=…): only so many videos have a value.")
         }
-        facts += perSuite { context in
-            context.unequalCounts + context.caveatSentences(layout.scope)
+        facts += perSuite { $0.unequalCounts + $0.caveatSentences(layout.scope, except: \.isProtocol) }
+        let details = perSuite { context in
+            context.caveatSentences(layout.scope) { !$0.isProtocol }
                 + context.missingDeviations(in: shown(in: context))
                 + context.missingBold(in: shown(in: context))
         }
+        table.protocolNotes += details
 
         table.note = []
         table.add(notes: facts + layout.note.map(\.plain))
-        if !facts.isEmpty { table.rowSources = table.rows.map { _ in facts.joined(separator: " ") } }
+        let sources = (facts + details).joined(separator: " ")
+        if !sources.isEmpty { table.rowSources = table.rows.map { _ in sources } }
         return table
     }
 }

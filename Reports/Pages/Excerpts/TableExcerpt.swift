@@ -83,7 +83,10 @@ package struct TableExcerpt: Excerpt {
         var document = Document(
             parts.flatMap { ($0.suite.map { [.heading(2, $0)] } ?? []) + $0.document.blocks })
         let isAlone = document.tables.count == 1
-        document.changeTables { Self.apply(options, to: &$0, isAlone: isAlone) }
+        document.changeTables { table in
+            Self.apply(options, to: &table, isAlone: isAlone)
+            table.add(notes: table.protocolNotes)
+        }
         // These commands name a run, which changes with every sweep.
         document.changeTables { table in
             for row in table.rows.indices {
@@ -135,7 +138,8 @@ package struct TableExcerpt: Excerpt {
             ]
         }
         return [
-            "caption": text(table.caption), "note": text(table.note),
+            "caption": text(table.caption),
+            "note": ([text(table.note)] + table.protocolNotes).filter { !$0.isEmpty }.joined(separator: " "),
             "columns": table.columns.map { ["title": $0.title, "group": $0.group] as JSONObject },
             "rows": table.rows.map { $0.map(record) },
         ]

@@ -26,7 +26,9 @@ struct CategoryResults {
         var pValues: [String: Double] = [:]
 
         /// Whether the change is an improvement on average, or a rise in a metric without a better direction.
-        var isGain: Bool { change != nil && metric.sign * (mean(in: nil) ?? 0) > 0 }
+        var isGain: Bool { !showsLosses && change != nil && metric.sign * (mean(in: nil) ?? 0) > 0 }
+        /// Whether its largest loss is of interest, whatever its mean is.
+        var showsLosses = false
 
         func mean(in category: String?) -> Double? {
             Summary(samples.filter { category == nil || $0.category == category }.map(\.value))?.mean
@@ -198,6 +200,32 @@ struct CategoryResults {
         let candidates = columns.filter { $0.metric == wanted }
         let planned = candidates.filter { $0.change?.step != nil }
         return (planned.isEmpty ? candidates : planned).max { overallSize($0) < overallSize($1) }
+    }
+
+    /// The differences behind the finding in which one sample loses most; nil if no finding is about the quality of single videos.
+    func columnWithLargestLoss(among findings: [Finding]) -> Column? {
+        let losses = findings.flatMap { finding -> [(VariantContrast, MetricInfo)] in
+            let leads = finding.leads.filter {
+                finding.kind == .effect && $0.metric == finding.metric && $0.metric.measuresQuality
+            }
+            return leads.map { ($0.contrast.reversed, $0.metric) }
+                + [finding.largeLosses].compactMap { $0.map { ($0.contrast, $0.metric) } }
+        }
+        let candidates = losses.filter { suite.shows($0.0) }.flatMap { contrast, metric in
+            zip(contrast.baselines, contrast.variants).compactMap { baseline, variant in
+                column(
+                    metric,
+                    PageSuite.Change(
+                        from: baseline, to: variant, step: suite.design.step(from: baseline, to: variant)))
+            }
+        }
+        func largestLoss(_ column: Column) -> Double {
+            let loss = column.samples.map { -column.metric.sign * $0.value }.max() ?? 0
+            return column.metric.size(of: max(0, loss), from: suite.mean(column.system, column.metric) ?? 0)
+        }
+        var chosen = candidates.max { largestLoss($0) < largestLoss($1) }
+        chosen?.showsLosses = true
+        return chosen
     }
 
     private func overallSize(_ column: Column) -> Double {

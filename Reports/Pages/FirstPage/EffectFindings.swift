@@ -25,11 +25,23 @@ struct EffectFindings {
                 effects.removeAll { conditional.isSuperset(of: $0.leads.map(\.metric.id)) }
             }
             hasEffects = hasEffects || !effects.isEmpty
+            let start = findings.count
             findings += effects
 
             if let identical = suite.identicalVideos(along: factor) { findings.append(identical) }
             if effects.isEmpty, conditions.isEmpty, let absence = suite.absence(of: factor) {
                 findings.append(absence)
+            }
+            // A significant loss leads to the same samples.
+            let losers = effects.flatMap(\.leads).filter(\.metric.measuresQuality).map(\.contrast.reversed)
+            if findings.count > start, effects.isEmpty || factor.kind == .component,
+                let large = suite.largeLosses(along: factor),
+                !losers.contains(large.contrast)
+            {
+                let last = findings.count - 1
+                findings[last].largeLosses = large
+                findings[last].remark = [suite.sentence(about: large, along: factor), findings[last].remark]
+                    .filter { !$0.isEmpty }.joined(separator: " ")
             }
         }
         findings += suite.confoundedComponents
@@ -74,13 +86,20 @@ extension EffectFindings {
         }
         guard let first = clauses.first else { return [] }
 
-        let verdicts = clauses.map(\.verdict)
+        let stiller = clauses.filter { suite.isOnlyStiller($0.leads) }.map(\.verdict)
+        let verdicts = clauses.map(\.verdict).filter { !stiller.contains($0) }
         let harms = verdicts.contains(.better)
-        let isAboutMotion = clauses.flatMap(\.leads).allSatisfy(\.metric.measuresMotion)
-        let largest = harms || isAboutMotion ? nil : largestEffect(average, in: first.leads[0].metric)
+        let isAboutMotion = clauses.allSatisfy {
+            stiller.contains($0.verdict) || $0.leads.allSatisfy(\.metric.measuresMotion)
+        }
+        let largest =
+            harms || isAboutMotion || !stiller.isEmpty
+            ? nil : largestEffect(average, in: first.leads[0].metric)
         var verb = harms ? "does harm" : "matters"
         if verdicts.contains(.worse) { verb = harms ? "helps, but also does harm" : "helps" }
         if isAboutMotion { verb = "changes the amount of motion" }
+        if stiller.contains(.worse) { verb = harms ? "reduces motion, and does harm" : "reduces motion" }
+        if stiller == [.better], isAboutMotion { verb = "increases motion" }
         if suite.isFactorial, clauses.allSatisfy(\.removal.isPair) {
             verb += " in some combinations"
         } else if hasCondition {
@@ -101,6 +120,7 @@ extension EffectFindings {
         var result = finding(
             "\(factor.name) \(verb).", sentences.joined(separator: " "), clauses.flatMap(\.leads), factor)
         result.claims += largest ?? []
+        if isAboutMotion { result.setAsideAsMotion() }
         return [result]
     }
 
@@ -260,9 +280,13 @@ extension EffectFindings {
             title = "\(winner), not the last checkpoint, is significantly best"
         }
 
+        let isOnlyStiller = suite.isOnlyStiller((alike + gains).uniqued(by: \.metric.id))
+        if isOnlyStiller { title = "\(winner) reduces motion:" }
+
         let losses = losses(of: lead.winner, along: factor)
         var text =
-            "in " + quotes(gains, naming: standing.isBest ? factor : nil)
+            (isOnlyStiller ? "it leads only in " : "in ")
+            + quotes(gains, naming: standing.isBest ? factor : nil)
             + suite.context(of: lead.winner, besides: factor)
         let byRival = losses.grouped(by: \.winner)
         if let first = byRival.first {
@@ -274,6 +298,7 @@ extension EffectFindings {
         }
 
         var result = finding(title, text + ".", gains + losses, factor)
+        if isOnlyStiller, losses.isEmpty { result.setAsideAsMotion() }
         result.claims += best.map {
             Claim(
                 .best, VariantContrast(variants: [lead.winner], baselines: $0.rivals), in: $0.lead.metric,

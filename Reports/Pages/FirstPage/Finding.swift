@@ -72,6 +72,8 @@ package struct Finding {
     package var claims: [Claim] = []
     /// The differences behind its claims.
     var leads: [Lead] = []
+    /// Of the samples that it names, although their mean has no verdict.
+    var largeLosses: LargeLosses?
 
     var spans: [Span] {
         let place = suite.map { [Span.text($0 + ": ")] } ?? []
@@ -85,6 +87,12 @@ package struct Finding {
 
     /// For the terminal, which leaves examples to the report.
     package var brief: String { kind == .events ? title + "." : plain }
+
+    /// Gains that less motion explains are no effect to feature.
+    mutating func setAsideAsMotion() {
+        kind = .motion
+        size = 0
+    }
 
     func placed(in suite: String?) -> Finding {
         var finding = self

@@ -44,7 +44,14 @@ extension FirstPage {
     }
 
     package var sideBySide: SideBySide? {
-        featured.flatMap { $0.suite.sideBySide(by: leadingColumn(of: $0)) }
+        guard let featured else { return nil }
+        let own = findings.filter { $0.suite == featured.suite.name }
+        // Other pages show a typical sample of each category.
+        let showsLoss =
+            featured.suite.design.steps.contains { $0.component != nil }
+            || own.contains { $0.largeLosses != nil }
+        let ofFinding = showsLoss ? featured.columnWithLargestLoss(among: own) : nil
+        return featured.suite.sideBySide(by: ofFinding ?? leadingColumn(of: featured))
     }
 }
 

@@ -104,7 +104,7 @@ extension MainTable {
         if isBrief, !untested.isEmpty,
             untested.allSatisfy({ context(of: $0).content.hasSmallSets(in: $0.metric) })
         {
-            sentences.append("°\u{A0}Mostly noise below \(Shortfall.fewestSamplesOfSets) samples.")
+            sentences.append("°\u{A0}Biased, and not tested, below \(Shortfall.fewestSamplesOfSets) samples.")
         } else if !untested.isEmpty {
             let reasons =
                 untested
@@ -119,7 +119,7 @@ extension MainTable {
     }
 
     /// A small change in FVD can be significant beside a large one that is not, because the test is of another distance.
-    private func testedDistances(of measures: [Measure]) -> [String] {
+    func testedDistances(of measures: [Measure]) -> [String] {
         func distance(_ measure: Measure) -> String? {
             let suite = markedSuites[measure.source]
             let changes = suite.variants.compactMap { suite.change(to: $0, in: measure.metric) }

@@ -264,7 +264,7 @@ extension MainTable {
         let suite = measure.suite.map { $0 + ": " } ?? ""
         return (namesSuites ? suite : "") + name + unit + metric.direction.arrow
             + (isUntested(measure) ? " °" : "")
-            + (isNoise(measure) ? " (mostly noise)" : "")
+            + (isNoise(measure) ? " (biased at this N)" : "")
     }
 
     package func heading(of system: System) -> String { labels[system.id] }

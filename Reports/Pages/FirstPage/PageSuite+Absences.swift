@@ -144,7 +144,7 @@ extension PageSuite {
                 baselines: covered.baselines.uniqued(), samples: question.samples, bound: question.bound,
                 samplesNeeded: question.samplesNeeded)
         }
-        var text = clearestGap(along: factor) ?? ""
+        var text = ""
         // A blank model, say, has no test, so equivalence cannot be claimed for all.
         if questions.isEmpty { text = "The tested pairs are equivalent, but not every pair could be tested." }
         let isChoiceOfModel = factor.kind == .model && !isBlock
@@ -157,60 +157,32 @@ extension PageSuite {
                 "\(subject(factor)): no practical difference in \(namesOrCount(equivalent))\(samples); "
                 + "\(namesOrCount(open)) \(open.count == 1 ? "is" : "are") undecided."
         }
-        return Finding(kind: .undecided, title: title, text: text, claims: claims)
+        return Finding(
+            kind: .undecided, title: title, text: text, remark: estimate(for: questions, along: factor),
+            claims: claims)
+    }
+
+    /// The samples that would decide the clearest difference, else the first metric with an estimate; empty if none has one.
+    private func estimate(for questions: [OpenQuestion], along factor: Factor) -> String {
+        let ofVideos = questions.filter { context.videoMetrics.contains($0.metric) }
+        let confirmable = ofVideos.compactMap { question in
+            question.samplesToConfirm.map { (samples: $0, metric: question.metric) }
+        }
+        if let soonest = confirmable.min(by: { $0.samples < $1.samples }) {
+            return
+                "About \(soonest.samples) samples would decide \(name(soonest.metric)), if its difference is real."
+        }
+        // A few large losses widen the interval so much that the limit for any difference is far too high.
+        let skewed = largeLosses(along: factor)?.metric
+        let estimated = ofVideos.filter { $0.samplesNeeded != nil && $0.metric != skewed }
+        guard let metric = estimated.map(\.metric).usualFirst.first,
+            let samples = estimated.first(where: { $0.metric == metric })?.samplesNeeded
+        else { return "" }
+        return "About \(samples) samples would decide\(questions.count > 1 ? " " + name(metric) : "")."
     }
 
     private func namesOrCount(_ metrics: [MetricInfo]) -> String {
         metrics.count > 3 ? "\(metrics.count) metrics" : names(metrics)
     }
 
-    private struct Gap {
-        var contrast: VariantContrast
-        var metric: MetricInfo
-        var test: Assessment
-    }
-
-    /// Where to look first among the differences without a verdict; nil if there is none.
-    ///
-    /// Gaps are compared by their t value. By their size, the noisiest metric would nearly always have the largest.
-    private func clearestGap(along factor: Factor) -> String? {
-        let quotable = metrics.filter { !context.report.isNoise($0) }
-        let contrasts = pairs(along: factor)
-        var gaps: [Gap] = []
-        for contrast in contrasts where shows(contrast) {
-            for metric in quotable {
-                guard let test = test(contrast, metric), test.verdict == .notEnoughData, test.difference != 0
-                else { continue }
-                gaps.append(Gap(contrast: contrast, metric: metric, test: test))
-            }
-        }
-        func rank(_ gap: Gap) -> [Double] { [gap.test.clarity, gap.metric.size(of: gap.test)] }
-        guard var gap = gaps.max(by: { rank($0).lexicographicallyPrecedes(rank($1)) }) else { return nil }
-
-        // A factorial design quotes a single pair only if its main effect would hide much of the gap.
-        if let average = decidingContrasts(of: factor).first, !average.isPair,
-            let effect = test(average, gap.metric),
-            abs(gap.test.difference) < 1.5 * abs(effect.difference)
-        {
-            gap = Gap(contrast: average, metric: gap.metric, test: effect)
-        }
-        let ends = (gap.contrast.variants + gap.contrast.baselines).map { name(of: $0, along: factor) }
-        var sides = factor.kind == .component ? "without it" : "with \(ends[0]) than with \(ends[1])"
-        if contrasts.count > 1, gap.contrast.isPair { sides += context(of: gap.contrast, along: factor) }
-        let direction = gap.test.difference < 0 ? "lower" : "higher"
-        return "\(name(gap.metric).withCapital) is \(direction) \(sides) \(extent(of: gap))."
-    }
-
-    /// `in 9 of 10 samples`. A distribution metric has no such count, and a gap that most samples lack shows only in the means.
-    private func extent(of gap: Gap) -> String {
-        let means = "(\(values(gap.contrast.reversed, gap.metric, separator: " against ")))"
-        let bySample = pairedScores(gap.contrast, gap.metric).grouped(by: \.sample)
-        guard !bySample.isEmpty else { return means }
-
-        let agreeing = bySample.count { clusters in
-            clusters.flatMap(\.differences).reduce(0, +) * gap.test.difference > 0
-        }
-        let count = "in \(agreeing) of \(CountText.text(bySample.count, "sample"))"
-        return 2 * agreeing > bySample.count ? count : "\(means), but only \(count)"
-    }
 }

@@ -192,8 +192,12 @@ extension EventSummary.Row {
 // MARK: - What undermines a lead
 
 extension PageSuite {
-    private var dynamicDegree: MetricInfo? {
-        context.scoredMetrics.first(where: \.measuresMotion)
+    /// Dynamic degree counts the videos above a threshold, so it tells nothing if all or none of them are.
+    private var measureOfMotion: MetricInfo? {
+        context.scoredMetrics.first { metric in
+            let means = Set(systems.compactMap { mean($0.id, metric) })
+            return metric.measuresMotion && !(metric.isRate == true && (means == [0] || means == [1]))
+        }
     }
 
     /// The facts to print beside some leads, one of each kind.
@@ -215,7 +219,7 @@ extension PageSuite {
         let beaten = leads.filter { isBeatenByControl([$0.winner], in: $0.metric) }.map(\.metric).uniqued()
 
         var facts = [
-            fact(.lessMotion) { lessMotion(behind: $0, among: leads) } ?? fact(.lessChange, lessChange),
+            fact(.lessMotion) { lessMotion(behind: $0, among: leads) },
             fact(.control) {
                 beaten.contains($0.metric) ? "A still image scores even better in \(names(beaten))." : nil
             },
@@ -248,6 +252,11 @@ extension PageSuite {
         return measures.compactMap { self.lead(of: lead.contrast.reversed, in: $0) }.first
     }
 
+    /// Whether one side gains only in metrics that reward stillness, and moves significantly less.
+    func isOnlyStiller(_ gains: [Lead]) -> Bool {
+        !gains.isEmpty && gains.allSatisfy { lossOfMotion(behind: $0) != nil }
+    }
+
     /// - Parameter quoted: the leads whose values the finding has already.
     private func lessMotion(behind lead: Lead, among quoted: [Lead]) -> String? {
         guard let loss = lossOfMotion(behind: lead) else { return nil }
@@ -258,23 +267,6 @@ extension PageSuite {
         let isQuoted = quoted.contains { $0.metric == loss.metric && $0.contrast == loss.contrast }
         let amounts = " (\(name(loss.metric)) \(values(loss.contrast, loss.metric, separator: " against ")))"
         return "\(subject)\(isQuoted ? "" : amounts), which flatters \(name(lead.metric))."
-    }
-
-    /// Noise raises the change of the pixels as motion does, so this cannot say which of the two is lower.
-    private func lessChange(behind lead: Lead) -> String? {
-        // Flickering measures just that change, so a lead in it is no illusion.
-        guard lead.metric.favoursStaticVideos, !lead.metric.measuresPixelChange else { return nil }
-        let movesAsMuch = context.scoredMetrics.filter(\.measuresMotion).contains { metric in
-            test(lead.contrast, metric)?.excludesChange(withSign: -1) == true
-        }
-        guard !movesAsMuch,
-            VideoDefect.pixelChangeRatio(of: lead.winner, against: lead.loser, in: content) != nil
-        else { return nil }
-        let component = design.step(from: lead.winner, to: lead.loser)?.component
-        let subject = component ?? "“\(labels[lead.winner])”"
-        return
-            "With \(subject), videos change less between frames: they have fewer artefacts, or less motion, "
-            + "which would favour \(name(lead.metric))."
     }
 
     /// Every video has the same weight, so one large category can outvote all others.
@@ -325,13 +317,14 @@ extension PageSuite {
     /// Names the leads that static videos could explain, if no metric of the run would reveal that.
     private func unchecked(_ leads: [Lead]) -> Finding? {
         let favoured = leads.map(\.metric).uniqued().filter(\.favoursStaticVideos)
-        guard dynamicDegree == nil, !favoured.isEmpty else { return nil }
+        guard measureOfMotion == nil, !favoured.isEmpty else { return nil }
 
-        let wasRequested = content.metrics.contains(where: \.measuresMotion)
+        let wasRequested = content.metrics.contains { $0.measuresMotion && $0.isRate != true }
         return Finding(
             kind: .uncheckedLead, title: "\(names(favoured).withCapital) can favour static videos.",
             text: wasRequested
-                ? "Dynamic degree would show that, but has no values." : "Add dynamic_degree to --metrics.")
+                ? "Flow magnitude would show that, but has no values."
+                : "Add dynamic_degree@flow to --metrics.")
     }
 
     /// Says in which metrics doing nothing scores best.
@@ -346,7 +339,7 @@ extension PageSuite {
     }
 
     private var slowerThanReal: Finding? {
-        guard let metric = dynamicDegree, metrics.contains(metric),
+        guard let metric = measureOfMotion, metrics.contains(metric),
             metrics.contains(where: \.favoursStaticVideos),
             let real = systems.first(where: { $0.isReal == true }), let group = context.group(real, metric),
             let most = design.variants.map(\.id).max(by: { mean($0, metric) ?? 0 < mean($1, metric) ?? 0 }),
@@ -359,7 +352,7 @@ extension PageSuite {
             title:
                 "\(isAlone ? "\(labels[most]) moves" : "All \(context.noun)s move") less than the real clips",
             text:
-                "(dynamic degree \(isAlone ? "" : "at most ")\(value(most, metric)); real clips \(value(real.id, metric))), "
+                "(\(name(metric)) \(isAlone ? "" : "at most ")\(value(most, metric)); real clips \(value(real.id, metric))), "
                 + "which flatters consistency.",
             claims: [
                 Claim(

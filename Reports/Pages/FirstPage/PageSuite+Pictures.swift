@@ -213,7 +213,7 @@ extension PageSuite {
         let typical = medians(
             of: candidates, atMost: columns.count > 1 ? Self.mostVideoRows : Self.mostSampleColumns)
 
-        if typical.count > 1, !labels.isAblation || columns.count == 1 {
+        if typical.count > 1, !labels.isAblation && leading?.showsLosses != true || columns.count == 1 {
             let total = content.suite.categories.count
             let scope =
                 typical.count < total
@@ -251,7 +251,8 @@ extension PageSuite {
         var extreme = isGain ? "largest gain" : "largest loss"
         if leading?.metric.measuresQuality == false { extreme = isGain ? "largest rise" : "largest fall" }
         if leading?.change == nil { extreme = leading?.metric.measuresQuality == false ? "lowest" : "worst" }
-        let chosen = [sound[sound.count / 2], samples[0]].uniqued()
+        let chosen = [sound[sound.count / 2], leading?.showsLosses == true ? ordered[0] : samples[0]]
+            .uniqued()
         let rows = zip(chosen, ["typical", extreme]).map { sample, role in
             SideBySide.Row(
                 title: Phrase.abridged(sample, to: 60) + (leading == nil ? "" : " (\(role))"),

@@ -10,9 +10,10 @@ struct UndecidedSection: ReportSection {
         let table = Table(
             "undecided", "What is ruled out.",
             "The limits hold together, for all pairs that differ in the factor, or for its main effect in a factorial "
-                + "design. Samples needed: enough for any true difference, so a clear effect needs far fewer; for a distribution "
-                + "metric, enough to show the observed one.",
-            Table.texts("Factor", "Metric") + Table.numbers("Ruled out above", "Samples", "Samples needed"),
+                + "design. Samples needed: enough for any true difference. If real: enough to show the observed one, in about four of "
+                + "five experiments.",
+            Table.texts("Factor", "Metric")
+                + Table.numbers("Ruled out above", "Samples", "Samples needed", "If real"),
             rows)
         return [.heading(2, "Undecided comparisons"), .table(table)]
     }
@@ -22,7 +23,7 @@ struct UndecidedSection: ReportSection {
             suite.openQuestions(along: factor).map { question in
                 let numbers = [
                     question.boundText, question.samples.map(String.init),
-                    (question.samplesNeeded ?? question.samplesToConfirm).map(String.init),
+                    question.samplesNeeded.map(String.init), question.samplesToConfirm.map(String.init),
                 ]
                 let texts = [suite.name(of: factor), question.metric.titleWithUnit]
                 return (texts + numbers.map { $0 ?? NumberFormat.missing }).map { Table.Cell($0) }

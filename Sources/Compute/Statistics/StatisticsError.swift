@@ -85,7 +85,7 @@ package enum StatisticsWarning: Sendable, Hashable, Codable, CustomStringConvert
         case .fewVectors(let set, let count):
             .init(
                 set,
-                "only \(count) vector\(count == 1 ? "" : "s"); below \(Self.fewVectors) the value is mostly noise."
+                "only \(count) vector\(count == 1 ? "" : "s"); below \(Self.fewVectors) the value is biased and unstable."
             )
         case .unknownCount(let set): .init(set, "the number of vectors is missing from its statistics.")
         }

@@ -36,8 +36,6 @@ public struct Report: Sendable {
     package var pooled: [String] { analysis.pooled }
     /// By metric: the decimals of single videos' scores, which do not depend on the precision of the means.
     package private(set) var videoDecimals: [String: Int] = [:]
-    /// Whether values have at least the usual decimals of their metric, however wide their intervals are.
-    package var keepsUsualDecimals = false
     /// Which numbers are bold.
     package var bold = Bold.best
     package var style = TableStyle.full

@@ -43,6 +43,11 @@ public struct PlanResolver: Sendable {
             samples: sources.samples.count, variants.systems.map(\.system), seeds: configuration.seeds.count)
         for system in variants.systems { try system.abilities?.check(configuration.compute.precision) }
         let members = try members(of: sources, for: variants.systems)
+        if variants.systems.contains(where: { $0.system.kind == .generated }),
+            let warning = try warningAboutRenamed(members, of: sources.suite)
+        {
+            sources.warnings.append(warning)
+        }
         let features = networks ?? FeatureExtractors(WeightChoice(sources.weights), locator: locator)
 
         func completed(with metrics: [any Metric]) throws -> ResolvedPlan {

@@ -5,8 +5,8 @@ import Workers
 package protocol PlanningHost: Sendable {
     /// Which code has made the stored results of custom models and metrics.
     func programHistory() throws -> ProgramHistory
-    /// The ids of the samples of all stored runs.
-    func storedSampleIDs() throws -> Set<String>
+    /// The samples of all stored runs.
+    func storedSamples() throws -> [(id: String, imageHash: String?, prompt: String?)]
     /// The versions of a test set that stored runs have, oldest first.
     func storedVersions(ofTestSet id: String) throws -> [String]
     /// The ids that an experiment has selected with its limit; nil unless it is being reproduced.

@@ -95,8 +95,10 @@ extension Store {
     }
 
     /// The ids of the samples of all runs.
-    package func sampleIDs() throws -> [String] {
-        try fetch("SELECT DISTINCT name FROM sample") { $0["name"] }
+    package func samples() throws -> [(id: String, imageHash: String?, prompt: String?)] {
+        try fetch("SELECT name, image_sha256, prompt FROM sample ORDER BY id") {
+            ($0["name"], $0["image_sha256"], $0["prompt"])
+        }
     }
 
     private static func insert(_ sample: SampleRecord, run: Int64, in database: Database) throws {

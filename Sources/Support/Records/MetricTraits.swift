@@ -54,9 +54,10 @@ extension MetricInfo {
     /// `fvd` of `fvd@i3d-tats`.
     package var name: String { String(id.prefix { $0 != "@" }) }
 
-    /// The nine main metrics, which come first if neither the user nor the test set has chosen some.
+    /// The main metrics, which come first if neither the user nor the test set has chosen some.
     package static let usualIDs = [
         "subject_consistency", "background_consistency", "temporal_flickering", "motion_smoothness",
-        "dynamic_degree", "clipsim", "fvd@i3d-tats", "fid@inception-2015", "inception_score@c3d-ucf101",
+        "dynamic_degree", "dynamic_degree@flow", "clipsim", "fvd@i3d-tats", "fid@inception-2015",
+        "inception_score@c3d-ucf101",
     ]
 }

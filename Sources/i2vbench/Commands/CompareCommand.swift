@@ -9,7 +9,7 @@ struct CompareCommand: ExampleCommand {
         discussion: """
             Videos of the same sample and seed are paired. For each metric, the result has the mean \
             difference with its confidence interval, and the verdict that a report would give: better, worse, equivalent (within \
-            --margin) or undecided. FVD and other distribution metrics are compared if both \
+            --margin) or undecided. The five samples that differ most are listed. FVD and other distribution metrics are compared if both \
             experiments have the same samples, seeds and reference videos. --out and --json add the results by category.
 
             Models with the same name are compared. To compare others, name them with --system and \
@@ -290,10 +290,13 @@ struct CompareCommand: ExampleCommand {
                 finding.samples == nil ? NumberFormat.missing : "\(finding.pairs)", test.words,
             ])
         }
-        return table.rows.isEmpty
-            ? nil
-            : heading(of: pair, in: comparison, "first", "second") + "\n"
-                + table.text(repeatingLeading: 1, trailing: 1) + "\n"
+        guard !table.rows.isEmpty else { return nil }
+        let extremes = comparison.extremes(of: pair).map {
+            "  \($0.metric.id): \($0.text)\n".withoutControlCharacters
+        }
+        return heading(of: pair, in: comparison, "first", "second") + "\n"
+            + table.text(repeatingLeading: 1, trailing: 1) + "\n"
+            + (extremes.isEmpty ? "" : "\nlargest differences:\n" + extremes.joined())
     }
 
     /// A table for every pair of models, and what was not compared.

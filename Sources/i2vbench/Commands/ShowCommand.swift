@@ -63,7 +63,7 @@ struct ShowCommand: ExampleCommand {
         if perFrame { return try printFrames(of: results) }
         if json || summary { return try printJSON(of: results) }
         var texts = try results.runs.map { found in
-            var screen = ResultScreen(try found.report().report(), isWhole: true, keepsUsualDecimals: true)
+            var screen = ResultScreen(try found.report().report(), isWhole: true)
             screen.perVideo = perVideo
             return (results.isSweep ? found.name.withoutControlCharacters + "\n\n" : "") + screen.text
         }

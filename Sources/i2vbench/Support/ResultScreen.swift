@@ -68,13 +68,8 @@ struct ResultScreen {
 }
 
 extension ResultScreen {
-    /// - Parameters:
-    ///   - isWhole: whether the table has every metric and variant.
-    ///   - keepsUsualDecimals: whether a comparison, too, has the usual decimals of its metrics.
-    init(_ report: Report, isWhole: Bool, keepsUsualDecimals: Bool = false) {
-        // Scripts read these values. Only a comparison is rounded like its first page.
-        var report = report
-        report.keepsUsualDecimals = keepsUsualDecimals || report.content.systems.count == 1
+    /// - Parameter isWhole: whether the table has every metric and variant.
+    init(_ report: Report, isWhole: Bool) {
         self.init(
             runs: [Run(report: report)], page: FirstPage(report),
             table: isWhole ? MainTable(whole: report) : nil)

@@ -48,7 +48,10 @@ struct PlanOptionTests {
 
     /// Every field but those that say where a value came from.
     private func meaning(of run: RunConfiguration) -> [String] {
-        let origins = ["planText", "planValues", "weightsOrigin", "settings", "generatorWeights", "negativePrompt"]
+        let origins = [
+            "planText", "planValues", "command", "weightsOrigin", "settings", "generatorWeights",
+            "negativePrompt",
+        ]
         let fields = Mirror(reflecting: run).children.filter { !origins.contains($0.label ?? "") }
         let settings = run.generators.flatMap(SettingResolver(run).winners)
         return fields.map { "\($0.label ?? ""): \($0.value)" } + settings.map { "\($0.name): \($0.values)" }

@@ -450,7 +450,7 @@ package struct Shortfall: Sendable, Codable, Hashable {
         return switch reason {
         case .fewSamples: "\(count) cannot show a significant difference\(advice)"
         case .smallSet: "\(count) \(samples == 1 ? "is" : "are") too few for a distribution metric\(advice)"
-        case .noise: "the values are mostly noise with \(count)"
+        case .noise: "the values are biased and unstable with \(count)"
         case .disagreement:
             "\(Self.disagreementText); with \(count), the value rewards copying the input image, or less diversity"
         case .relatedSamples: "some samples are related, and this metric's test needs independent ones"

@@ -124,7 +124,7 @@ package struct Leaders: Sendable {
         package var text: String {
             switch self {
             case .fewSamples(let count): "too few samples: \(count)"
-            case .noise(let videos): "mostly noise with \(CountText.text(videos, "video"))"
+            case .noise(let videos): "biased with \(CountText.text(videos, "video"))"
             case .differentVideos: "different videos"
             case .disagreement: Shortfall.disagreementText
             case .noTest: "not tested"

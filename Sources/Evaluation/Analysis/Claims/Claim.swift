@@ -20,8 +20,6 @@ package struct Claim: Sendable, Codable, Hashable {
         // Facts, which need no test.
         case identical, control, weights
         case lessMotion = "less_motion"
-        /// The pixels change less from frame to frame, which may be less motion or less noise.
-        case lessChange = "less_change"
         case oneSample = "one_sample"
         /// The difference has the other sign in most categories, or in the mean of the categories.
         case fewCategories = "few_categories"

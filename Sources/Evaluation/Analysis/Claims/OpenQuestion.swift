@@ -10,7 +10,7 @@ package struct OpenQuestion {
     package let samples: Int?
     /// An upper limit, which holds for any true difference. nil if it cannot be estimated, or if no test set could be that large.
     package private(set) var samplesNeeded: Int?
-    /// For a distribution metric: the samples that would show the clearest of the undecided differences, if it is the true one.
+    /// The samples that would show the clearest of the undecided differences, if it is real. nil if none is clear enough to tell.
     package private(set) var samplesToConfirm: Int?
 
     /// - Parameters:
@@ -29,9 +29,16 @@ package struct OpenQuestion {
         if intervals.count == tests.count {
             bound = (intervals + printed).map { max(-$0.lower, $0.upper) }.max()
         }
-        if !isOfMeans { samplesToConfirm = undecided.compactMap(\.samplesToConfirmSets).min() }
+        guard isOfMeans else {
+            samplesToConfirm = undecided.compactMap(\.samplesToConfirmSets).min()
+            return
+        }
+        // The spread of one sample says nothing about that of others.
+        guard undecided.allSatisfy({ $0.dominantSample == nil }) else { return }
         let estimates = undecided.compactMap(\.samplesForAnyVerdict)
-        if isOfMeans, estimates.count == undecided.count { samplesNeeded = estimates.max() }
+        if estimates.count == undecided.count { samplesNeeded = estimates.max() }
+        samplesToConfirm = undecided.compactMap(\.samplesToConfirmMeans).filter { $0 < samplesNeeded ?? .max }
+            .min()
     }
 
     /// In the units of the tables. Rounding down would rule out more than the interval does.
@@ -46,12 +53,6 @@ extension Assessment {
     /// The interval that holds together with all others of the report.
     package var correctedInterval: Interval? { method == .confidenceSequence ? interval : jointInterval }
 
-    /// The difference in multiples of half its corrected interval. It is significant from about 1 on.
-    package var clarity: Double {
-        guard let interval = correctedInterval, interval.upper > interval.lower else { return 0 }
-        return abs(difference) / ((interval.upper - interval.lower) / 2)
-    }
-
     /// The number of samples at which the interval is as wide as the margin. It then excludes zero or lies within ±margin, so
     /// there is a verdict whatever the true difference is. nil for a sequential test.
     fileprivate var samplesForAnyVerdict: Int? { samples(toNarrow: jointInterval, toHalfWidth: margin / 2) }
@@ -63,6 +64,18 @@ extension Assessment {
             return nil
         }
         return samples(toNarrow: kernel.interval, toHalfWidth: abs(kernel.difference) / Self.clarityForPower)
+    }
+
+    /// The same for means. An observed difference that looks promising is too large on average, so half its standard error is taken
+    /// off. nil below two standard errors, where the estimate would be a matter of luck.
+    fileprivate var samplesToConfirmMeans: Int? {
+        guard let interval = jointInterval, let samples, samples > 1 else { return nil }
+        let critical = StudentT.quantile(
+            tail: (1 - interval.level) / 2, degreesOfFreedom: Double(samples - 1))
+        let error = (interval.upper - interval.lower) / 2 / critical
+        let likely = abs(difference) - error / 2
+        guard abs(difference) >= 2 * error, likely > margin else { return nil }
+        return self.samples(toNarrow: interval, toHalfWidth: likely / Self.clarityForPower)
     }
 
     /// Four of five take 0.84 standard errors more than the critical value, which is about 2.4: (2.4 + 0.84) / 2.4.

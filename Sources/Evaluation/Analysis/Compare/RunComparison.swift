@@ -288,6 +288,8 @@ package struct PairedFinding: Sendable, Equatable {
     /// The difference before any correction, which the gate passes on: over all samples, and without those that a confound touches.
     var uncorrected: [Assessment] = []
     var confounds: [Confound] = []
+    /// Only over all videos, and not for distribution metrics.
+    package var extremes: PairedExtremes?
 
     /// Number of pairs of videos, or of blocks for distribution metrics.
     package var pairs: Int { assessment.count }
@@ -299,7 +301,8 @@ package struct PairedFinding: Sendable, Equatable {
 
 extension PairedFinding: Encodable {
     private enum CodingKeys: String, CodingKey {
-        case metric, variant, baseline, category, scale, effect, pairs
+        case metric, variant, baseline, category, scale, effect, pairs, ties
+        case largest = "largest_differences"
     }
 
     package func encode(to encoder: any Encoder) throws {
@@ -311,6 +314,8 @@ extension PairedFinding: Encodable {
         try fields.encode(scale, forKey: .scale)
         try fields.encodeIfPresent(effect, forKey: .effect)
         try fields.encode(pairs, forKey: .pairs)
+        try fields.encodeIfPresent(extremes?.largest, forKey: .largest)
+        try fields.encodeIfPresent(extremes?.ties, forKey: .ties)
         try assessment.encode(to: encoder)
     }
 }
@@ -354,6 +359,7 @@ private struct PairedWork {
         guard let test = tests.test(in: metric), let uncorrected = alone(columns) else { return [] }
         let clusters = columns.paired.clusters
         var overall = finding(test.completed(by: uncorrected), nil, clusters)
+        overall.extremes = PairedExtremes(clusters)
         overall.confounds = tests.confounds(in: metric)
         let touched = overall.confounds.filter { $0.touchesFewSamples && !allowed.contains($0.kind) }.flatMap(
             \.samples)

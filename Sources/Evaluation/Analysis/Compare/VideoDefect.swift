@@ -45,15 +45,6 @@ package struct VideoDefect: Sendable, Encodable {
         return own.flatMap { Match.all(of: $0, among: theirs[$0.video.sample] ?? [], seed: \.video.seed) }
     }
 
-    /// A system's share of another one's pixel change; nil unless it is so small that the gate would object.
-    package static func pixelChangeRatio(of system: String, against other: String, in content: ReportContent)
-        -> Double?
-    {
-        let loss = lossOfMotion(
-            in: matches(timelines(of: system, in: content), timelines(of: other, in: content)))
-        return loss.map { $0.own / $0.theirs }
-    }
-
     /// - Returns: nil if none of the model's videos was inspected.
     static func all(of pair: RunComparison.Pair, in comparison: RunComparison) -> [VideoDefect]? {
         let reports = [comparison.run, comparison.baselineRun]

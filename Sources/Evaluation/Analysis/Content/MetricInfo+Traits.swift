@@ -9,9 +9,6 @@ extension MetricInfo {
 
     package var traits: MetricTraits { declaredTraits ?? MetricTraits(family: family, inputs: inputs ?? []) }
 
-    /// Whether it is temporal flickering, in any of its variants: the mean change of the pixels from frame to frame.
-    package var measuresPixelChange: Bool { name == "temporal_flickering" }
-
     /// What `--margin auto` means for this metric, in the units of the tables.
     package var automaticMargin: EquivalenceMargin {
         switch traits.margin {

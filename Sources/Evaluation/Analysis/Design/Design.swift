@@ -206,10 +206,9 @@ private struct LevelReading {
         }
         for entry in entries where entry.setting.level != nil { add(entry) }
         // A setting without a level is a factor of the models in which it varies.
-        for ofModel in entries.filter({ $0.setting.level == nil }).grouped(by: { variants[$0.variant].model })
-        {
+        for ofModel in entries.grouped(by: { variants[$0.variant].model }) {
             for alike in ofModel.grouped(by: \.setting.name) where Set(alike.map(\.setting.value)).count > 1 {
-                for entry in alike { add(entry) }
+                for entry in alike where entry.setting.level == nil { add(entry) }
             }
         }
         // Runs that are joined may have the same variant twice. The second is a model of its own.

@@ -10,7 +10,9 @@ extension System {
         }
         // The generator's options repeat the toggles.
         let recorded = (settings ?? []).filter { setting in
-            setting.level != nil && (setting.kind != nil || Ablation.Component(rawValue: setting.name) == nil)
+            setting.kind == .component
+                || setting.level != nil
+                    && (setting.kind != nil || Ablation.Component(rawValue: setting.name) == nil)
         }
         let switches = toggles ?? gridPoint.map { Ablation(frameInit: $0.steps != nil) }
         return grid + recorded + (switches?.settings ?? [])
@@ -27,7 +29,13 @@ extension System {
     package var isGridPoint: Bool { gridPoint != nil }
 
     /// What its variants have in common.
-    var modelName: String { model ?? (isGridPoint ? "FrameInit grid" : title) }
+    var modelName: String {
+        if let model { return model }
+        guard !isGridPoint else { return "FrameInit grid" }
+        // An option may have switched a component off, as a row of an ablation does.
+        guard let label = ablation?.label, title.hasSuffix(" " + label) else { return title }
+        return String(title.dropLast(label.count + 1))
+    }
 
     var isCheckpoint: Bool { settings?.contains { $0.kind == .checkpoint } == true }
 
@@ -65,7 +73,11 @@ extension [System] {
     /// The components that tables show. As in the paper, ConsistI2V's three are shown if any of them varies.
     package var variedComponents: [String] {
         let ofPaper = variesPaperRows ? Ablation.Component.allCases.map(\.rawValue) : []
-        return (ofPaper + flatMap(\.components).filter { $0.level != nil }.map(\.name)).uniqued()
+        let varied = flatMap(\.components).grouped(by: \.name).filter { alike in
+            let isOfPaper = alike[0].level == nil && Ablation.Component(rawValue: alike[0].name) != nil
+            return alike.contains { $0.level != nil } || !isOfPaper && Set(alike.map(\.value)).count > 1
+        }
+        return (ofPaper + varied.map(\.[0].name)).uniqued()
     }
 
     package var isAblation: Bool { allSatisfy(\.hasComponents) && !variedComponents.isEmpty }

@@ -56,6 +56,19 @@ package struct Caveat: Sendable, Hashable {
         }
     }
 
+    /// Whether it only says how numbers were made, and changes the meaning of none.
+    package var isProtocol: Bool {
+        switch kind {
+        case .smallSet, .ceiling, .cropped: true
+        case .found(.assumedCut), .found(.assumedStride), .found(.assumedRate), .found(.pairedByTime),
+            .found(.pairedByIndex),
+            .found(.croppedReferences), .found(.separateReferences), .found(.unusedReferences),
+            .found(.unseenFrames):
+            !invalidates
+        default: false
+        }
+    }
+
     /// Whether it says that a model or a network is not the published one.
     package var isAboutStandIn: Bool {
         switch kind {

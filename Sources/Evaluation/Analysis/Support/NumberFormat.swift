@@ -39,12 +39,6 @@ package enum NumberFormat {
         fixed(value, decimals: decimals ?? metric.decimals, scale: metric.scale)
     }
 
-    /// Decimals down to the first digit of a margin of error, or to its second after a 1: ±0.8 → 1, ±13 → 0, ±0.012 → 3.
-    static func decimals(forMargin margin: Double) -> Int {
-        let exponent = log10(margin).rounded(.down)
-        return max(0, Int(-exponent) + (margin / pow(10, exponent) < 2 ? 1 : 0))
-    }
-
     /// A difference as the column prints its values, with its sign: `+0.12`, `-0.12`, `0.00`.
     package static func signed(_ value: Double?, of metric: MetricInfo) -> String {
         let text = cell(value, of: metric)

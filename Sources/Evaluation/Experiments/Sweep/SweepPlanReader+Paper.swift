@@ -3,7 +3,7 @@ import Harness
 import Reports
 import Yams
 
-// The key `paper`: the tables and figures that a finished sweep writes.
+// The key `paper`: the page, tables and figures that a finished sweep writes.
 extension SweepPlanReader {
     /// These can also stand beside `folder`, for all entries.
     private static let selectionKeys = [
@@ -13,7 +13,7 @@ extension SweepPlanReader {
     private static let tableKeys = ["style", "intervals", "marks", "bold", "quoted", "seed_std", "seconds"]
 
     func paper(_ plan: PlanFields) -> PlannedPaper? {
-        let known = ["folder", "tables", "figures"] + Self.selectionKeys + Self.tableKeys
+        let known = ["folder", "page", "tables", "figures"] + Self.selectionKeys + Self.tableKeys
         guard let node = plan.node("paper"),
             let common = PlanFields(node.value, "paper", known: known, problems: problems)
         else {
@@ -25,8 +25,8 @@ extension SweepPlanReader {
         let figures = (common.entries("figures", of: "figure") ?? []).compactMap {
             item(.figure, $0, common: common)
         }
-        if common.node("tables") == nil, common.node("figures") == nil {
-            problems.add("paper: expected “tables” or “figures”, found neither", at: node.line)
+        if common.node("tables") == nil, common.node("figures") == nil, common.node("page") == nil {
+            problems.add("paper: expected “page”, “tables” or “figures”, found none of them", at: node.line)
         }
         for alike in (tables + figures).grouped(by: { $0.value.options.name.lowercased() })
         where alike.count > 1 {
@@ -59,7 +59,23 @@ extension SweepPlanReader {
         if PathKind(at: path(folder.value)) == .file {
             problems.add("folder: expected a folder, found the file \(path(folder.value))", at: folder.line)
         }
-        return PlannedPaper(planFile: file, folder: path(folder.value), items: items)
+        return PlannedPaper(
+            planFile: file, folder: path(folder.value), items: items,
+            page: page(common, beside: items.map(\.value.options.name)))
+    }
+
+    private func page(_ fields: PlanFields, beside names: [String]) -> String? {
+        guard let file = fields.text("page") else { return nil }
+        let name = file.value.withoutEnding
+        if file.value.fileEnding != "md" || name.contains("/") || name.hasPrefix(".") {
+            problems.add(
+                "page: expected the name of a file in the folder, such as results.md, found “\(file.value)”",
+                at: file.line)
+        } else if names.contains(where: { $0.lowercased() == name.lowercased() }) {
+            problems.add(
+                "page: a table or figure is called “\(name)” too; choose another name", at: file.line)
+        }
+        return name
     }
 
     private func item(_ kind: ExcerptRequest.Kind, _ entry: Placed<Node>, common: PlanFields) -> Placed<

@@ -43,27 +43,18 @@ extension SweepPlanReader {
         check(run, generators, line: field.line)
     }
 
-    /// What every generator is compared with.
+    /// They apply to the models that have those components.
     private func ablations(_ fields: PlanFields, _ generators: [NamedGenerator]) -> AblationRows? {
         guard let names = fields.texts("ablations") else { return nil }
-        for generator in generators {
-            // A custom model is asked when its variants are planned.
-            guard let descriptor = generator.choice.bundled?.descriptor, descriptor.components.isEmpty,
-                !descriptor.isControl
-            else { continue }
-            problems.add(
-                "models: “\(generator.choice.id)” does not support ablations; remove it or “ablations”",
-                at: generator.line)
-        }
-        if generators.allSatisfy({ $0.choice.bundled?.descriptor.isControl == true }) {
-            problems.add(
-                "ablations: no model under “models” supports them", at: fields.line(of: "ablations"))
-        }
-        let bundled = generators.compactMap { $0.choice.bundled?.descriptor.components }.filter {
-            !$0.isEmpty
-        }
-        for components in bundled.uniqued() {
-            checkRows(names, of: components, at: fields.line(of: "ablations"))
+        // A custom model is asked when its variants are planned.
+        let bundled = generators.compactMap { $0.choice.bundled?.descriptor.components }
+        if bundled.count == generators.count {
+            let ablatable = bundled.filter { !$0.isEmpty }.uniqued()
+            if ablatable.isEmpty {
+                problems.add(
+                    "ablations: no model under “models” supports them", at: fields.line(of: "ablations"))
+            }
+            if ablatable.count == 1 { checkRows(names, of: ablatable[0], at: fields.line(of: "ablations")) }
         }
         return AblationRows(names.map(\.value).joined(separator: ","))
     }

@@ -1,3 +1,4 @@
+import Analysis
 import Benchmarks
 import Files
 import Foundation
@@ -6,16 +7,19 @@ import Reports
 import Results
 import Store
 
-/// The tables and figures that a plan lists for a paper, and the folder that gets them.
+/// The page, tables and figures that a plan lists for a paper, and the folder that gets them.
 package struct PlannedPaper: Sendable {
     let planFile: String
     let folder: String
     package let items: [Placed<ExcerptRequest>]
+    /// The name of the Markdown page, without its ending; nil for none.
+    let page: String?
 
-    package init(planFile: String, folder: String, items: [Placed<ExcerptRequest>]) {
+    package init(planFile: String, folder: String, items: [Placed<ExcerptRequest>], page: String?) {
         self.planFile = planFile
         self.folder = folder
         self.items = items
+        self.page = page
     }
 
     private var url: URL { URL(fileURLWithPath: folder, isDirectory: true) }
@@ -94,6 +98,8 @@ package struct PlannedPaper: Sendable {
             }
         }
 
+        if let page { files += try firstPage(named: page, of: suites, in: experiment) }
+
         let written = try ReportFolder.write(files, to: url, origin: origin, sparing: failed, note: note)
         let changed = ReportFolder.WrittenExcerpts.list(written.changed)
         note(
@@ -103,6 +109,21 @@ package struct PlannedPaper: Sendable {
             note(.warning("some videos or scores have failed, and the paper's numbers lack them"))
         }
         return failed.isEmpty && written.blocked.isEmpty
+    }
+
+    /// What `report --out NAME.md` writes.
+    private func firstPage(
+        named name: String, of suites: [ExcerptMaker.Suite], in experiment: ExperimentResults
+    ) throws -> [ExcerptFiles] {
+        let document = SweepDocument(
+            title: experiment.title,
+            command: try ShortPaths(of: experiment.runs).commands([experiment].commands()),
+            suites.map { SweepDocument.Suite($0.name, ReportPages($0.report)) },
+            paperTables: experiment.paperTables)
+        let page = try document.standalonePage(named: name) { suite, videos in
+            try suites.first { $0.name == suite }?.runs().animation(of: videos)
+        }
+        return page.map { [ExcerptFiles($0, name: name)] } ?? []
     }
 
     /// The Python package saves each version of a plan as `plan-HASH.yaml`, so those files are told apart by the plan's name.
@@ -115,7 +136,8 @@ package struct PlannedPaper: Sendable {
     /// A sweep with options is a trial. It replaces only the files of the same trial, or of one with fewer videos.
     private func reasonToKeepFiles(from origin: ReportFolder.Origin) -> String? {
         guard let videos = origin.videos else { return nil }
-        let origins = ReportFolder(url, origin: origin).origins(ofExcerpts: items.map(\.value.options.name))
+        let origins = ReportFolder(url, origin: origin).origins(
+            ofExcerpts: items.map(\.value.options.name) + [page].compactMap(\.self))
         let kept = origins.first { earlier in
             earlier.options != origin.options && earlier.videos ?? .max >= videos
         }

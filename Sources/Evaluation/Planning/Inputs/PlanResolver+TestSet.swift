@@ -68,13 +68,30 @@ extension PlanResolver {
     /// How an earlier version named these samples in the same results folder; nil if it has today's ids, or none.
     private func storedNaming(of samples: [Sample]) throws -> VideoRow.FormerNaming? {
         guard samples.contains(where: { !$0.row.formerIDs.isEmpty }) else { return nil }
-        let stored = try host.storedSampleIDs()
+        let stored = Set(try host.storedSamples().map(\.id))
         let current = Set(samples.map(\.id))
         return VideoRow.FormerNaming.allCases.first { naming in
             let former = Set(samples.map { $0.row.formerIDs[naming] ?? $0.id })
             return !stored.isDisjoint(with: former.subtracting(current))
                 && stored.isDisjoint(with: current.subtracting(former))
         }
+    }
+
+    /// A seed follows from the sample's id, so a renamed file or folder gets other videos and scores.
+    func warningAboutRenamed(_ members: [SampleRecord], of suite: any Suite) throws -> String? {
+        guard suite.definition.source == .user else { return nil }
+        let stored = try host.storedSamples()
+        let storedIDs = Set(stored.map(\.id))
+        let currentIDs = Set(suite.samples.map(\.id))
+        let gone = stored.filter { $0.imageHash != nil && !currentIDs.contains($0.id) }
+        let formerIDs = Dictionary(gone.map { ([$0.imageHash, $0.prompt], $0.id) }) { _, later in later }
+        let renamed = members.filter { !storedIDs.contains($0.id) }.compactMap { member in
+            formerIDs[[member.imageHash, member.prompt]].map { "\($0), now \(member.id)" }
+        }
+        guard let example = renamed.first else { return nil }
+        return
+            "\(CountText.text(renamed.count, "sample has", "samples have")) another path than before, such as \(example). "
+            + "Renamed samples get new seeds, and so other videos and scores; to keep them, give the old ids in a manifest"
     }
 
     /// The test set's hash covers all its files. Shards that start together take them in different orders, and find each other's

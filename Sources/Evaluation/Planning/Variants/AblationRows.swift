@@ -7,7 +7,7 @@ public struct AblationRows: Sendable, Hashable {
         case without([String])
     }
 
-    private let rows: [Row]
+    private var rows: [Row]
     private let text: String
 
     /// The full model, then each row without one more component.
@@ -40,6 +40,24 @@ public struct AblationRows: Sendable, Hashable {
     package var single: [String]? {
         guard rows.count == 1, case .without(let names) = rows[0] else { return nil }
         return names
+    }
+
+    /// The rows that a model with these components can run; nil if it can remove nothing that is named, and so is a rival.
+    package func limited(to components: [ModelComponent]) -> AblationRows? {
+        var own = self
+        own.rows = rows.filter { Self.can(run: $0, components) }
+        let isRival = components.isEmpty || own.rows != rows && own.rows.allSatisfy { $0 == .without([]) }
+        return isRival ? nil : own
+    }
+
+    /// Whether some of the models can run each row.
+    package func areCovered(by models: [[ModelComponent]]) -> Bool {
+        rows.allSatisfy { row in models.contains { !$0.isEmpty && Self.can(run: row, $0) } }
+    }
+
+    private static func can(run row: Row, _ components: [ModelComponent]) -> Bool {
+        guard case .without(let names) = row else { return true }
+        return names.allSatisfy { (try? component(called: $0, among: components)) != nil }
     }
 
     /// - Throws: `RunnerError.option` for a component that is not among these, and for a variant that is there twice.

@@ -39,14 +39,13 @@ struct ModelVariants {
     /// Options that take effect only together with others. A generator's identity has them only then.
     private static let conditional = frameInitSettings.union(["alpha"])
 
-    /// - Throws: `RunnerError` for a level that is given twice, and for an ablation that the model cannot take part in.
+    /// - Throws: `RunnerError` for a level that is given twice.
     init(
         _ choice: ChosenGenerator, settings: [GivenSetting], components: [ModelComponent],
         ablations: AblationRows?, ablationsOrigin: VariantSetting.Origin
     )
         throws
     {
-        if ablations != nil, components.isEmpty { throw RunnerError.notAblatable(generator: choice.id) }
         var rows = try ablations?.variants(of: components) ?? [Ablation()]
         var factors: [SettingLevels] = []
         for setting in settings where setting.isFactor {

@@ -67,6 +67,7 @@ struct VariantPlanner {
         let settings = SettingResolver(configuration, suiteSettings: suiteSettings.settings)
         var models = try configuration.generators.map { try model($0, settings, resolver) }
         try requireKnownSettings(models)
+        try requireComponents(in: models)
         let variants = try models.map(variants)
         try Limits.require(
             variants.reduce(0) { min($0 + $1.count, .max / 2) }, atMost: Limits.variants, "variants",
@@ -138,10 +139,22 @@ struct VariantPlanner {
             bundled: bundled, adapter: try CustomFactory(choice, settings: own, configuration, resolver))
     }
 
+    /// An ablation applies to the models that have its components, but some model has to have each.
+    private func requireComponents(in models: [Model]) throws {
+        let candidates = models.filter { !$0.isControl }
+        guard let rows = configuration.ablations, let first = candidates.first,
+            !rows.areCovered(by: candidates.map(\.factory.components))
+        else { return }
+        for model in candidates.reversed() where !model.factory.components.isEmpty {
+            _ = try rows.variants(of: model.factory.components)
+        }
+        throw RunnerError.notAblatable(generator: first.choice.id)
+    }
+
     private func variants(of model: Model) throws -> ModelVariants {
         try ModelVariants(
             model.choice, settings: model.settings, components: model.factory.components,
-            ablations: model.isControl ? nil : configuration.ablations,
+            ablations: model.isControl ? nil : configuration.ablations?.limited(to: model.factory.components),
             ablationsOrigin: configuration.ablationsOrigin)
     }
 

@@ -164,10 +164,6 @@ package struct FolderScan {
     private mutating func collectInputs(_ pictures: [FolderContents.Item]) throws {
         let unused = pictures.filter { !used.contains($0.path) }
         let plain = unused.filter { !FolderKind.isAboutVideos($0.path) }
-        func isChosen(_ picture: FolderContents.Item) -> Bool {
-            let path = tree.absolute(picture.path)
-            return options.selects(path, below: tree.root) && pattern?.fits(path) != false
-        }
         let hasOthers = samples.contains(where: isSelected)
         let chosen = plain.filter(isChosen)
         let inputs = unused.filter { FolderKind.input.holds($0.path) && isChosen($0) }
@@ -178,7 +174,7 @@ package struct FolderScan {
         let lone = unused.filter {
             !FolderKind.isAboutVideos($0.path) || takesAll && (isChosen($0) || plain.isEmpty)
         }
-        try requireDifferentNames(pattern == nil ? lone : lone.filter(isChosen))
+        try requireDifferentNames(lone)
         for image in lone { append(image, id: image.id, image: image.path, video: nil) }
         used.formUnion(lone.map(\.path))
     }
@@ -195,10 +191,19 @@ package struct FolderScan {
             """)
     }
 
+    private func isChosen(_ item: FolderContents.Item) -> Bool {
+        let path = tree.absolute(item.path)
+        return options.selects(path, below: tree.root) && pattern?.fits(path) != false
+    }
+
     private func requireDifferentNames(_ items: [FolderContents.Item]) throws {
-        guard let twins = items.twins(by: \.id).first else { return }
-        throw SuiteError.sameName(
-            folder: tree.root, id: twins[0].id, files: twins.map { tree.absolute($0.path) }.sorted())
+        guard let twins = items.filter(isChosen).twins(by: \.id).first else { return }
+        let files = twins.map { tree.absolute($0.path) }.sorted()
+        throw SuiteError.definition(
+            file: tree.root,
+            reason:
+                "\(files.joined(separator: " and ")) share the name “\(twins[0].id)”; rename one, or leave one kind out, "
+                + "as with --exclude '*.\(files[0].fileEnding)'")
     }
 
     mutating func append(_ item: FolderContents.Item, id: String, image: String?, video: String?) {

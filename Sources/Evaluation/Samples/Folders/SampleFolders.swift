@@ -9,6 +9,8 @@ struct SampleFolders {
         /// Its name without the ending, with `*` for the name of its folder.
         var role: String
         var isVideo: Bool
+        /// The number of folders around it.
+        var depth = 0
 
         /// Whether the name only counts the files of a folder, as `cat_01` and `a` do.
         var isCounted: Bool {
@@ -33,7 +35,7 @@ struct SampleFolders {
             files.map {
                 File(
                     index: $0.index, role: Self.role(of: $0.place),
-                    isVideo: FileKind(path: $0.place.name) != .image)
+                    isVideo: FileKind(path: $0.place.name) != .image, depth: $0.place.folders.count)
             }
         }
     }
@@ -47,6 +49,9 @@ struct SampleFolders {
 
     /// Whether the same names recur in most folders, or numbered folders have an image and a video at most.
     var looksLikeSamples: Bool {
+        // Some samples may have a subfolder with further files.
+        let levels = folders.grouped(by: \.[0].depth).sorted { $0[0][0].depth < $1[0][0].depth }
+        let folders = levels.max { $0.count < $1.count } ?? []
         let roles = folders.flatMap { $0.uniqued(by: \.role) }.twins(by: \.role)
         let recurring = roles.filter { 2 * $0.count > folders.count }.joined()
         let areAlike = !recurring.isEmpty && 2 * recurring.count >= folders.joined().count
@@ -82,7 +87,9 @@ extension FolderScan {
                 captions.contains(samples[$0].file?.withoutEnding ?? "")
             }
             let isOtherSample = samples[videos[0]].image != nil && isSelected(samples[videos[0]])
-            if haveOwnPrompts || isOtherSample { continue }
+            if haveOwnPrompts || isOtherSample || FolderKind(video.fileName.withoutEnding) == .derived {
+                continue
+            }
             samples[images[0]].reference = video
             samples[videos[0]].video = nil
             samples[videos[0]].image = nil
@@ -110,7 +117,8 @@ extension FolderScan {
         let hasSigns =
             found.areNumbered
             || doubtful.joined().contains {
-                Self.inputSuffix(of: $0.role) != nil || own[$0.index].prompt != nil
+                Self.inputSuffix(of: $0.role) != nil || FolderKind($0.role) == .derived
+                    || own[$0.index].prompt != nil
             }
             || doubtful.contains { Set($0.map(\.isVideo)).count > 1 }
         if !hasSigns || doubtful.isEmpty { doubtful = Self.namesakesOfInputs(in: paths).filter(areUntold) }
@@ -141,7 +149,9 @@ extension FolderScan {
         let last =
             words.last.map { ["frame", "image", "img"].contains($0.lowercased()) } == true
             ? words.dropLast().last : words.last
-        guard let last, ["first", "start", "initial", "input"].contains(last.lowercased()) else { return nil }
+        guard let last,
+            ["first", "start", "initial", "input", "original", "source"].contains(last.lowercased())
+        else { return nil }
         return name[last.startIndex...]
     }
 

@@ -257,8 +257,17 @@ struct PromptSource {
                 file: file,
                 reason: "has \(CountText.text(lines.count, "line")) for "
                     + "\(CountText.text(samples.count, noun)); expected one line per \(noun): its prompt, or "
-                    + "its name and its prompt")
+                    + "its name and its prompt" + Self.adviceOnChoosing(lines.count, of: samples))
         }
+    }
+
+    /// Several files may belong to each line, such as `cat_frame1` and `cat_frame9`. Empty unless their endings suggest that.
+    private static func adviceOnChoosing(_ count: Int, of samples: [Sample]) -> String {
+        let endings = samples.compactMap { $0.id.fileName.firstMatch(of: #/[_.-][^_.-]+$/#)?.output }
+        guard count > 1, let ending = endings.grouped(by: \.self).first(where: { $0.count == count })?.first
+        else { return "" }
+        return
+            ". If the lines belong to the files that end in “\(ending)”, in their order, add --include '*\(ending)' --match order"
     }
 
     private func best(of readings: [PromptReading], for samples: [Sample], by choice: SampleMatching.Choice?)

@@ -56,10 +56,10 @@ package struct StoredResults: PlanningHost {
             acceptsOtherPaths: acceptsOtherPaths || keepsVideos, neighbours: neighbours)
     }
 
-    package func storedSampleIDs() throws -> Set<String> {
+    package func storedSamples() throws -> [(id: String, imageHash: String?, prompt: String?)] {
         // A database that cannot be read is reported when the run opens it.
         let readable = stores.compactMap { try? Store(path: $0, access: .readOnly) }
-        return Set(try readable.flatMap { try $0.sampleIDs() })
+        return try readable.flatMap { try $0.samples() }
     }
 
     package func storedVersions(ofTestSet id: String) throws -> [String] {

@@ -1,0 +1,68 @@
+import Analysis
+import Statistics
+
+/// A few samples that lose far more than all others change. Their mean may be undecided, but a reader has to see them.
+struct LargeLosses {
+    /// Its variants lose.
+    let contrast: VariantContrast
+    let metric: MetricInfo
+    /// Unscaled and positive, the largest first.
+    let losses: [(sample: String, amount: Double)]
+    /// Of the largest, in multiples of the metric's automatic margin.
+    let size: Double
+
+    private static let leastMargins = 5.0
+    /// Six times the median change are four standard deviations of normal noise.
+    private static let leastTypicalChanges = 6.0
+
+    /// nil if there are none, if as many samples gain as much, or if the mean has a verdict of its own.
+    init?(_ contrast: VariantContrast, in metric: MetricInfo, of suite: PageSuite) {
+        guard contrast.isPair, metric.measuresQuality, metric.isRate != true,
+            let test = suite.test(contrast, metric), test.isTested, !test.verdict.isDifference
+        else { return nil }
+        let changes = suite.pairedScores(contrast, metric).map {
+            (sample: $0.sample, amount: -metric.sign * ($0.means.value - $0.means.baseline))
+        }
+        guard changes.count > 2 else { return nil }
+        let typical = changes.map { abs($0.amount) }.sorted()[(changes.count - 1) / 2]
+        let large = changes.filter {
+            abs($0.amount) > Self.leastTypicalChanges * typical
+                && metric.size(of: $0.amount, from: test.baselineMean) >= Self.leastMargins
+        }
+        losses = large.filter { $0.amount > 0 }.sorted { ($0.amount, $1.sample) > ($1.amount, $0.sample) }
+        guard 2 * losses.count > large.count else { return nil }
+        self.contrast = contrast
+        self.metric = metric
+        size = metric.size(of: losses[0].amount, from: test.baselineMean)
+    }
+}
+
+extension PageSuite {
+    func largeLosses(along factor: Factor) -> LargeLosses? {
+        let contrasts = pairs(along: factor).filter(shows).flatMap { [$0, $0.reversed] }
+        let found = metrics.filter(context.videoMetrics.contains).usualFirst.flatMap { metric in
+            contrasts.compactMap { LargeLosses($0, in: metric, of: self) }
+        }
+        return found.max { $0.size < $1.size }
+    }
+
+    /// `Without it, 4 samples lose 11.02 to 15.10 in subject consistency, most of all cat.`
+    func sentence(about large: LargeLosses, along factor: Factor) -> String {
+        let loser = large.contrast.variants[0]
+        var side = "With \(name(of: loser, along: factor))"
+        if factor.kind == .component {
+            side = design.variant(loser)?.lacks(factor.name) == true ? "Without it" : "With it"
+        }
+        if isFactorial { side += context(of: large.contrast, along: factor) }
+
+        let ends = [large.losses[large.losses.count - 1], large.losses[0]]
+        let amounts = ends.map { NumberFormat.cell($0.amount, of: large.metric) }.uniqued().joined(
+            separator: " to ")
+        let worst = Phrase.abridged(large.losses[0].sample)
+        guard large.losses.count > 1 else {
+            return "\(side), \(worst) loses \(amounts) in \(name(large.metric))."
+        }
+        return
+            "\(side), \(large.losses.count) samples lose \(amounts) in \(name(large.metric)), most of all \(worst)."
+    }
+}
