@@ -242,7 +242,9 @@ extension EffectFindings {
     }
 
     private func standing(in metric: MetricInfo, along factor: Factor) -> Standing? {
-        let order = suite.bestFirst(in: metric).filter { suite.level(of: $0, in: factor) != nil }
+        let order = suite.bestFirst(in: metric).filter {
+            suite.level(of: $0, in: factor) != nil && suite.represents($0, in: factor)
+        }
         if let winner = order.first {
             // Another model competes with its best variant.
             let rivals = order.filter(Set(suite.rivals(of: winner, along: factor)).contains).uniqued {

@@ -207,7 +207,14 @@ extension PageSuite {
     /// All but those about categories and events.
     var findings: [Finding] {
         var effects = comparableParts.flatMap { EffectFindings($0).findings }
-        for index in effects.indices { effects[index].claims += caveats(about: effects[index].leads) }
+        for (index, effect) in effects.enumerated() {
+            var facts = caveats(about: effect.leads)
+            // Such a finding has said it in its title, and quotes the motion.
+            if effect.kind == .motion, effect.factor?.kind == .component {
+                for place in facts.indices where facts[place].kind == .lessMotion { facts[place].text = nil }
+            }
+            effects[index].claims += facts
+        }
         return problems + effects + doubts(beside: effects) + preference + saving
     }
 

@@ -45,7 +45,10 @@ extension FirstPage {
 
     package var sideBySide: SideBySide? {
         guard let featured else { return nil }
-        let own = findings.filter { $0.suite == featured.suite.name }
+        let hasRivals = featured.suite.design.fullModelAmongRivals != nil
+        let own = findings.filter {
+            $0.suite == featured.suite.name && (!hasRivals || $0.factor?.kind == .component)
+        }
         // Other pages show a typical sample of each category.
         let showsLoss =
             featured.suite.design.steps.contains { $0.component != nil }

@@ -42,7 +42,17 @@ extension PageSuite {
     /// Models need not have the same factors, so every variant of another model is a rival.
     func rivals(of id: String, along factor: Factor) -> [String] {
         let slice = slices(along: factor.kind == .model ? .systems : factor).first { $0.contains(id) } ?? []
-        return slice.filter { level(of: $0, in: factor) != level(of: id, in: factor) }
+        return slice.filter {
+            level(of: $0, in: factor) != level(of: id, in: factor) && represents($0, in: factor)
+        }
+    }
+
+    /// Among other models, an ablated one competes with its full variant.
+    func represents(_ id: String, in factor: Factor) -> Bool {
+        guard factor.kind == .model, factor != .systems, let full = design.fullModelAmongRivals else {
+            return true
+        }
+        return id == full.id || design.variant(id)?.model != full.model
     }
 
     /// The planned comparisons, and each level against the first.
@@ -123,6 +133,7 @@ extension PageSuite {
         var parts: [String] = []
         var removed: [String] = []
         for other in design.factors where other != factor && other.levels.count > 1 {
+            if other.kind == .model, design.fullModelAmongRivals != nil { continue }
             guard let level = design.level(of: variant, in: other) else { continue }
             if other.kind != .component {
                 parts.append(labels.level(level, of: other))

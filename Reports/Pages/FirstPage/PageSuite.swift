@@ -81,6 +81,8 @@ struct PageSuite {
             reference = .withinBlock
         } else if let stated = context.content.statedBaseline, variants.contains(stated) {
             reference = .baseline(stated)
+        } else if let full = design.fullModelAmongRivals, variants.contains(full.id) {
+            reference = .baseline(full.id)
         } else if isChain, variants.count > 2 {
             reference = .previous
         } else if let baseline = context.content.baseline(), variants.contains(baseline),

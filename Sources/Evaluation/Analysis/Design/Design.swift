@@ -128,6 +128,15 @@ package struct Design: Sendable {
         level(of: id, in: factor) ?? variant(id)?.fixed[factor.name]
     }
 
+    /// The full variant of the only ablated model, if there are other models and nothing else varies.
+    package var fullModelAmongRivals: Variant? {
+        let components = factors.filter { $0.kind == .component }.map(\.name)
+        let ablated = variants.filter { components.contains(where: $0.lacks) }.map(\.model).uniqued()
+        guard ablated.count == 1, variedSettings.isEmpty, variants.contains(where: { $0.model != ablated[0] })
+        else { return nil }
+        return variants.first { $0.model == ablated[0] && !components.contains(where: $0.lacks) }
+    }
+
     /// The settings and training steps that have several levels.
     package var variedSettings: [Factor] {
         factors.filter { [.setting, .checkpoint].contains($0.kind) && $0.levels.count > 1 }

@@ -1,6 +1,7 @@
 import Files
 import Harness
 import Reports
+import Samples
 import Yams
 
 // The key `paper`: the page, tables and figures that a finished sweep writes.

@@ -67,8 +67,8 @@ package struct PlannedPaper: Sendable {
         // The sweep has closed its database.
         let store = try Store(path: experiment.store.path)
         defer { try? store.close() }
-        let suites = try ExperimentResults(in: store, folder: experiment.folder).runs.map(
-            driver.plannedResults)
+        let results = try ExperimentResults(in: store, folder: experiment.folder)
+        let suites = try results.runs.map(driver.plannedResults)
         let contents = suites.map(\.report.content)
 
         let path = RelativePath.text(to: identifyingPath(name: name), from: folder.standardizedPath)
@@ -98,7 +98,7 @@ package struct PlannedPaper: Sendable {
             }
         }
 
-        if let page { files += try firstPage(named: page, of: suites, in: experiment) }
+        if let page { files += try firstPage(named: page, of: suites, in: results) }
 
         let written = try ReportFolder.write(files, to: url, origin: origin, sparing: failed, note: note)
         let changed = ReportFolder.WrittenExcerpts.list(written.changed)
