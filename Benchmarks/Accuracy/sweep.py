@@ -46,7 +46,7 @@ def generated_videos(results: Path) -> dict[str, Path]:
 
 
 def reported(results: Path, metric: Metric) -> Reported:
-    report = json.loads(next(results.glob("*/report.json")).read_text("utf-8"))
+    report = json.loads((results / "report.json").read_text("utf-8"))
     content = report["content"]
     values = {}
     for score in content["scores"]:

@@ -103,7 +103,7 @@ struct FolderDesignTests {
         #expect(result.output.contains("attention matters most"))
         let contrasts = try project.text("out/tables/contrasts.md")
         #expect(contrasts.contains(#/attention +\| full +\| +-20\.0/#))
-        #expect(contrasts.contains(#/cfg +\| full +\| +-6\.7/#))
+        #expect(contrasts.contains(#/cfg +\| full +\| +-6\.67/#))
         #expect(try run("report out --table ablation").output.contains("✗"))
     }
 

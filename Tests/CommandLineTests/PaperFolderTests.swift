@@ -57,7 +57,7 @@ struct PaperFolderTests {
         try sweep()
         let first = try values()
         #expect(try project.text("paper/main.csv").contains("Blank videos"))
-        #expect(first == [["old", "76.1", "76.1"], ["Ours", "96.1", "96.1"]])
+        #expect(first == [["old", "76.08", "76.08"], ["Ours", "96.08", "96.08"]])
         let printed = try project.run(
             [
                 "report", "runs/plan", "--table", "main", "--style", "plain", "--formats", "latex",
@@ -80,7 +80,7 @@ struct PaperFolderTests {
         try put("new/two/s0.npy", flicker: 30)
         try writePlan("tables: [main]")
         try sweep()
-        #expect(try values() == [["old", "76.1", "76.1"], ["Ours", "96.1", "92.2"]])
+        #expect(try values() == [["old", "76.08", "76.08"], ["Ours", "96.08", "92.16"]])
         #expect(try project.text("paper/main.tex.edited") == "mine")
         #expect(try project.text("paper/notes.tex") == "mine")
         #expect(!exists("paper/frames.tex"))

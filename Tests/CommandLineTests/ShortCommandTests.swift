@@ -102,14 +102,14 @@ struct ShortCommandTests {
         struct Run: Decodable { var content: Project.Printed.Content }
         let main = [
             "subject_consistency", "background_consistency", "temporal_flickering", "motion_smoothness",
-            "dynamic_degree",
+            "dynamic_degree", "dynamic_degree@flow",
             "clipsim", "fvd@i3d-tats", "fid@inception-2015", "inception_score@c3d-ucf101",
         ]
         let clips = try ClipsProject(samples: 10, frames: 16)
         let output = try clips.run("sweep clips --generator still --weights demo --json").output
         let metrics = try JSONDecoder().decode([Run].self, from: Data(output.utf8))[0].content.metrics.map(
             \.id)
-        #expect(Array(metrics.prefix(9)) == main)
+        #expect(Array(metrics.prefix(main.count)) == main)
         #expect(metrics.count { $0.hasPrefix("fvd") } == 1)
         #expect(metrics.contains("isim_first"))
     }

@@ -33,8 +33,13 @@ struct WrittenPage {
 
     private var opening: [String] { Array(lines.prefix { !$0.hasPrefix("|") }) }
 
+    /// The page of a factorial design has some findings below its table.
+    private var untilSections: [String] {
+        opening + lines.dropFirst(opening.count).prefix { !$0.hasPrefix("## ") }
+    }
+
     var findings: [String] {
-        opening.filter { $0.hasPrefix("- ") }.map { String($0.dropFirst(2)).replacing("**", with: "") }
+        untilSections.filter { $0.hasPrefix("- ") }.map { String($0.dropFirst(2)).replacing("**", with: "") }
     }
 
     var afterFindings: String { lines.dropFirst(opening.count).joined(separator: "\n") }

@@ -145,6 +145,10 @@ struct LayoutReadingTests {
         #expect(set.samples.map(\.id) == ["C/job-4x", "C/job-17x", "C/job-933x", "ant", "bee", "cat"])
     }
 
+    @Test func digitsComeBeforeLetters() {
+        #expect(SampleMatching.order(of: ["Japan_2", "74906", "Japan_10"]) == [1, 0, 2])
+    }
+
     @Test func aListMayNameWhatAPatternCallsTheSamples() throws {
         for path in ["one/K1_one", "one/K2_one", "two/K1_ant_two", "two/K2_bee_two"] {
             try data.write(path, to: "set/\(path).mp4")

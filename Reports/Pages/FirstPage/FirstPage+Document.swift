@@ -70,7 +70,8 @@ extension FirstPage {
 
     func document(chart: Chart?, animation: Animation?, links: Links) -> Document {
         var blocks: [Block] = [.heading(1, title), .paragraph(Self.opening(suites))]
-        let opening = findings.filter { $0.part != .categories && !isBelowPaperTable($0) }
+        let (opening, later) = aroundTable(
+            findings.filter { $0.part != .categories && !isBelowPaperTable($0) })
         if !opening.isEmpty { blocks.append(.list(opening.map(\.spans))) }
 
         if let reproduction {
@@ -79,6 +80,7 @@ extension FirstPage {
             }
         }
         blocks += tableBlocks(links)
+        if !later.isEmpty { blocks.append(.list(later.map(\.spans))) }
         blocks += suites.flatMap(\.totals).map(Block.paragraph)
         blocks += mainEffects.flatMap(\.blocks)
 
@@ -100,6 +102,27 @@ extension FirstPage {
         var setUp = SetUp(suites, design: design, missing: missing, command: command)
         setUp.isOfPaper = tables.isEmpty
         return Document(blocks + setUp.blocks(links))
+    }
+
+    /// A factorial design has so much to say that only its problems and a line for each component come before the table.
+    private func aroundTable(_ all: [Finding]) -> (before: [Finding], after: [Finding]) {
+        guard !mainEffects.isEmpty else { return (all, []) }
+        var before: [Finding] = []
+        var after: [Finding] = []
+        for var finding in all {
+            if finding.part == .remarks || [.interaction, .noInteraction].contains(finding.kind) {
+                after.append(finding)
+                continue
+            }
+            if finding.largeLosses != nil, let factor = finding.factor {
+                after.append(
+                    Finding(kind: finding.kind, title: factor.name + ":", text: finding.remark).placed(
+                        in: finding.suite))
+                finding.remark = ""
+            }
+            before.append(finding)
+        }
+        return (before, after)
     }
 
     private func isBelowPaperTable(_ finding: Finding) -> Bool {

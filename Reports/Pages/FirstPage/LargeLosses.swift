@@ -14,6 +14,9 @@ struct LargeLosses {
     private static let leastMargins = 5.0
     /// Six times the median change are four standard deviations of normal noise.
     private static let leastTypicalChanges = 6.0
+    /// Real scores have long tails, so the largest loss has to be severe in one of the two ways.
+    private static let severeMargins = 15.0
+    private static let severeTypicalChanges = 30.0
 
     /// nil if there are none, if as many samples gain as much, or if the mean has a verdict of its own.
     init?(_ contrast: VariantContrast, in metric: MetricInfo, of suite: PageSuite) {
@@ -34,6 +37,9 @@ struct LargeLosses {
         self.contrast = contrast
         self.metric = metric
         size = metric.size(of: losses[0].amount, from: test.baselineMean)
+        guard size >= Self.severeMargins || losses[0].amount > Self.severeTypicalChanges * typical else {
+            return nil
+        }
     }
 }
 

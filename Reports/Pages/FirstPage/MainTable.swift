@@ -280,7 +280,7 @@ extension MainTable {
         }
     }
 
-    /// The same table with the nine main ones of the default metrics, and the others only where a difference is significant.
+    /// The same table with the main ones of the default metrics, and the others only where a difference is significant.
     package var withMainDefaults: MainTable {
         let main = measures.filter { measure in
             let content = context(of: measure).content

@@ -13,8 +13,8 @@ struct ScoreCommand: ShortHelpCommand {
             For a sweep or an ablation, name the fields of the paths: 'out/cfg{cfg}/seed{seed}/{category}/{sample}.mp4'. \
             Fields other than model, sample, seed and category are factors.
 
-            Default metrics, as far as the inputs support them: consistency, flicker, smoothness, dynamic_degree, clipsim, \
-            fvd@i3d-tats, fid, is, object_consistency, scene_consistency@vbench, overall_consistency and isim. Default weights: official. FVD, FID, PSNR and other metrics that compare with reference \
+            Default metrics, as far as the inputs support them: consistency, flicker, smoothness, dynamic_degree, \
+            dynamic_degree@flow, clipsim, fvd@i3d-tats, fid, is, object_consistency, scene_consistency@vbench, overall_consistency and isim. Default weights: official. FVD, FID, PSNR and other metrics that compare with reference \
             videos require --reference, or a column “reference” in a manifest.
 
             With “-” instead of videos, every line of standard input is a request such as \

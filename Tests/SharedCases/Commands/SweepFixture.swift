@@ -59,7 +59,10 @@ package struct SweepFixture: Sendable {
     package static func report(_ folder: String) throws -> [String: Data] {
         var files: [String: Data] = [:]
         for name in try FileManager.default.subpathsOfDirectory(atPath: folder) {
-            guard let bytes = FileManager.default.contents(atPath: "\(folder)/\(name)") else { continue }
+            let isOfWork = ["store.sqlite", "videos/", "logs/"].contains(where: name.hasPrefix)
+            guard !isOfWork, let bytes = FileManager.default.contents(atPath: "\(folder)/\(name)") else {
+                continue
+            }
             switch name {
             case "report.json":
                 let value = try JSONSerialization.jsonObject(with: bytes)

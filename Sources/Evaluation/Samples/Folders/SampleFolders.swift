@@ -122,7 +122,10 @@ extension FolderScan {
             }
             || doubtful.contains { Set($0.map(\.isVideo)).count > 1 }
         if !hasSigns || doubtful.isEmpty { doubtful = Self.namesakesOfInputs(in: paths).filter(areUntold) }
-        guard let files = doubtful.max(by: { $0.count < $1.count }) else { return }
+        let withInputs = doubtful.filter { files in files.contains { Self.inputSuffix(of: $0.role) != nil } }
+        guard let files = (withInputs.isEmpty ? doubtful : withInputs).max(by: { $0.count < $1.count }) else {
+            return
+        }
 
         let images = files.filter { !$0.isVideo }
         let choices = (images.isEmpty ? files : images).sorted {

@@ -90,7 +90,7 @@ struct Vocabulary {
 
     private func precedes(_ one: [Word], _ other: [Word]) -> Bool? {
         for (word, next) in zip(one, other) where word != next {
-            guard Self.isNumber(word) == Self.isNumber(next) else { return Self.isNumber(next) }
+            guard Self.isNumber(word) == Self.isNumber(next) else { return Self.isNumber(word) }
             let (first, second) = (text(word), text(next))
             if Self.isNumber(word), first.utf8.count != second.utf8.count {
                 return first.utf8.count < second.utf8.count
