@@ -14,7 +14,7 @@ struct CustomAblationTests {
             options: #""memory": {"default": True}, "refiner": {"default": True}"#)
         try script.project.write(Project.generator, to: "rival.py")
         try script.project.write(
-            "{test_sets: [A], models: [{model: rival.py, name: Rival}, model.py], ablations: [full, Memory], metrics: [flicker], "
+            "{test_sets: [A], models: [{model: rival.py, name: Rival, options: {ckpt: a.ckpt}}, model.py], ablations: [full, Memory], metrics: [flicker], "
                 + "paper: {folder: results, page: page.md, tables: [main]}}",
             to: "paper.yaml")
         try script.run("sweep paper.yaml --out out")

@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test func resultsStayCurrent() throws {
-        let scores = try project.scoresWithoutTestSet(in: "two")
+        let scores = try project.scoresWithoutTestSet(in: "two/A")
         #expect(try script.sweep(out: "two").calls == 0)
         #expect(try project.scoresWithoutTestSet(in: "two") == scores)
         #expect(try script.column("SELECT count(*) FROM experiments", in: "two") == [2])

@@ -25,7 +25,8 @@ struct LayoutTests {
 
     @Test func allCommandsWriteTheSameFiles() throws {
         try sweep.project.put("videos/0.npy", 1)
-        try sweep.run("sweep A --model model.py --option ckpt=last.ckpt --metrics flicker --out runs/x-ablation")
+        try sweep.run(
+            "sweep A --model model.py --option ckpt=last.ckpt --metrics flicker --out runs/x-ablation")
         try sweep.run("ablate demo --limit 1 --steps 1 --rows full,frameinit --metrics flicker")
         try sweep.run("score videos --metrics flicker")
         for folder in ["x-ablation", "demo-ablation", "videos"] {
@@ -52,7 +53,6 @@ struct LayoutTests {
         try sweep.run("sweep plan.yaml --suite B")
         #expect(try files(in: "runs/plan") == several)
     }
-
 
     @Test func aBundleHasNothingElseOfTheDatabase() throws {
         try sweep.run("sweep plan.yaml")

@@ -67,7 +67,8 @@ struct PlanInputTests {
 
     @Test func aTableRatesGeneratedVideos() throws {
         try sweep.project.write(
-            "{ test_sets: [A], models: [{model: model.py, options: {ckpt: last.ckpt}}], metrics: [flicker, ratings.csv] }", to: "plan.yaml")
+            "{ test_sets: [A], models: [{model: model.py, options: {ckpt: last.ckpt}}], metrics: [flicker, ratings.csv] }",
+            to: "plan.yaml")
         for value in [4.0, 5.0] {
             try sweep.project.write("sample,quality\n0,\(value)\n1,1", to: "ratings.csv")
             try sweep.run("sweep plan.yaml")
