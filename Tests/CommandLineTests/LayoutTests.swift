@@ -26,7 +26,8 @@ struct LayoutTests {
     @Test func allCommandsWriteTheSameFiles() throws {
         try sweep.project.put("videos/0.npy", 1)
         try sweep.run(
-            "sweep A --model model.py --option ckpt=last.ckpt --metrics flicker --out runs/x-ablation")
+            "sweep A --model model.py --generator-option ckpt=last.ckpt --metrics flicker --out runs/x-ablation"
+        )
         try sweep.run("ablate demo --limit 1 --steps 1 --rows full,frameinit --metrics flicker")
         try sweep.run("score videos --metrics flicker")
         for folder in ["x-ablation", "demo-ablation", "videos"] {
