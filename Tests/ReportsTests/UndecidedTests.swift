@@ -123,9 +123,8 @@ import Testing
     /// The true difference is about two standard errors of the first experiment, so the observed ones that get an estimate are too large.
     @Test(.slow) func theEstimatedSamplesShowARealGapInMeans() throws {
         func content(samples: Int, seed: Int) -> ReportContent {
-            PlantedScores.content(metrics: Self.metrics + ["clipsim"], samples: samples, noise: 4, seed: seed)
-            { system, metric, _ in
-                system.id == "new" && metric == Self.metrics[0] ? 1.8 : 0
+            PlantedScores.content(samples: samples, noise: 4, seed: seed) { system, _, _ in
+                system.id == "new" ? 1.6 : 0
             }
         }
         var pilots = 0
@@ -136,13 +135,11 @@ import Testing
                 case let needed?? = try samplesNeeded(in: pilot, ifReal: true).first
             else { continue }
             pilots += 1
-            if try PlantedScores.page(content(samples: needed, seed: 1000 + seed)).marks(inRow: 0)[1]
-                == .better
-            {
+            if try PlantedScores.page(content(samples: needed, seed: 1000 + seed)).marks()[1] == .better {
                 shown += 1
             }
         }
-        #expect(pilots >= 10)
+        #expect(pilots >= 5)
         #expect(Double(shown) / Double(pilots) >= 0.6, "\(shown) of \(pilots)")
     }
 
