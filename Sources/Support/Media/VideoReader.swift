@@ -93,7 +93,10 @@ public final class VideoReader: FrameSource {
                 throw MediaError.unsupported(path: path, found: feature, advice: "Save it as JPEG or PNG.")
             }
             return try LibAVSource(path: path, pace)
-        case .png, .webp, .gif, .still, .other:
+        case .png:
+            // A careful input would decode a still image twice, and a hasty one begins anew at any doubt.
+            return try LibAVSource(path: path, .hasty)
+        case .webp, .gif, .still, .other:
             return try LibAVSource(path: path, pace)
         }
     }

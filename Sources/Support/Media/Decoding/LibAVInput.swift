@@ -2,7 +2,7 @@ import CLibAV
 import Foundation
 import Tensor
 
-/// How H.264 and folders of frames are read; everything else is read carefully.
+/// How H.264, still PNG images and folders of frames are read; everything else is read carefully.
 package enum DecodingPace: Sendable {
     /// After a probe of the stream, on one thread: errors belong to the packet in hand, libav's messages to this thread, and no
     /// frame is decoded ahead.
@@ -118,11 +118,12 @@ final class LibAVInput {
         }
     }
 
-    /// The only video of an MP4 file, if it is H.264 and the head has its length, one rate for all frames, and how far
-    /// they are reordered. A head that tells of no reordering may have been written without knowing.
+    /// A still PNG image, or the only video of an MP4 file if it is H.264 and the head has its length, one rate for all frames, and
+    /// how far they are reordered. A head that tells of no reordering may have been written without knowing.
     private var describedStream: UnsafeMutablePointer<AVStream>? {
         let videos = (0..<Int(format.pointee.nb_streams)).compactMap { format.pointee.streams[$0] }
             .filter { $0.pointee.codecpar.pointee.codec_type == AVMEDIA_TYPE_VIDEO }
+        if container == "png_pipe" { return videos.first }
         guard container.hasPrefix("mov"), videos.count == 1 else { return nil }
         let (video, parameters) = (videos[0].pointee, videos[0].pointee.codecpar.pointee)
         let (rate, mean) = (video.r_frame_rate, video.avg_frame_rate)
