@@ -88,7 +88,7 @@ CASES = [
     Case(f"score ids --prompts videoid.csv {CLIPSIM}", RIGHT_PROMPTS, 4, ("videoid",)),
     Case(f"score ids --prompts webvid.csv {CLIPSIM}", RIGHT_PROMPTS, 4),
     Case(f"score ids --prompts webvid.csv --key-column 1 --prompt-column name {CLIPSIM}", RIGHT_PROMPTS, 4),
-    Case(f"score ids --prompts webvid.csv --key-column clip {CLIPSIM}", notes=("no column “clip”",), status=64),
+    Case(f"score ids --prompts webvid.csv --key-column clip {CLIPSIM}", notes=("no column “clip”",), status=65),
     Case(f"score msr --prompts sentence.csv {CLIPSIM}", RIGHT_PROMPTS, 4, ("video_id",)),
     *(
         Case(f"score numbered --prompts {file} {CLIPSIM}", RIGHT_PROMPTS, 4)

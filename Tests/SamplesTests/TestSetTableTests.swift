@@ -171,6 +171,49 @@ final class TestSetTableTests {
             ])
     }
 
+    @Test func aFilesOwnLineWinsOverItsCategory() throws {
+        try data.write(to: "set/boats/sea.png", "set/boats/lake.png", "set/boats/river.png")
+        let set = try data.read("boats: it floats\nsea: it sails", .prompts, ending: "txt")
+        #expect(
+            rows(set) == [
+                "boats/lake.png|it floats|boats", "boats/river.png|it floats|boats",
+                "boats/sea.png|it sails|boats",
+            ])
+    }
+
+    @Test func theLineOfAFileIsNotForFilesThatBeginLikeIt() throws {
+        try data.write(to: "set/cat.png", "set/cat_b.png", "set/cat_c.png", "set/cat_d.png")
+        let set = try data.read("cat: it runs\ncat_b: it sits", .prompts, ending: "txt")
+        #expect(
+            rows(set) == ["cat.png|it runs|all", "cat_b.png|it sits|all", "cat_c.png|all", "cat_d.png|all"])
+    }
+
+    @Test func theAdvisedPatternReadsSeveralTablesLikeOne() throws {
+        try data.write(to: "set/cat/images/a.jpg", "set/dog/images/b.jpg")
+        for (table, row) in ["cat/1": "a.jpg,it runs", "cat/2": "a.jpg,it sits", "dog/1": "b.jpg,it barks"] {
+            try data.write("image,caption,force\n\(row),1", to: "set/\(table).csv")
+        }
+        var options = InputOptions()
+        options.needsPrompts = true
+        let advice = try TestSet(at: "\(data.root)/set", options: options).warnings.joined()
+        options.prompts = String(try #require(advice.firstMatch(of: #/--prompts '(.+)'/#)).1)
+
+        let set = try TestSet(at: "\(data.root)/set", options: options)
+        #expect(
+            rows(set) == [
+                "cat/images/a.jpg|it runs|cat", "cat/images/a.jpg|it sits|cat",
+                "dog/images/b.jpg|it barks|dog",
+            ])
+        #expect(set.counts.notes.count { $0.contains("unused: force") } == 1)
+    }
+
+    @Test func severalTextsForOneSampleAreNoChoice() throws {
+        try data.write(to: "set/a.png", "texts/a_1.txt", "texts/a_2.txt")
+        var options = InputOptions()
+        options.prompts = "\(data.root)/texts/{sample}_*.txt"
+        #expect(throws: SuiteError.self) { try TestSet(at: "\(data.root)/set", options: options) }
+    }
+
     @Test func aFolderThatARowNamesIsItsOwn() throws {
         try data.write(to: "set/cat/1.mp4", "set/dog/2.mp4", "set/stills/one.png", "set/stills/two.png")
         let table = "video,image,category,prompt\ncat/1.mp4,one.png,dog,runs\n2.mp4,two.png,dog,sleeps"

@@ -270,9 +270,8 @@ extension FolderScan {
 
     private mutating func addNamedRows(of table: String, to members: [Sample]) throws -> Bool {
         do {
-            guard try join.addNamedRows(of: table, to: members + excluded, in: tree, options) else {
-                return false
-            }
+            let read = try join.addNamedRows(of: [table], to: members + excluded, in: tree, options)
+            guard !read.isEmpty else { return false }
         } catch SuiteError.badField {
             // Such a table may be anybody's. It is then listed as unused.
             return false

@@ -116,7 +116,7 @@ package struct TestSet: Sendable {
     private mutating func addPrompts(from file: String, _ scan: inout FolderScan?, _ options: InputOptions)
         throws
     {
-        if let pattern = FieldPattern(file) { return try addPrompts(at: pattern, &scan, options) }
+        if let pattern = FieldPattern(testSet: file) { return try addPrompts(at: pattern, &scan, options) }
         let source = try PromptSource(named: file, by: options.match, options: options)
         if source.meansFileNames {
             for index in samples.indices {
@@ -144,7 +144,7 @@ package struct TestSet: Sendable {
         join.apply(to: &samples, &counts)
     }
 
-    /// The paths have fields, as in `tasks/{category}/{sample}/task.txt` or `lists/{category}.txt`.
+    /// The paths have fields or wildcards, as in `tasks/{category}/{sample}/task.txt` or `lists/*.csv`.
     private mutating func addPrompts(
         at pattern: FieldPattern, _ scan: inout FolderScan?, _ options: InputOptions
     ) throws {
@@ -152,15 +152,22 @@ package struct TestSet: Sendable {
             let usual = [FieldPattern.sample: sample.id.fileName, FieldPattern.category: sample.category]
             return usual.merging(scan?.pattern?.reading(of: sample)?.values ?? [:]) { _, stated in stated }
         }
-        let files = values.map { pattern.existingPaths(with: $0).first }
-        guard files.contains(where: { $0 != nil }) else {
-            throw SuiteError.unreadable(file: pattern.filled(with: values[0]), reason: "no such file")
-        }
         var join = TableJoin()
-        for members in samples.indices.grouped(by: { files[$0] }) {
-            guard let file = files[members[0]] else { continue }
-            let source = PromptSource(file: file, by: options.match, options: options)
+        var read: [String] = []
+        for members in samples.indices.grouped(by: { pattern.filled(with: values[$0]) }) {
+            let files = pattern.existingPaths(with: values[members[0]])
             let own = members.map { samples[$0] }
+            guard let file = files.first else { continue }
+            guard files.count == 1 else {
+                let tables = try join.addNamedRows(of: files, to: own + excluded, in: scan?.tree, options)
+                guard !tables.isEmpty else {
+                    throw SuiteError.severalPromptFiles(files, fitting: pattern.text)
+                }
+                read += tables
+                continue
+            }
+
+            let source = PromptSource(file: file, by: options.match, options: options)
             if let prompt = try pattern.fields.contains(FieldPattern.sample)
                 ? Caption.prompt(in: file)
                 : source.sharedPrompt(of: own, isOfCategory: file.fileEnding == "txt")
@@ -169,8 +176,12 @@ package struct TestSet: Sendable {
             } else {
                 try join.add(source, to: own, besides: excluded, in: scan?.tree)
             }
+            read.append(file)
         }
-        if let folders = scan?.tree.folders { scan?.use(files.compactMap(\.self), in: folders) }
+        guard !read.isEmpty else {
+            throw SuiteError.unreadable(file: pattern.filled(with: values[0]), reason: "no such file")
+        }
+        if let folders = scan?.tree.folders { scan?.use(read, in: folders) }
         remarks.add(join.remarks)
         join.apply(to: &samples, &counts)
     }
@@ -186,6 +197,7 @@ package struct TestSet: Sendable {
         let unusedAdvice =
             "\(files) \(candidates.count == 1 ? "was" : "were") not used; to take the prompts from a file, "
             + "name it with --prompts"
+            + Self.advice(onTablesAmong: candidates, below: FieldPattern.place(ofTestSet: path))
         guard let first = silent.first else {
             return options.needsPrompts && !candidates.isEmpty ? [unusedAdvice] : []
         }
@@ -207,6 +219,18 @@ package struct TestSet: Sendable {
             advice = "to use only the listed samples, give \(table) as the test set, with --data \(path)"
         }
         return ["\(lack), and will be generated from empty text; \(advice)"]
+    }
+
+    /// The pattern for the largest group of tables with one ending and depth; empty if there are no two such tables.
+    private static func advice(onTablesAmong files: [String], below root: String) -> String {
+        let outer = root.split(separator: "/").count
+        let patterns = files.filter(ManifestText.isTable).map { file in
+            let depth = max(1, file.split(separator: "/").count - outer)
+            let start = root.hasSuffix("/") ? String(root.dropLast()) : root
+            return start + String(repeating: "/*", count: depth) + "." + file.fileEnding
+        }
+        guard let alike = patterns.twins(by: \.self).max(by: { $0.count < $1.count }) else { return "" }
+        return "; if the rows of \(alike.count) tables name the samples, add --prompts '\(alike[0])'"
     }
 
     private static func isNamedLikePrompts(_ path: String) -> Bool {

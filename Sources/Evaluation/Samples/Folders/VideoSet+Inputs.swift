@@ -74,11 +74,7 @@ extension VideoSet {
     private mutating func add(prompts place: InputPlace) throws -> SuiteError? {
         let file = place.found[0]
         guard place.found.count == 1 else {
-            throw SuiteError.definition(
-                file: place.path,
-                reason:
-                    "fits \(file) and \(place.found[1]); name one file of prompts, or use a field such as {sample}"
-            )
+            throw SuiteError.severalPromptFiles(place.found, fitting: place.path)
         }
         let source = try PromptSource(named: file, by: given.choice, options: options)
         if let list = VBenchPrompts(file: file) {

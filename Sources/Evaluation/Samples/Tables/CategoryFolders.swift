@@ -42,7 +42,8 @@ struct CategoryFolders {
         }
     }
 
-    private static func key(_ name: String) -> String {
+    /// The words of a name in lower case, joined by underscores.
+    static func key(_ name: String) -> String {
         name.lowercased().split { !$0.isLetter && !$0.isNumber }.joined(separator: "_")
     }
 }

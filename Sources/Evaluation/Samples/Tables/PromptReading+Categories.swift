@@ -2,46 +2,61 @@ import Files
 import Records
 
 extension PromptReading {
-    /// Gives each sample the prompt of its category: of the one that it has, of a folder around it, or of one that its name begins
-    /// with. Its entries have the samples' ids. nil if no column names categories.
+    /// Gives each sample the prompt of its own row, or else of its category: the one that it has, a folder around it, or one that its
+    /// name begins with. Its entries have the samples' ids. nil if no column names categories.
     init?(categoriesIn readings: [PromptReading], of samples: [Sample]) {
         let hasOwnKey = readings.count > 1 && readings.contains { [.videos, .images].contains($0.kind) }
         let candidates = hasOwnKey ? [] : readings.filter { $0.conflict == nil && $0.kind <= .unknown }
         for reading in candidates {
-            let rows = Dictionary(reading.entries.map { (Self.words(of: $0.name ?? ""), $0) }) { first, _ in
-                first
-            }
-            // Numbers, and the beginnings of names in a table of files, may be equal by chance.
-            let mayBeginNames =
-                reading.column.map { ManifestColumns.category.contains(ManifestColumns.normalized($0)) }
-                ?? true
-            let named = samples.compactMap { sample -> PromptTable.Entry? in
-                let keys = Self.keys(of: sample, withBeginnings: mayBeginNames)
-                guard var entry = keys.lazy.compactMap({ rows[$0] }).first else { return nil }
-                entry.name = sample.id
-                // The spelling of a folder stays.
-                if sample.category != Manifest.defaultCategory { entry.record = nil }
-                return entry
-            }
-            guard !named.isEmpty else { continue }
+            guard let entries = reading.entries(byCategoriesOf: samples) else { continue }
             self.init(.videos)
             promptColumn = reading.promptColumn
-            for entry in named { add(entry, file: "", line: 0) }
+            for entry in entries { add(entry, file: "", line: 0) }
             return
         }
         return nil
     }
 
-    /// The most specific first.
-    private static func keys(of sample: Sample, withBeginnings: Bool) -> [[String]] {
-        let folders = sample.id.split(separator: "/").dropLast().reversed().map { words(of: String($0)) }
-        let name = withBeginnings ? words(of: sample.id.fileName) : []
-        let beginnings = name.indices.dropFirst().reversed().map { Array(name[..<$0]) }
-        let category = sample.category == Manifest.defaultCategory ? [] : [words(of: sample.category)]
-        return (category + folders + beginnings).filter { $0.joined().contains(where: \.isLetter) }
+    /// nil unless some row names a category.
+    private func entries(byCategoriesOf samples: [Sample]) -> [PromptTable.Entry]? {
+        let keyed = entries.map { (CategoryFolders.key($0.name ?? ""), $0) }
+        // Numbers, and the beginnings of names in a table of files, may be equal by chance.
+        let rows = Dictionary(keyed.filter { $0.0.contains(where: \.isLetter) }) { first, _ in first }
+        let mayBeginNames =
+            column.map { ManifestColumns.category.contains(ManifestColumns.normalized($0)) } ?? true
+        let ownKeys = Set(samples.flatMap(Self.ownKeys))
+
+        var found: [PromptTable.Entry] = []
+        var namesCategory = false
+        for sample in samples {
+            // The row of `cat.png` is not meant for `cat_2.png`.
+            let beginnings = mayBeginNames ? Self.beginnings(of: sample).filter { !ownKeys.contains($0) } : []
+            let ownRow = Self.ownKeys(of: sample).lazy.compactMap { rows[$0] }.first
+            let sharedRow = (Self.folderKeys(of: sample) + beginnings).lazy.compactMap { rows[$0] }.first
+            guard var entry = ownRow ?? sharedRow else { continue }
+            entry.name = sample.id
+            // The spelling of a folder stays.
+            if sample.category != Manifest.defaultCategory { entry.record = nil }
+            found.append(entry)
+            if sharedRow != nil { namesCategory = true }
+        }
+        return namesCategory ? found : nil
     }
 
-    private static func words(of name: String) -> [String] {
-        name.lowercased().split { !$0.isLetter && !$0.isNumber }.map(String.init)
+    private static func ownKeys(of sample: Sample) -> [String] {
+        [sample.id, sample.id.fileName, sample.file?.fileName].compactMap(\.self).map(CategoryFolders.key)
+    }
+
+    /// The most specific first.
+    private static func folderKeys(of sample: Sample) -> [String] {
+        let folders = sample.id.split(separator: "/").dropLast().reversed().map(String.init)
+        let category = sample.category == Manifest.defaultCategory ? [] : [sample.category]
+        return (category + folders).map(CategoryFolders.key)
+    }
+
+    /// The longest first.
+    private static func beginnings(of sample: Sample) -> [String] {
+        let words = CategoryFolders.key(sample.id.fileName).split(separator: "_")
+        return words.indices.dropFirst().reversed().map { words[..<$0].joined(separator: "_") }
     }
 }

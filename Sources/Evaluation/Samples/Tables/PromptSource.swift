@@ -386,3 +386,12 @@ enum Caption {
         return prompt
     }
 }
+
+extension SuiteError {
+    static func severalPromptFiles(_ files: [String], fitting pattern: String) -> SuiteError {
+        .definition(
+            file: pattern,
+            reason:
+                "fits \(files[0]) and \(files[1]); name one file of prompts, or use a field such as {sample}")
+    }
+}

@@ -21,47 +21,35 @@ struct TableJoin {
         return treeIndex
     }
 
-    /// Reads a table whose cells are the names of the samples' files. Returns false for any other list.
+    /// Reads tables whose cells are the names of the samples' files, like the parts of one table.
     ///
     /// - Parameter tree: the folder of the samples; nil for those of a manifest.
+    /// - Returns: the files that were such tables.
     mutating func addNamedRows(
-        of file: String, to samples: [Sample], in tree: FileTree?, _ options: InputOptions
-    ) throws -> Bool {
+        of files: [String], to samples: [Sample], in tree: FileTree?, _ options: InputOptions
+    ) throws -> [String] {
         var owners: [String: Sample] = [:]
         for sample in samples {
             let isNamedByFile =
                 options.hasPattern || sample.id.fileName == sample.file?.fileName.withoutEnding
-            guard isNamedByFile, sample.moment == nil else { return false }
+            guard isNamedByFile, sample.moment == nil else { return [] }
             for path in sample.files { owners[path] = sample }
         }
-        let index = FileIndex(owners.keys.sorted(), below: tree?.root ?? file.parentFolder)
-        guard var table = try TestSetTable(ifReadable: file, naming: index, options: options),
-            table.roles.column(of: .prompt) != nil || table.roles.hasOnlyCategories || table.hasMoments
-        else { return false }
+        let index = FileIndex(owners.keys.sorted(), below: tree?.root ?? files[0].parentFolder)
 
-        // Bare numbers that fit most files may count from another start.
-        let listed = Set(table.rows.map(\.file)).count
-        let mayBeShifted =
-            table.key?.holdsFiles != true && listed < samples.count
-            && (1...samples.count).contains(table.absentRows)
-        if mayBeShifted, listed == table.rows.count { return false }
-
-        try table.locateFiles(in: self.index(of: tree) ?? index, keepsIDs: false, options)
-        // The hashes of stored test sets name only an unusual column.
-        let column = table.roles.column(of: .prompt).flatMap {
-            $0.hasHeader && !ManifestColumns.prompt.contains($0.name) ? $0.name : nil
-        }
         var found: [Sample] = []
-        for row in table.rows {
-            guard let own = owners[row.file] else { continue }
-            var sample = try table.sample(row, from: own)
-            if row.record.field(ManifestColumns.prompt) != nil { sample.promptSource = column }
-            found.append(sample)
+        var read: [String] = []
+        for file in files {
+            guard var table = try TestSetTable(ifReadable: file, naming: index, options: options),
+                table.describesSamples, !table.mayBeShifted(among: samples.count)
+            else { continue }
+            try table.locateFiles(in: self.index(of: tree) ?? index, keepsIDs: false, options)
+            found += try table.samples(of: owners)
+            remarks.add(table.remarks)
+            read.append(file)
         }
-        try table.placeMoments(in: &found)
         for rows in found.grouped(by: \.id) { described[rows[0].id] = Self.named(rows, as: options.naming) }
-        remarks.add(table.remarks)
-        return true
+        return read
     }
 
     /// Gives the rows of one sample different ids. Equal rows count once, unless they are moments.
@@ -89,7 +77,8 @@ struct TableJoin {
         _ source: PromptSource, to samples: [Sample], besides excluded: [Sample], in tree: FileTree?
     ) throws {
         do {
-            if try addNamedRows(of: source.file, to: samples + excluded, in: tree, source.options) { return }
+            let read = try addNamedRows(of: [source.file], to: samples + excluded, in: tree, source.options)
+            guard read.isEmpty else { return }
         } catch SuiteError.badField {
             // The matcher needs only the prompts, and the warning below names the cell.
         }
@@ -152,5 +141,35 @@ struct TableJoin {
         }
         counts.samples += joined.count - samples.count
         samples = joined
+    }
+}
+
+extension TestSetTable {
+    fileprivate var describesSamples: Bool {
+        roles.column(of: .prompt) != nil || roles.hasOnlyCategories || hasMoments
+    }
+
+    /// Bare numbers that fit most files may count from another start.
+    fileprivate func mayBeShifted(among samples: Int) -> Bool {
+        let listed = Set(rows.map(\.file)).count
+        return key?.holdsFiles != true && listed < samples && (1...samples).contains(absentRows)
+            && listed == rows.count
+    }
+
+    /// - Parameter owners: the samples that rows describe, by the paths of their files.
+    fileprivate mutating func samples(of owners: [String: Sample]) throws -> [Sample] {
+        // The hashes of stored test sets name only an unusual column.
+        let column = roles.column(of: .prompt).flatMap {
+            $0.hasHeader && !ManifestColumns.prompt.contains($0.name) ? $0.name : nil
+        }
+        var found: [Sample] = []
+        for row in rows {
+            guard let own = owners[row.file] else { continue }
+            var described = try sample(row, from: own)
+            if row.record.field(ManifestColumns.prompt) != nil { described.promptSource = column }
+            found.append(described)
+        }
+        try placeMoments(in: &found)
+        return found
     }
 }

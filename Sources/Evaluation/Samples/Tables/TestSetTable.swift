@@ -12,6 +12,8 @@ struct TableRemarks: Sendable {
     var doubts: [Note] = []
     /// Whether any table with columns was read.
     private(set) var hasColumns = false
+    /// By the note that describes the columns of a table: their headers.
+    private var describedHeaders: [String: [String]] = [:]
 
     init() {}
 
@@ -20,16 +22,25 @@ struct TableRemarks: Sendable {
         _ placement: MomentPlacement?
     ) {
         let momentHeaders = placement?.hasMoments == true ? moments?.headers : nil
-        notes =
-            [roles.summary(key: key, moments: momentHeaders ?? [])].compactMap(\.self)
-            + (placement?.notes.texts ?? [])
+        if let summary = roles.summary(key: key, moments: momentHeaders ?? []) {
+            notes = [summary]
+            describedHeaders[summary] = roles.table.columns.map(\.header)
+        }
+        notes += placement?.notes.texts ?? []
         warnings = roles.warnings
         doubts = placement?.warnings ?? []
         hasColumns = true
     }
 
+    /// Of tables with equal headers, only the first is described.
     mutating func add(_ other: TableRemarks) {
-        notes += other.notes
+        for note in other.notes {
+            if let headers = other.describedHeaders[note] {
+                guard !describedHeaders.values.contains(headers) else { continue }
+                describedHeaders[note] = headers
+            }
+            notes.append(note)
+        }
         warnings += other.warnings
         doubts += other.doubts
         hasColumns = hasColumns || other.hasColumns
