@@ -27,6 +27,15 @@ struct TrialTests {
         #expect(videos.count(where: sweep.exists) == 1)
     }
 
+    @Test func pruneKeepsTheVideosThatOtherResultsHaveScored() throws {
+        let videos = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores")
+        try sweep.run("score \(videos[0]) --metrics flicker --out runs/scored")
+        try sweep.plan(suites: ["B"])
+        try sweep.run("sweep plan.yaml")
+        try sweep.run("prune runs/plan --delete")
+        #expect(videos.filter(sweep.exists) == [videos[0]])
+    }
+
     @Test(arguments: [
         ("--out OUT.md", "OUT.md"), ("--table main --out OUT.tex", "OUT.tex"),
         ("--table main --formats csv --out OUT", "OUT/main.csv"), ("--out OUT", "OUT/report.json"),

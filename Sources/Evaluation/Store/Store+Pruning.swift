@@ -76,6 +76,17 @@ extension Store {
         ) { $0[0] }
     }
 
+    /// The full paths of the finished videos and reference videos that commands were given.
+    package func givenVideos() throws -> [String] {
+        try fetch(
+            """
+            SELECT path FROM video JOIN generator ON generator.id = video.generator
+            WHERE generator.name = 'external' AND path IS NOT NULL
+            UNION SELECT path FROM run_reference
+            """
+        ) { absolute($0["path"]) }
+    }
+
     /// A text for every finished video and score, which is the same in each store that has it.
     package func finishedResults() throws -> Set<String> {
         let results: [String] = try fetch(

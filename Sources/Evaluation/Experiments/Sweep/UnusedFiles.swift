@@ -59,11 +59,36 @@ package struct UnusedFiles {
                 "\(root.videos) is kept: it is a link to \(target), which other results folders may use; "
                     + "add --follow-link if none does")
         } else {
-            try addVideos(videos.filter { !$0.isUsed }, of: store)
+            try addVideos(withoutScoredElsewhere(videos.filter { !$0.isUsed }), of: store)
             try addDeliveries(of: store)
         }
         if results == nil { try addShards(mergedInto: store, used: videos.filter(\.isUsed)) }
         measure()
+    }
+
+    /// Other results may have scored these videos, and need them for their pages and for further metrics.
+    private mutating func withoutScoredElsewhere(_ videos: [Store.OwnVideo]) -> [Store.OwnVideo] {
+        func resolved(_ path: String) -> String { URL(fileURLWithPath: path).resolvingSymlinksInPath().path }
+        let home = resolved(root.path)
+        let folders = [home.parentFolder, resolved(ResultFolder.root)].uniqued().flatMap { parent in
+            let names = (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? []
+            return names.sorted().map { "\(parent)/\($0)" }
+        }
+
+        var unused = videos
+        for folder in folders where folder != home && !unused.isEmpty {
+            // Most folders have no results.
+            guard let other = try? Store(neighbourAt: SweepFolder(folder).store),
+                let given = try? Set(other.givenVideos().map(resolved))
+            else { continue }
+            let before = unused.count
+            unused.removeAll { given.contains(resolved("\(home)/\($0.path)")) }
+            guard unused.count < before else { continue }
+            notes.append(
+                "\(CountText.text(before - unused.count, "video is", "videos are")) kept for the results in \(folder)"
+            )
+        }
+        return unused
     }
 
     private mutating func addVideos(_ videos: [Store.OwnVideo], of store: Store) throws {
