@@ -41,12 +41,16 @@ package struct DatasetOutline: Suite {
 
     package var hash: String { SHA256.hex(of: "outline of \(id) \(version)".utf8) }
 
-    package func firstFrame(of sample: Sample) throws -> RGBImage { Self.image }
+    /// Each sample has other pixels, because samples with the same image count as related.
+    package func firstFrame(of sample: Sample) throws -> RGBImage {
+        let side = 64
+        let name = sample.id.utf8
+        return RGBImage(
+            width: side, height: side,
+            pixels: name + [UInt8](repeating: 0, count: side * side * 3 - name.count))
+    }
 
     package func start(inClipOf sample: Sample) throws -> Int { 0 }
-
-    private static let image = RGBImage(
-        width: 64, height: 64, pixels: .init(repeating: 0, count: 64 * 64 * 3))
 
     package var warning: String {
         let place = path.map { "is not at \($0)" } ?? "was not given with --data"

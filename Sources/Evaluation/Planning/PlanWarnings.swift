@@ -42,7 +42,7 @@ package struct PlanWarnings {
 
     private var ignoredGroups: [String] {
         guard plan.hashed.stopping != nil else { return [] }
-        let grouping = SampleGrouping(resolved.members) { plan.inputs.declaredGroups?[$0] }
+        let grouping = resolved.grouping
         guard !grouping.groups.isEmpty else { return [] }
         return [
             "\(grouping.groups.count) samples are related to others, but \(SampleGrouping.stoppingNote); "
@@ -148,14 +148,17 @@ package struct PlanWarnings {
 
     private var fewSamples: [String] {
         guard compared.count > 1, computed.contains(where: { $0.describesSets != true }) else { return [] }
-        let families = ComparisonFamily.all(of: plan).filter { plan.selection.count < $0.samplesNeeded }
+        // Early stopping ignores the groups.
+        let units = plan.hashed.stopping == nil ? resolved.independentGroups : plan.selection.count
+        let noun = units < plan.selection.count ? "independent group" : "sample"
+        let families = ComparisonFamily.all(of: plan).filter { units < $0.samplesNeeded }
         guard let needed = families.first?.samplesNeeded else { return [] }
         let factors = families.flatMap(\.factors).uniqued().joined(separator: ", ")
         let subject =
             factors.isEmpty ? "difference between the models" : "contrast between the variants in \(factors)"
         return [
-            "with \(CountText.text(plan.selection.count, "sample")), no \(subject) can be significant; at least "
-                + "\(needed) samples are needed (more seeds do not help)"
+            "with \(CountText.text(units, noun)), no \(subject) can be significant; at least "
+                + "\(needed) \(noun)s are needed (more seeds do not help)"
         ]
     }
 

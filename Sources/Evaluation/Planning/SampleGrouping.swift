@@ -80,3 +80,13 @@ package struct SampleGrouping {
         ]
     }
 }
+
+extension ResolvedPlan {
+    var grouping: SampleGrouping { SampleGrouping(members) { plan.inputs.declaredGroups?[$0] } }
+
+    /// The number of units that tests resample: groups of related samples, and the other samples.
+    var independentGroups: Int {
+        let groups = grouping.groups
+        return members.count - groups.count + Set(groups.values).count
+    }
+}

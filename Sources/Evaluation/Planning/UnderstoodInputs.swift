@@ -23,7 +23,6 @@ package struct UnderstoodInputs: Sendable {
     package private(set) var models: [Model] = []
     /// Empty if the samples have none.
     package private(set) var categories: [Category] = []
-    /// The number of units that tests resample: groups of related samples, and the other samples.
     package private(set) var independentGroups: Int
     /// The frame sizes of the reference videos, such as `256×256`, the most frequent first.
     package private(set) var referenceSizes: [String] = []
@@ -48,8 +47,7 @@ package struct UnderstoodInputs: Sendable {
                 Category(name: $0[0].category, samples: $0.count)
             }
         }
-        let groups = SampleGrouping(resolved.members) { plan.inputs.declaredGroups?[$0] }.groups
-        independentGroups = resolved.members.count - groups.count + Set(groups.values).count
+        independentGroups = resolved.independentGroups
 
         var reader = VideoHeader.Reader { nil }
         if !configuration.reference.isEmpty, plan.hashed.usedCuts == nil,
