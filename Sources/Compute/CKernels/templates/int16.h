@@ -1,5 +1,5 @@
 #pragma once
-/* What rounding to int16 and the tiles that multiply such numbers have in common. CKernels.h describes the format. */
+/* What rounding to int16 and the tiles that multiply such numbers have in common. CKernelsInt16.h describes the format. */
 #include "vector.h"
 
 /* Sixteen words of two int16 each. Unsigned, because the sums of the paired tile wrap around on their way. */

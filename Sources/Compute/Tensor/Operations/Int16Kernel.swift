@@ -1,6 +1,6 @@
 import CKernels
 
-/// Rounds rows of one depth to int16, and multiplies them by strips of weights. `CKernels.h` describes the format.
+/// Rounds rows of one depth to int16, and multiplies them by strips of weights. `CKernelsInt16.h` describes the format.
 ///
 /// A block of rounded rows is `[part, row, record]`, so that a tile reads its rows from one stretch of memory.
 struct Int16Kernel: Sendable {
