@@ -113,7 +113,7 @@ package final class ExternalJudge: Metric {
     /// `Motion quality` as `motion_quality@external`.
     package static func id(_ name: String) -> String {
         let words = name.lowercased().split { !$0.isLetter && !$0.isNumber }
-        return words.joined(separator: "_") + "@external"
+        return words.joined(separator: "_") + MetricInfo.externalSuffix
     }
 
     /// Refuses another judge of the same name, whose values nobody could tell from this one's.

@@ -213,7 +213,7 @@ extension PageSuite {
         }
         // A custom metric has no official weights to differ from.
         let unofficial = leads.map(\.metric).filter {
-            ($0.weights ?? .official) != .official && !$0.id.hasSuffix("@external")
+            ($0.weights ?? .official) != .official && !$0.isExternal
         }
         let named = unofficial.filter { Provenance.warning([$0.weights]) == nil }
         let beaten = leads.filter { isBeatenByControl([$0.winner], in: $0.metric) }.map(\.metric).uniqued()

@@ -84,7 +84,7 @@ struct SetUp {
     private var metrics: String {
         let remarks = suites.flatMap { suite -> [String] in
             let content = suite.content
-            let custom = content.metrics.filter { $0.weights == .custom && !$0.id.hasSuffix("@external") }
+            let custom = content.metrics.filter(\.hasCustomWeights)
 
             var texts = content.omissions
             if !custom.isEmpty {

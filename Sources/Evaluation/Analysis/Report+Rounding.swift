@@ -8,7 +8,7 @@ extension Report {
     /// gets more if they would hide a significant difference.
     package func decimals(for metric: MetricInfo) -> Int {
         var decimals = metric.decimals
-        guard metric.id.hasSuffix("@external") else { return decimals }
+        guard metric.isExternal else { return decimals }
         while decimals < metric.decimals + Self.mostExtraDecimals,
             hidesDifference(in: metric, decimals: decimals)
         {

@@ -294,7 +294,7 @@ package enum EarlierFrameLayouts {
         for entry in parts where entry.metrics.contains(where: { fnmatch($0, metric, 0) == 0 }) {
             for name in entry.names { axes[name] = entry.axis }
         }
-        guard !axes.isEmpty, !metric.hasSuffix("@external") else { return nil }
+        guard !axes.isEmpty, !metric.hasSuffix(MetricInfo.externalSuffix) else { return nil }
         guard metric.contains("@long") else { return FrameLayout(axes) }
         return FrameLayout(axes, clipSeconds: withClipsOfTenSeconds.contains(metric) ? 10 : 2)
     }

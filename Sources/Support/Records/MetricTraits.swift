@@ -54,6 +54,14 @@ extension MetricInfo {
     /// `fvd` of `fvd@i3d-tats`.
     package var name: String { String(id.prefix { $0 != "@" }) }
 
+    /// Ends the id of a custom metric, whose values come from a script or a table.
+    package static let externalSuffix = "@external"
+
+    package var isExternal: Bool { id.hasSuffix(Self.externalSuffix) }
+
+    /// Whether a built-in metric was computed with another file than its official one.
+    package var hasCustomWeights: Bool { weights == .custom && !isExternal }
+
     /// The main metrics, which come first if neither the user nor the test set has chosen some.
     package static let usualIDs = [
         "subject_consistency", "background_consistency", "temporal_flickering", "motion_smoothness",

@@ -114,7 +114,7 @@ private enum MetricReading {
         let traits = metric.traits
         let isOfSets = traits.quantity == .inceptionScore || traits.rewards.contains(.copies)
         switch traits.quantity {
-        case _ where metric.id.hasSuffix("@external"): self = .unknown
+        case _ where metric.isExternal: self = .unknown
         case .pixelChange: self = .pixelChange
         case .motion: self = .motion
         case .peakSignalToNoise, .structuralSimilarity, .perceptualDistance: self = .referencePixels

@@ -49,5 +49,5 @@ struct StoredMetricsHint {
 
 extension MetricInfo {
     /// False for the scores of a table, and for a column that its own command did not ask for.
-    fileprivate var canBeNamed: Bool { carriedFrom == nil && (program != nil || !id.hasSuffix("@external")) }
+    fileprivate var canBeNamed: Bool { carriedFrom == nil && (program != nil || !isExternal) }
 }

@@ -97,6 +97,6 @@ extension StoredRun {
 extension MetricInfo {
     /// The curve that the metric declares; nil if it has none.
     var declaredCurve: FrameCurve? {
-        id.hasSuffix("@external") ? .custom : (try? MetricRegistry.metric(id))?.descriptor.curve
+        isExternal ? .custom : (try? MetricRegistry.metric(id))?.descriptor.curve
     }
 }
