@@ -121,17 +121,19 @@ import Testing
     }
 
     /// The true difference is about two standard errors of the first experiment, so the observed ones that get an estimate are too large.
-    @Test(.slow) func theEstimatedSamplesShowARealGapInMeans() throws {
+    @Test(.slow, arguments: [1, 3]) func theEstimatedSamplesShowARealGapInMeans(metrics count: Int) throws {
+        let metrics = Array((Self.metrics + ["clipsim"]).prefix(count))
         func content(samples: Int, seed: Int) -> ReportContent {
-            PlantedScores.content(samples: samples, noise: 4, seed: seed) { system, _, _ in
-                system.id == "new" ? 1.6 : 0
+            PlantedScores.content(metrics: metrics, samples: samples, noise: 4, seed: seed) {
+                system, metric, _ in
+                system.id == "new" && metric == metrics[0] ? 2 : 0
             }
         }
         var pilots = 0
         var shown = 0
-        for seed in 0..<200 {
+        for seed in 0..<400 {
             let pilot = try PlantedScores.report(content(samples: 16, seed: seed))
-            guard FirstPage(pilot).findings.first?.kind == .undecided,
+            guard FirstPage(pilot).marks()[1] == .undecided,
                 case let needed?? = try samplesNeeded(in: pilot, ifReal: true).first
             else { continue }
             pilots += 1
@@ -139,8 +141,15 @@ import Testing
                 shown += 1
             }
         }
-        #expect(pilots >= 5)
-        #expect(Double(shown) / Double(pilots) >= 0.6, "\(shown) of \(pilots)")
+        #expect(pilots >= 10)
+        #expect(Double(shown) / Double(pilots) >= 0.7, "\(shown) of \(pilots)")
+    }
+
+    @Test func aFewLargeLossesGiveNoEstimateForAnyDifference() throws {
+        let content = PlantedScores.content(samples: 14, noise: 0.01) { system, _, sample in
+            system.id == "new" && sample < 3 ? -15 : 0
+        }
+        #expect(try samplesNeeded(in: PlantedScores.report(content)) == [nil])
     }
 
     @Test func oneSampleGivesNoEstimate() throws {

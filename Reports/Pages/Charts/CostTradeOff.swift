@@ -15,7 +15,7 @@ struct CostTradeOff {
 
         /// Smaller differences are not worth a trade, or are noise of the clock.
         func isCheaper(_ cost: Double, than other: Double) -> Bool {
-            self == .operations ? 1.25 * cost <= other : 1.5 * cost <= other && cost + 0.03 <= other
+            self == .operations ? 1.25 * cost <= other : 1.5 * cost <= other && cost + 0.1 <= other
         }
     }
 

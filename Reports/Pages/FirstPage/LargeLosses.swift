@@ -44,12 +44,15 @@ struct LargeLosses {
 }
 
 extension PageSuite {
+    /// The largest in any metric.
     func largeLosses(along factor: Factor) -> LargeLosses? {
+        let ofVideos = metrics.filter(context.videoMetrics.contains).usualFirst
+        return ofVideos.flatMap { largeLosses(along: factor, in: $0) }.max { $0.size < $1.size }
+    }
+
+    func largeLosses(along factor: Factor, in metric: MetricInfo) -> [LargeLosses] {
         let contrasts = pairs(along: factor).filter(shows).flatMap { [$0, $0.reversed] }
-        let found = metrics.filter(context.videoMetrics.contains).usualFirst.flatMap { metric in
-            contrasts.compactMap { LargeLosses($0, in: metric, of: self) }
-        }
-        return found.max { $0.size < $1.size }
+        return contrasts.compactMap { LargeLosses($0, in: metric, of: self) }
     }
 
     /// `Without it, 4 samples lose 11.02 to 15.10 in subject consistency, most of all cat.`

@@ -52,9 +52,13 @@ extension PageSuite {
                 context.report.comparisons.assessment(
                     of: pair.variants[0], against: pair.baselines[0], in: metric.id)
             }
+            var differences = OpenQuestion.Differences.sets
+            if ofMeans.contains(metric) {
+                differences = largeLosses(along: factor, in: metric).isEmpty ? .means : .skewedMeans
+            }
             return OpenQuestion(
                 compared.map { test($0, metric) } + omitted, printed: printed.compactMap(\.interval),
-                in: metric, isOfMeans: ofMeans.contains(metric))
+                in: metric, of: differences)
         }
     }
 
@@ -158,12 +162,12 @@ extension PageSuite {
                 + "\(namesOrCount(open)) \(open.count == 1 ? "is" : "are") undecided."
         }
         return Finding(
-            kind: .undecided, title: title, text: text, remark: estimate(for: questions, along: factor),
+            kind: .undecided, title: title, text: text, remark: estimate(for: questions),
             claims: claims)
     }
 
     /// The samples that would decide the clearest difference, else the first metric with an estimate; empty if none has one.
-    private func estimate(for questions: [OpenQuestion], along factor: Factor) -> String {
+    private func estimate(for questions: [OpenQuestion]) -> String {
         let ofVideos = questions.filter { context.videoMetrics.contains($0.metric) }
         let confirmable = ofVideos.compactMap { question in
             question.samplesToConfirm.map { (samples: $0, metric: question.metric) }
@@ -172,9 +176,7 @@ extension PageSuite {
             return
                 "About \(soonest.samples) samples would decide \(name(soonest.metric)), if its difference is real."
         }
-        // A few large losses widen the interval so much that the limit for any difference is far too high.
-        let skewed = largeLosses(along: factor)?.metric
-        let estimated = ofVideos.filter { $0.samplesNeeded != nil && $0.metric != skewed }
+        let estimated = ofVideos.filter { $0.samplesNeeded != nil }
         guard let metric = estimated.map(\.metric).usualFirst.first,
             let samples = estimated.first(where: { $0.metric == metric })?.samplesNeeded
         else { return "" }

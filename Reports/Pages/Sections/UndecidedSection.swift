@@ -11,7 +11,7 @@ struct UndecidedSection: ReportSection {
             "undecided", "What is ruled out.",
             "The limits hold together, for all pairs that differ in the factor, or for its main effect in a factorial "
                 + "design. Samples needed: enough for any true difference. If real: enough to show the observed one, in about four of "
-                + "five experiments.",
+                + "five experiments. A dash: an estimate would mislead.",
             Table.texts("Factor", "Metric")
                 + Table.numbers("Ruled out above", "Samples", "Samples needed", "If real"),
             rows)

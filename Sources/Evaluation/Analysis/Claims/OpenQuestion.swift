@@ -3,6 +3,15 @@ import Statistics
 
 /// What the comparisons of one metric have shown although some are undecided, and what would decide them.
 package struct OpenQuestion {
+    package enum Differences {
+        /// Of a distribution metric, whose value and margin change with the number of samples.
+        case sets
+        case means
+        /// Of means in which a few samples lose far more than the others change. They widen the interval so much that the samples
+        /// for any difference would be far too many.
+        case skewedMeans
+    }
+
     package let metric: MetricInfo
     /// Unscaled. No comparison has a larger difference in either direction; nil if some have no interval.
     package private(set) var bound: Double?
@@ -16,9 +25,10 @@ package struct OpenQuestion {
     /// - Parameters:
     ///   - tests: nil for a comparison that was not made.
     ///   - printed: the intervals of the same comparisons in the details. They are not corrected, but follow a long tail further.
-    ///   - isOfMeans: false for a distribution metric, whose value and margin change with the number of samples.
     /// - Returns: nil if none is undecided.
-    package init?(_ tests: [Assessment?], printed: [Interval], in metric: MetricInfo, isOfMeans: Bool) {
+    package init?(
+        _ tests: [Assessment?], printed: [Interval], in metric: MetricInfo, of differences: Differences
+    ) {
         let tested = tests.compactMap(\.self).filter(\.isTested)
         let undecided = tested.filter { $0.verdict == .notEnoughData }
         guard !undecided.isEmpty else { return nil }
@@ -29,14 +39,14 @@ package struct OpenQuestion {
         if intervals.count == tests.count {
             bound = (intervals + printed).map { max(-$0.lower, $0.upper) }.max()
         }
-        guard isOfMeans else {
+        guard differences != .sets else {
             samplesToConfirm = undecided.compactMap(\.samplesToConfirmSets).min()
             return
         }
         // The spread of one sample says nothing about that of others.
         guard undecided.allSatisfy({ $0.dominantSample == nil }) else { return }
         let estimates = undecided.compactMap(\.samplesForAnyVerdict)
-        if estimates.count == undecided.count { samplesNeeded = estimates.max() }
+        if estimates.count == undecided.count, differences == .means { samplesNeeded = estimates.max() }
         samplesToConfirm = undecided.compactMap(\.samplesToConfirmMeans).filter { $0 < samplesNeeded ?? .max }
             .min()
     }
