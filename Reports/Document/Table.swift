@@ -131,6 +131,8 @@ package struct Table: Sendable, Equatable {
     package var note: [Span]
     /// How the numbers of a plain table were made. LaTeX has these sentences as comments, and other formats after the note.
     var protocolNotes: [String] = []
+    /// The videos, references and weights behind a plain table. Only LaTeX has these sentences, as comments.
+    var setUpNotes: [String] = []
     /// The note outside its document, with the caveats that earlier tables have stated there; nil if it is the same.
     var standaloneNote: [Span]?
     /// The results that it shows, which decide its caveats.

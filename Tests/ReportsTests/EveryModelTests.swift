@@ -29,6 +29,17 @@ import Testing
             "\(page.text)")
     }
 
+    @Test func aPlainAblationHasNoRivalUnlessItIsChosen() throws {
+        let own = VerdictContent.variants(Ablation.paperRows)
+        let report = try PlantedScores.report(PlantedScores.content(own + [System(id: "rival")], samples: 8))
+        func rows(_ table: String, _ selection: Selection = Selection()) throws -> Int {
+            try SelectedResults(report, selection).printed(table).column(0).count
+        }
+        #expect(try rows("ablation") == own.count)
+        #expect(try rows("main") == own.count + 1)
+        #expect(try rows("ablation", Selection(variants: [own[0].id, "rival"])) == 2)
+    }
+
     /// Each backbone has samples of its own.
     @Test(arguments: [0.0, 3]) func variantsAreComparedWithinEachBlock(secondGain: Double) throws {
         let systems = ["wan", "cog"].flatMap { backbone in

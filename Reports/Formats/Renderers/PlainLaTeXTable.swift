@@ -81,7 +81,7 @@ struct PlainLaTeXTable {
             "\\end{\(room.environment("table"))}",
         ]
         // A line break in a name would end its comment.
-        let comments = table.protocolNotes.map {
+        let comments = (table.setUpNotes + table.protocolNotes).map {
             "% " + $0.split(whereSeparator: \.isNewline).joined(separator: " ")
         }
         return LaTeXRenderer.Float(

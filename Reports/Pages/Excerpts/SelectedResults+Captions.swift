@@ -42,6 +42,7 @@ extension SelectedResults {
                 + context.missingBold(in: shown(in: context))
         }
         table.protocolNotes += details
+        table.setUpNotes = perSuite { $0.setUp(of: shown(in: $0)) }
 
         table.note = []
         table.add(notes: facts + layout.note.map(\.plain))
@@ -77,6 +78,15 @@ extension ReportContext {
                 "\(videoCounts[systems[0].id] ?? 0) for \(isRest ? "the others" : Phrase.list(systems.map(\.title)))"
         }
         return ["Videos: \(texts.joined(separator: ", ")).".withSingleFullStops]
+    }
+
+    fileprivate func setUp(of metrics: [MetricInfo]) -> [String] {
+        var sentences: [String] = []
+        if !content.videoForms.isEmpty { sentences.append("Videos: \(Phrase.list(content.videoForms)).") }
+        sentences += content.referenceCuts.map { "Reference clips: \($0)." }
+        let custom = metrics.filter(\.hasCustomWeights)
+        if !custom.isEmpty { sentences.append("Scored with custom weights: \(Phrase.names(custom)).") }
+        return sentences
     }
 
     fileprivate func missingDeviations(in metrics: [MetricInfo]) -> [String] {

@@ -30,6 +30,7 @@ package struct SelectedResults {
     let allSystems: [System]
     let wholeDesign: Design
     let selection: Selection
+    private let suites: [Suite]
 
     /// - Parameter suites: at least one, each with some of the selected variants.
     package init(_ suites: [Suite], selection: Selection) {
@@ -41,6 +42,7 @@ package struct SelectedResults {
                 quoted: suite.quoted)
         }
         self.selection = selection
+        self.suites = suites
         allSystems = parts.flatMap(\.context.withAllVariants.content.systems).uniqued(by: \.id)
         wholeDesign = Design(suites.flatMap(\.report.content.systems).uniqued(by: \.id)).showing(
             selection.withAllVariants)
@@ -82,7 +84,7 @@ extension SelectedResults {
                 || ExcerptRegistry.tablesOfMeans.contains(name)
                     && parts.contains(where: { document(ofTable: name, in: $0) != nil })
         {
-            return PlainResultsTable(self, name: name).excerpt
+            return PlainResultsTable(name == "ablation" ? withoutRivals : self, name: name).excerpt
         }
         if name == FirstPage.tableName {
             let page = FirstPage(title: "", sources, design: design, names: parts.map(\.name))
@@ -95,6 +97,16 @@ extension SelectedResults {
         var excerpt = TableExcerpt(found)
         excerpt.warnings = zip(parts, documents).filter { $1 == nil }.map { "\($0.0.name) has no such table" }
         return found.isEmpty ? nil : excerpt
+    }
+
+    /// Only the ablated model beside the real clips and controls, unless the user has chosen the rows.
+    private var withoutRivals: SelectedResults {
+        guard selection.variants == nil, let full = wholeDesign.fullModelAmongRivals else { return self }
+        let own = wholeDesign.variants.filter { $0.model == full.model }.map(\.id)
+        var narrowed = selection
+        narrowed.variants = allSystems.filter { own.contains($0.id) || !$0.competes }.map(\.id)
+        let ablated = suites.filter { suite in suite.report.content.systems.contains { own.contains($0.id) } }
+        return SelectedResults(ablated, selection: narrowed)
     }
 
     private func document(ofTable name: String, in part: Part) -> Document? {

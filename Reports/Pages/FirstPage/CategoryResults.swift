@@ -457,7 +457,9 @@ extension CategoryResults {
         }
         guard let base else { return "Differences in \(suite.name(leading.metric))." }
         var others = "each other variant's difference from it"
-        if leading.change?.step?.component != nil { others = "its change when one component is removed" }
+        if leading.change?.step?.component != nil, suite.design.fullModelAmongRivals == nil {
+            others = "its change when one component is removed"
+        }
         if suite.reference == .previous {
             others = "its change as the components are removed one after another"
         }
