@@ -53,7 +53,9 @@ package struct ScoreImport {
         let home = URL(fileURLWithPath: try folder.make(), isDirectory: true)
         let store = try Store(path: home.appendingPathComponent("store.sqlite").path)
         defer { try? store.close() }
-        if let hidden = try Self.noteOnHiddenMetrics(in: store, by: resolved.plan) { note(hidden) }
+        if let hidden = try Self.noteOnHiddenMetrics(in: store, of: folder, by: resolved.plan) {
+            note(hidden)
+        }
 
         let request = try resolved.request(RunEnvironment())
         let isKnown = try store.hasFinished(request)
@@ -68,7 +70,9 @@ package struct ScoreImport {
     }
 
     /// A report shows only its own experiment.
-    private static func noteOnHiddenMetrics(in store: Store, by plan: RunPlan) throws -> Note? {
+    private static func noteOnHiddenMetrics(in store: Store, of folder: ResultFolder, by plan: RunPlan) throws
+        -> Note?
+    {
         guard let run = try store.lastExperiment()?.suites.first?.run else { return nil }
         let hidden = try store.run(run).decodedPlan().metrics.map(\.id).filter {
             !plan.metrics.map(\.id).contains($0)
@@ -76,8 +80,9 @@ package struct ScoreImport {
         guard !hidden.isEmpty else { return nil }
         let earlier = ShellText.quoted(try ExperimentName.of(run: run, in: store))
         return .routine(
-            "the report no longer shows \(hidden.joined(separator: ", ")), which \(earlier) has. For one report of all, "
-                + "name the tables among the --metrics of `i2vbench score` or `i2vbench sweep`")
+            "\(earlier) keeps \(hidden.joined(separator: ", ")). For one report of all, run "
+                + "`i2vbench report \(earlier) \(ShellText.quoted(folder.path)) --out FOLDER`, or name the tables among the --metrics "
+                + "of `i2vbench score`")
     }
 
     private func plan(command: [String]) throws -> ResolvedPlan {

@@ -94,7 +94,8 @@ extension PlanOption {
         ) { value, run in run.categories = value.texts },
         PlanOption(
             "limit", .integer(1...Int.max), .common, isOfSuite: true, value: "n",
-            help: "Maximum number of samples of each test set, spread evenly over categories."
+            help:
+                "Maximum number of samples of each test set: a repeatable random part, in the proportions of its categories."
         ) { value, run in run.limit = value.integer },
         PlanOption(
             "skip", .integer(0...Int.max), .common, isOfSuite: true, value: "n",

@@ -62,7 +62,7 @@ public struct RunConfiguration: Sendable {
     public var weights: String?
     /// Weights of the generator, if different.
     public var generatorWeights: String?
-    /// Maximum number of samples, spread evenly over categories.
+    /// Maximum number of samples, drawn in the proportions of the categories.
     public var limit: Int?
     /// Leaves out the samples that a `limit` of this number selects.
     package var skip: Int?

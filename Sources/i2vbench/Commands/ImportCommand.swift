@@ -54,7 +54,10 @@ struct ImportCommand: ExampleCommand {
     @Option(name: .customLong("protocol"), help: "Protocol: native or consisti2v-256.")
     var comparison = "native"
 
-    @Option(help: .value("folder", "Results folder of the test set (default: runs/ and its name)."))
+    @Option(
+        help: .value(
+            "folder",
+            "Folder for systems/NAME.json (default: runs/ and the id of the test set, or runs/folder)."))
     var out: String?
 
     @OptionGroup var own: SuiteOptions

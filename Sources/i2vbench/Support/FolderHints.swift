@@ -72,8 +72,8 @@ enum FolderHints {
 
     /// Folders without a sample in common may be parts of one model's videos.
     private static func oneModel(in folders: [String], _ content: ReportContent) -> String? {
-        let scored = content.scores.filter { $0.value != nil }.map(\.video)
-        let models = Dictionary(grouping: scored, by: \.sample).values.map { Set($0.map(\.system)).count }
+        let present = content.scores.filter { $0.cause?.isAbsence != true }.map(\.video)
+        let models = Dictionary(grouping: present, by: \.sample).values.map { Set($0.map(\.system)).count }
         guard models.max() == 1 else { return nil }
         let patterns = folders.prefix(2).map { pattern($0, "*" + videoExtension(in: $0)) }
         return "the folders have no video in common, and each is scored as a separate model.\n"

@@ -29,7 +29,10 @@ struct ResultScreen {
         let scores =
             perVideo ? zip(runs, tables).map { ($0.name.map { $0 + "\n\n" } ?? "") + $1.perVideo } : []
         let isDetailed = table != nil
-        let remarked = Self.remarked.union(isDetailed ? [.events] : [])
+        // Unlike the brief finding, the caveat below the table names the models.
+        let areEventsSaid =
+            isDetailed || runs.contains { $0.report.grid.caveats().contains(where: \.repeatsEvents) }
+        let remarked = Self.remarked.union(areEventsSaid ? [.events] : [])
         let findings = page.findings.filter { !remarked.contains($0.kind) }.flatMap { finding in
             finding.brief.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
                 ($0 == 0 ? "- " : "  ") + $1

@@ -97,8 +97,12 @@ struct RunTables {
     }
 
     private func notes(isDetailed: Bool) -> [Note] {
+        let areFilesCounted = content.files?.contains { !$0.isReference && !$0.leftOut.isEmpty } == true
         let shown = content.typedNotes.filter { note in
-            isDetailed || note.fact.map(changesNumbers) == true || content.omissions.contains(note.text)
+            // The count of the files says how many samples were selected.
+            if case .subset? = note.fact?.kind, areFilesCounted { return false }
+            return isDetailed || note.fact.map(changesNumbers) == true
+                || content.omissions.contains(note.text)
         }
         var notes = shown.texts.map(Note.routine)
         notes += unavailable + skips

@@ -81,7 +81,6 @@ struct SummaryTable {
             case .status, .failed: true
             // A finding below the table has these, with their remedies.
             case .doubt, .unequalSets: true
-            case .found(.assumedStride), .found(.assumedCut): false
             case .found(let kind): isPrintedAsNote(kind)
             case .defect(let defect) where defect.kind != .blank: defect.fact.map(isPrintedAsNote) ?? false
             // These are left to the report.
@@ -152,7 +151,9 @@ struct SummaryTable {
             let ofCategories = categories.map { category in
                 Series(title: category, cells: measures.map { cell($0, system, category: category) })
             }
-            return [Series(title: "all", cells: cells)] + ofCategories
+            // Beside a control, the model needs its name.
+            let hasControl = systems.contains { $0.isControl == true }
+            return [Series(title: hasControl ? headings[place] : "all", cells: cells)] + ofCategories
         }
     }
 

@@ -134,7 +134,8 @@ extension [Doubt.Entry] {
     /// One sentence for each kind of difference, however many metrics and variants have it.
     ///
     /// - Parameter withAdvice: false for a table, whose readers have no command to change.
-    package func sentences(withAdvice: Bool) -> [String] {
+    /// - Parameter isForecast: true before the scores are known. A result that the difference works against keeps its verdict.
+    package func sentences(withAdvice: Bool, isForecast: Bool = false) -> [String] {
         grouped { [$0.doubt.difference.kind, $0.doubt.outcome] as [AnyHashable] }.map { alike in
             let doubt = alike[0].doubt
             let metrics = Phrase.names(alike.map(\.metric).uniqued(by: \.id))
@@ -146,7 +147,7 @@ extension [Doubt.Entry] {
                 doubt.remedy, kind == .cut ? nil : "accept the difference with --allow \(kind.rawValue)",
             ].compactMap(\.self)
             let advice = withAdvice ? " To get a verdict: \(options.joined(separator: ", or "))." : ""
-            return "Not tested in \(metrics): \(alike.cause).\(advice)"
+            return "\(isForecast ? "May not be" : "Not") tested in \(metrics): \(alike.cause).\(advice)"
         }
     }
 
@@ -207,7 +208,7 @@ extension Doubt {
                 }
             }
         }
-        return entries.sentences(withAdvice: true)
+        return entries.sentences(withAdvice: true, isForecast: true)
     }
 }
 

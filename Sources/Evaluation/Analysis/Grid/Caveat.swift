@@ -56,6 +56,12 @@ package struct Caveat: Sendable, Hashable {
         }
     }
 
+    /// Whether it counts videos that the finding about freezes and blank frames counts too.
+    package var repeatsEvents: Bool {
+        guard case .defect(let defect) = kind else { return false }
+        return !defect.isSevere && [.blank, .frozen].contains(defect.kind)
+    }
+
     /// Whether it only says how numbers were made, and changes the meaning of none.
     package var isProtocol: Bool {
         switch kind {

@@ -207,7 +207,8 @@ extension EvaluationDriver {
                 earlier.invocation.reportFolder == report.plan.invocation.reportFolder
             else { continue }
             let shownModels = Set(report.plan.systems.map(\.id))
-            let lostModels = earlier.systems.filter { !shownModels.contains($0.id) }.map(\.title)
+            let lostModels = earlier.systems.filter { !shownModels.contains($0.id) }.map(
+                \.withShownTitle.title)
             if !lostModels.isEmpty {
                 try note("the results of \(PlanWarnings.listed(lostModels))", other)
             } else if !Set(earlier.selection).isSubset(of: report.plan.selection) {

@@ -129,10 +129,7 @@ extension ClipTable {
             return "\(model.cut.formatText), from \(start)"
         }
         let groups = models.indices.grouped { texts[$0] }
-        var remarks = cuts.crop.map { " (within the crop \($0))" } ?? ""
-        if models.contains(where: { $0.hasCutVideos && $0.cut.pace != .stride(1) }) {
-            remarks += "; at stride 1 where the real video is only as long as the generated one"
-        }
+        let remarks = cuts.crop.map { " (within the crop \($0))" } ?? ""
         guard groups.count > 1 else { return texts[0] + remarks }
         return groups.map { "\(texts[$0[0]]) (\(names($0)))" }.joined(separator: "; ") + remarks
     }

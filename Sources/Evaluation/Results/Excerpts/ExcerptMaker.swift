@@ -121,6 +121,7 @@ package struct ExcerptMaker {
             throw RunnerError.unknownName(kind: "table", name, known)
         }
         var advice = entry.need.map { ["It needs \($0.rawValue)."] } ?? []
+        if name == "undecided" { advice = ["It needs an undecided comparison."] }
         if name == "ablation" {
             advice.append("Unless they differ in a component, it needs the plain style.")
         }

@@ -160,7 +160,8 @@ extension RunInputs {
             guard names.count < generated.count(where: \.new.competes) else { return change }
             return PlanChange(change.kind, "\(change.text) in \(PlanWarnings.listed(names))")
         }
-        changes += Self.changes(in: .variants, from: removed.map(\.id), to: added.map(\.id))
+        changes += Self.changes(
+            in: .variants, from: removed.map { $0.shown($0.id) }, to: added.map { $0.shown($0.id) })
 
         let renamed = pairs.filter { $0.old.id != $0.new.id }.map { "\($0.old.id) → \($0.new.id)" }
         if !renamed.isEmpty {

@@ -92,7 +92,7 @@ package final class RecordedRun {
     func describe(_ unit: RunUnit) -> String {
         let system = resolved.plan.systems[unit.system]
         let seed = system.kind == .generated ? ", seed \(unit.planSeed)" : ""
-        return unit.sample + (resolved.plan.systems.count > 1 ? " (\(system.id)\(seed))" : "")
+        return unit.sample + (resolved.plan.systems.count > 1 ? " (\(system.shown(system.id))\(seed))" : "")
     }
 
     /// Whether there is another file where a made video should be. One that is gone has not changed; others' videos are told apart by
