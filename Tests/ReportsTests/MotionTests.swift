@@ -41,6 +41,20 @@ import Testing
         #expect(finding.plain.contains("move significantly more"))
     }
 
+    /// Half the flow explains 6 dB at most.
+    @Test(arguments: [(2.0, Finding.Kind.motion), (20, .effect)]) func lessMotionExplainsASmallGainInPSNR(
+        decibels: Double, kind: Finding.Kind
+    ) throws {
+        let variants = VerdictContent.variants([Ablation(), Ablation(spatialConditioning: false)])
+        let content = PlantedScores.content(variants, metrics: ["psnr", "dynamic_degree@flow"]) {
+            system, metric, _ in
+            let isFull = system == variants[0]
+            if metric == "psnr" { return isFull ? 100 * decibels : 0 }
+            return isFull ? 0 : 80
+        }
+        #expect(try PlantedScores.page(content).findings[0].kind == kind)
+    }
+
     /// `new` is better in a metric that favours static videos, and its pixels change a quarter as much.
     ///
     /// - Parameter motion: how its dynamic degree differs; nil if that was not measured.

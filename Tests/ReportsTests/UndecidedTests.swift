@@ -152,6 +152,32 @@ import Testing
         #expect(try samplesNeeded(in: PlantedScores.report(content)) == [nil])
     }
 
+    @Test(.slow, arguments: [0.15, 0.3]) func theEstimatedSamplesShowRareLosses(rate: Double) throws {
+        func content(samples: Int, seed: Int) -> ReportContent {
+            var random = SplitMix64(seed: UInt64(5000 + seed))
+            let losses = (0..<samples).map { _ in Double(random.next() % 1000) < 1000 * rate ? -12.0 : 0 }
+            let metrics = Self.metrics + ["clipsim"]
+            return PlantedScores.content(metrics: metrics, samples: samples, noise: 0.3, seed: seed) {
+                system, metric, sample in
+                system.id == "new" && metric == metrics[0] ? losses[sample] : 0
+            }
+        }
+        var pilots = 0
+        var shown = 0
+        for seed in 0..<60 {
+            let pilot = try PlantedScores.report(content(samples: 16, seed: seed))
+            guard FirstPage(pilot).marks()[1] == .undecided,
+                case let needed?? = try samplesNeeded(in: pilot, ifReal: true).first
+            else { continue }
+            pilots += 1
+            if try PlantedScores.page(content(samples: needed, seed: 1000 + seed)).marks()[1] == .worse {
+                shown += 1
+            }
+        }
+        #expect(pilots >= 15)
+        #expect(Double(shown) / Double(pilots) >= 0.7, "\(shown) of \(pilots)")
+    }
+
     @Test func oneSampleGivesNoEstimate() throws {
         let content = PlantedScores.content(samples: 16, noise: 0.01) { system, _, sample in
             system.id == "new" && sample == 0 ? -15 : 0

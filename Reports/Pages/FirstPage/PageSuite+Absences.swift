@@ -54,7 +54,8 @@ extension PageSuite {
             }
             var differences = OpenQuestion.Differences.sets
             if ofMeans.contains(metric) {
-                differences = largeLosses(along: factor, in: metric).isEmpty ? .means : .skewedMeans
+                let counts = largeLosses(along: factor, in: metric).map(\.losses.count)
+                differences = counts.max().map { .skewedMeans(losses: $0) } ?? .means
             }
             return OpenQuestion(
                 compared.map { test($0, metric) } + omitted, printed: printed.compactMap(\.interval),
@@ -162,13 +163,15 @@ extension PageSuite {
                 + "\(namesOrCount(open)) \(open.count == 1 ? "is" : "are") undecided."
         }
         return Finding(
-            kind: .undecided, title: title, text: text, remark: estimate(for: questions),
+            kind: .undecided, title: title, text: text, remark: estimate(for: questions, along: factor),
             claims: claims)
     }
 
     /// The samples that would decide the clearest difference, else the first metric with an estimate; empty if none has one.
-    private func estimate(for questions: [OpenQuestion]) -> String {
-        let ofVideos = questions.filter { context.videoMetrics.contains($0.metric) }
+    private func estimate(for questions: [OpenQuestion], along factor: Factor) -> String {
+        // Beside large losses, only their metric matters.
+        let candidates = largeLosses(along: factor).map { [$0.metric] } ?? context.videoMetrics
+        let ofVideos = questions.filter { candidates.contains($0.metric) }
         let confirmable = ofVideos.compactMap { question in
             question.samplesToConfirm.map { (samples: $0, metric: question.metric) }
         }

@@ -1,4 +1,5 @@
 import Analysis
+import Foundation
 import Statistics
 
 // Findings that qualify the numbers: what failed, what was not scored alike, and leads that static videos may explain.
@@ -247,9 +248,20 @@ extension PageSuite {
 
     /// The significant loss of motion that may explain a lead, seen from the side that moves more.
     func lossOfMotion(behind lead: Lead) -> Lead? {
-        guard lead.metric.favoursStaticVideos else { return nil }
+        // Motion that the reference lacks is an error too, so a still image often has the best PSNR.
+        let comparesFrames =
+            lead.metric.traits.rewards.contains(.copies) && context.videoMetrics.contains(lead.metric)
+        guard lead.metric.favoursStaticVideos || comparesFrames else { return nil }
         let measures = context.scoredMetrics.filter(\.measuresMotion)
-        return measures.compactMap { self.lead(of: lead.contrast.reversed, in: $0) }.first
+        let losses = measures.compactMap { self.lead(of: lead.contrast.reversed, in: $0) }
+        guard lead.metric.name == "psnr", let flow = losses.first(where: { $0.metric.isRate != true }) else {
+            return losses.first
+        }
+
+        // The error of a displacement grows at most in proportion to it.
+        let amounts = [flow.test.mean, flow.test.baselineMean].sorted()
+        let explainedDecibels = 20 * log10(amounts[1] / amounts[0])
+        return abs(lead.test.difference) <= explainedDecibels ? flow : nil
     }
 
     /// Whether one side gains only in metrics that reward stillness, and moves significantly less.

@@ -3,13 +3,13 @@ import Statistics
 
 /// What the comparisons of one metric have shown although some are undecided, and what would decide them.
 package struct OpenQuestion {
-    package enum Differences {
+    package enum Differences: Equatable {
         /// Of a distribution metric, whose value and margin change with the number of samples.
         case sets
         case means
         /// Of means in which a few samples lose far more than the others change. They widen the interval so much that the samples
         /// for any difference would be far too many.
-        case skewedMeans
+        case skewedMeans(losses: Int)
     }
 
     package let metric: MetricInfo
@@ -39,16 +39,30 @@ package struct OpenQuestion {
         if intervals.count == tests.count {
             bound = (intervals + printed).map { max(-$0.lower, $0.upper) }.max()
         }
-        guard differences != .sets else {
+        switch differences {
+        case .sets:
             samplesToConfirm = undecided.compactMap(\.samplesToConfirmSets).min()
-            return
-        }
-        // The spread of one sample says nothing about that of others.
-        guard undecided.allSatisfy({ $0.dominantSample == nil }) else { return }
-        let estimates = undecided.compactMap(\.samplesForAnyVerdict)
-        if estimates.count == undecided.count, differences == .means { samplesNeeded = estimates.max() }
-        samplesToConfirm = undecided.compactMap(\.samplesToConfirmMeans).filter { $0 < samplesNeeded ?? .max }
+        case .skewedMeans(let losses):
+            samplesToConfirm = samples.flatMap { Self.samples(toRepeat: losses, among: $0) }
+        case .means:
+            // The spread of one sample says nothing about that of others.
+            guard undecided.allSatisfy({ $0.dominantSample == nil }) else { return }
+            let estimates = undecided.compactMap(\.samplesForAnyVerdict)
+            if estimates.count == undecided.count { samplesNeeded = estimates.max() }
+            samplesToConfirm = undecided.compactMap(\.samplesToConfirmMeans).filter {
+                $0 < samplesNeeded ?? .max
+            }
             .min()
+        }
+    }
+
+    /// The test changes signs, so it takes about eleven large losses, whatever their size. An experiment that expects 15 has that many
+    /// in over four of five cases. nil for fewer than three, whose rate is too uncertain.
+    private static func samples(toRepeat losses: Int, among samples: Int) -> Int? {
+        guard losses >= 3 else { return nil }
+        let expectedLosses = 15.0
+        let needed = Double(samples) * max(expectedLosses / Double(losses), 1.5)
+        return needed < Double(Limits.videos) ? Int(needed.roundedUpToTwoDigits.rounded(.up)) : nil
     }
 
     /// In the units of the tables. Rounding down would rule out more than the interval does.
