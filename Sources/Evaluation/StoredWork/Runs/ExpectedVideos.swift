@@ -22,13 +22,13 @@ extension [RunUnit] {
         let labellings = present.grouped(by: \.sample).map { units in
             Dictionary(units.map { ("\($0.system)", $0.sample) }) { first, _ in first }
         }
-        let blocks = RelatedSamples.groups(labellings)
-        guard Set(blocks.values).count > 1 else { return self }
+        let shared = RelatedSamples.groups(labellings)
+        // A system without partners is a block of its own.
+        func block(of unit: RunUnit) -> String { shared["\(unit.system)"] ?? "only \(unit.system)" }
+        guard Set(present.map(block)).count > 1 else { return self }
 
-        let blockOfSample = Dictionary(present.map { ($0.sample, blocks["\($0.system)"]) }) { first, _ in
-            first
-        }
-        return filter { !$0.isAbsent || blockOfSample[$0.sample] == blocks["\($0.system)"] }
+        let blockOfSample = Dictionary(present.map { ($0.sample, block(of: $0)) }) { first, _ in first }
+        return filter { !$0.isAbsent || blockOfSample[$0.sample] == block(of: $0) }
     }
 
     /// The seeds of the samples that have at most half of all seeds, in all systems together. VBench asks for 25 videos of some
