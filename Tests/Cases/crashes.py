@@ -32,6 +32,7 @@ COMMANDS = {
     "generate": f"--image images/a.png --prompt box {SMALL} --output made.mp4",
     "ablate": f"{PLANNED} --dry-run",
     "import": "npy npy --suite images --out runs/imported",
+    "import-scores": "rated.csv --suite npy --out runs/rated",
     "report": "both --formats markdown",
     "view": "both --port 0 --stop-after 0.01",
     "suite check": "ucf-101 --data images",
@@ -131,6 +132,7 @@ def read_results(program, kinds):
 
 def try_options(program, draws, count):
     Path("plan.yaml").write_text("{suites: [images], systems: [consisti2v], metrics: [flicker], weights: demo}")
+    Path("rated.csv").write_text("video,quality\na.npy,1\n")
     assert program.run(shlex.split("score npy gif --metrics flicker --out both")) == 0
     assert program.run(shlex.split("study create both --samples 2 --raters 2 --ratings 2 --checks 0 --out study")) == 0
     for command, options in program.numeric_options().items():
