@@ -70,22 +70,18 @@ package struct UnusedFiles {
     private mutating func withoutScoredElsewhere(_ videos: [Store.OwnVideo]) -> [Store.OwnVideo] {
         func resolved(_ path: String) -> String { URL(fileURLWithPath: path).resolvingSymlinksInPath().path }
         let home = resolved(root.path)
-        let folders = [home.parentFolder, resolved(ResultFolder.root)].uniqued().flatMap { parent in
-            let names = (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? []
-            return names.sorted().map { "\(parent)/\($0)" }
-        }
+        let stores = [home.parentFolder, resolved(ResultFolder.root)].uniqued().flatMap(Store.paths(in:))
 
         var unused = videos
-        for folder in folders where folder != home && !unused.isEmpty {
-            // Most folders have no results.
-            guard let other = try? Store(neighbourAt: SweepFolder(folder).store),
+        for path in stores where path.parentFolder != home && !unused.isEmpty {
+            guard let other = try? Store(neighbourAt: path),
                 let given = try? Set(other.givenVideos().map(resolved))
             else { continue }
             let before = unused.count
             unused.removeAll { given.contains(resolved("\(home)/\($0.path)")) }
             guard unused.count < before else { continue }
             notes.append(
-                "\(CountText.text(before - unused.count, "video is", "videos are")) kept for the results in \(folder)"
+                "\(CountText.text(before - unused.count, "video is", "videos are")) kept for the results in \(path.parentFolder)"
             )
         }
         return unused
