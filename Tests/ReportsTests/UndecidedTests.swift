@@ -120,6 +120,25 @@ import Testing
         #expect(finding.plain.contains(" \(try #require(finding.claims[0].samplesNeeded)) samples"))
     }
 
+    /// Repeats each undecided experiment of 16 samples with as many new ones as its estimate "If real" says.
+    ///
+    /// - Returns: the number of experiments with an estimate, and of their repeats with the mark.
+    private func repeatUndecided(
+        seeds: Int, expecting mark: MainTable.Mark, _ content: (_ samples: Int, _ seed: Int) -> ReportContent
+    ) throws -> (pilots: Int, shown: Int) {
+        var pilots = 0
+        var shown = 0
+        for seed in 0..<seeds {
+            let pilot = try PlantedScores.report(content(16, seed))
+            guard FirstPage(pilot).marks()[1] == .undecided,
+                case let needed?? = try samplesNeeded(in: pilot, ifReal: true).first
+            else { continue }
+            pilots += 1
+            if try PlantedScores.page(content(needed, 1000 + seed)).marks()[1] == mark { shown += 1 }
+        }
+        return (pilots, shown)
+    }
+
     /// The true difference is about two standard errors of the first experiment, so the observed ones that get an estimate are too large.
     @Test(.slow, arguments: [1, 3]) func theEstimatedSamplesShowARealGapInMeans(metrics count: Int) throws {
         let metrics = Array((Self.metrics + ["clipsim"]).prefix(count))
@@ -129,18 +148,7 @@ import Testing
                 system.id == "new" && metric == metrics[0] ? 2 : 0
             }
         }
-        var pilots = 0
-        var shown = 0
-        for seed in 0..<400 {
-            let pilot = try PlantedScores.report(content(samples: 16, seed: seed))
-            guard FirstPage(pilot).marks()[1] == .undecided,
-                case let needed?? = try samplesNeeded(in: pilot, ifReal: true).first
-            else { continue }
-            pilots += 1
-            if try PlantedScores.page(content(samples: needed, seed: 1000 + seed)).marks()[1] == .better {
-                shown += 1
-            }
-        }
+        let (pilots, shown) = try repeatUndecided(seeds: 400, expecting: .better, content)
         #expect(pilots >= 10)
         #expect(Double(shown) / Double(pilots) >= 0.7, "\(shown) of \(pilots)")
     }
@@ -162,18 +170,7 @@ import Testing
                 system.id == "new" && metric == metrics[0] ? losses[sample] : 0
             }
         }
-        var pilots = 0
-        var shown = 0
-        for seed in 0..<60 {
-            let pilot = try PlantedScores.report(content(samples: 16, seed: seed))
-            guard FirstPage(pilot).marks()[1] == .undecided,
-                case let needed?? = try samplesNeeded(in: pilot, ifReal: true).first
-            else { continue }
-            pilots += 1
-            if try PlantedScores.page(content(samples: needed, seed: 1000 + seed)).marks()[1] == .worse {
-                shown += 1
-            }
-        }
+        let (pilots, shown) = try repeatUndecided(seeds: 60, expecting: .worse, content)
         #expect(pilots >= 15)
         #expect(Double(shown) / Double(pilots) >= 0.7, "\(shown) of \(pilots)")
     }
