@@ -109,7 +109,7 @@ struct AblationFolderTests {
         #expect(comparison.contains("runs/two/outdoor@2"))
         #expect(comparison.contains("runs/two/outdoor@1"))
         #expect(!comparison.contains("indoor"))
-        #expect(try output("show runs/two/outdoor@1 --summary") == output("show runs/two@1:2 --summary"))
+        #expect(try output("show runs/two/outdoor@1 --summary") == output("show runs/two:2 --summary"))
 
         for screen in try [comparison, output("runs"), output("report runs/two --table worst-cases")] {
             #expect(screen.split(separator: "\n").allSatisfy { $0.count <= 100 })

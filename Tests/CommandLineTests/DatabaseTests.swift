@@ -93,7 +93,7 @@ struct DatabaseTests {
         try project.evaluate(["score", "A", "B", "--reference", "B"], "psnr")
         try expectSummary()
         try project.evaluate(["score", "A", "B", "--reference", "real"], "psnr,fid")
-        #expect(try texts("SELECT 'run ' || run FROM runs WHERE is_current") == ["run 1"])
+        #expect(try texts("SELECT 'run ' || run FROM runs WHERE is_current") == ["run 4"])
         try expectSummary()
     }
 
@@ -111,7 +111,7 @@ struct DatabaseTests {
                 """, to: "plan.yaml")
             try project.run(["sweep", "plan.yaml", "--out", "out"])
         }
-        #expect(try rows("SELECT run FROM runs").count == 3)
+        #expect(try rows("SELECT run FROM runs").count == 4)
         #expect(try texts("SELECT suite FROM runs WHERE is_current ORDER BY 1") == ["one", "two"])
         for suite in ["one", "two"] { try expectSummary(toEqualReportIn: "out/\(suite)", suite: suite) }
     }

@@ -53,7 +53,7 @@ import Testing
             ])
         #expect(
             try script.column("SELECT run FROM experiment_suites ORDER BY experiment", in: "two") == [
-                1, 2, 2,
+                1, 2, 3,
             ])
         let verdicts = try [before, project.run(claims).output].map { text in
             let record = try JSONSerialization.jsonObject(with: Data(text.utf8))

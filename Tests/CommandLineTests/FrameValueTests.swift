@@ -164,7 +164,6 @@ struct FrameValueTests {
             try $0.execute(
                 sql: """
                     UPDATE run SET plan = json_remove(plan, '$.metrics[0].frameLayout', '$.metrics[1].frameLayout');
-                    UPDATE recorded_suite SET run_plan = (SELECT plan FROM run);
                     \(FormerFormat.origins)
                     """)
         }

@@ -11,20 +11,23 @@ struct JudgingTests {
 
     init() throws { lab = try Lab() }
 
-    @Test func otherSettingsStartAnExperimentOnTheSameRun() throws {
+    @Test func otherSettingsStartAnExperimentWithTheSameWork() throws {
         try script.run("sweep A \(Lab.models) --baseline level=x --margin 50% --out out")
         let first = try lab.judgement(of: "out")
         let plans: [String] = try script.column("SELECT plan FROM run")
 
         let second = try script.run("sweep A \(Lab.models) --baseline level=z --margin 0.001% --out out")
         #expect(second.calls == 0)
-        #expect(try script.column("SELECT plan FROM run") == plans)
-        #expect(try script.column("SELECT run FROM experiment_suites ORDER BY experiment") == [1, 1])
+        #expect(try script.column("SELECT plan FROM run WHERE id = 1") == plans)
+        #expect(try script.column("SELECT run FROM experiment_suites ORDER BY experiment") == [1, 2])
         #expect(
             try script.column("SELECT margins FROM experiment_suites ORDER BY experiment") == [
                 "50%", "0.001%",
             ])
-        #expect(try script.column("SELECT variant FROM variants WHERE is_baseline") == ["Model (level z)"])
+        #expect(
+            try script.column("SELECT variant FROM variants WHERE is_baseline ORDER BY run") == [
+                "Model (level x)", "Model (level z)",
+            ])
         #expect(try lab.judgement(of: "out@1") == first)
         #expect(try lab.judgement(of: "out") != first)
         #expect(try lab.written(in: "out") == lab.judgement(of: "out"))
@@ -44,7 +47,7 @@ struct JudgingTests {
             (["id,image,prompt,group"] + grouped).joined(separator: "\n"), to: "samples.csv")
         #expect(try script.run("reproduce out --execute").calls == Lab.samples)
         #expect(try script.run(command).calls == 0)
-        #expect(try script.column("SELECT run FROM experiment_suites ORDER BY experiment") == [1, 1])
+        #expect(try script.column("SELECT run FROM experiment_suites ORDER BY experiment") == [1, 2])
         #expect(try script.project.run(["runs", "out"]).output.contains("groups"))
     }
 
@@ -79,7 +82,7 @@ struct JudgingTests {
         #expect(try script.run("sweep A \(Lab.models) --out out").calls == 3 * Lab.samples)
         #expect(
             try script.column("SELECT run FROM experiment_suites ORDER BY experiment") == [
-                1, 2, isExact ? 1 : 3,
+                1, 2, isExact ? 3 : 4,
             ])
         #expect(try lab.judgement(of: "out@1") == first)
         #expect(try (lab.judgement(of: "out") == first) == isExact)

@@ -156,8 +156,7 @@ struct PrecisionTests {
         try DatabaseQueue(path: project.path("out/store.sqlite")).write { database in
             try database.execute(
                 sql: """
-                    UPDATE run SET code_version = '0.7.0 (703767c131)', plan = replace(plan, '"--precision","fp32",', '');
-                    UPDATE recorded_suite SET run_plan = (SELECT plan FROM run)
+                    UPDATE run SET code_version = '0.7.0 (703767c131)', plan = replace(plan, '"--precision","fp32",', '')
                     """)
         }
         try #require(!latestRun().decodedPlan().invocation.words.contains("--precision"))
@@ -219,8 +218,6 @@ struct PrecisionTests {
         try project.run(line: Self.sweep + "--metrics flicker")
         try DatabaseQueue(path: project.path("out/store.sqlite")).write { database in
             try database.execute(sql: "UPDATE run SET plan = json_set(plan, '$.arithmetic', 'bf16')")
-            try database.execute(
-                sql: "UPDATE recorded_suite SET run_plan = json_set(run_plan, '$.arithmetic', 'bf16')")
         }
         #expect(try latestRun().decodedPlan().scoringArithmetic == "bf16")
         #expect(try project.printed(["show", "out"]).values("temporal_flickering").count == 1)

@@ -42,7 +42,7 @@ struct StoredSecretTests {
         // Gives the option the name that earlier versions accepted.
         try DatabaseQueue(path: script.project.path("out/store.sqlite")).write { database in
             let columns = [
-                "program": "settings", "run": "plan", "recorded_suite": "run_plan",
+                "program": "settings", "run": "plan",
                 "recorded_experiment": "command",
             ]
             for (table, column) in columns {

@@ -68,7 +68,7 @@ struct FailureTests {
                 == [#""unavailable" | "no weights. Download them.""#])
     }
 
-    @Test("Weights that arrive later complete the same run")
+    @Test("Weights that arrive later add only their own scores")
     func arriving() throws {
         let bench = try Bench()
         bench.metrics = [.brightness]
@@ -77,7 +77,10 @@ struct FailureTests {
         bench.metrics = [.brightness, .spread]
         bench.unavailable = []
         let second = try bench.run()
-        #expect(second.run == first.run && second.isComplete && second.work.scored == 16)
+        #expect(second.isComplete)
+        #expect(second.work.scored == 16)
+        #expect(second.work.generated == 0)
+        #expect(try bench.open().run(first.run).state == .partial)
     }
 
     @Test("Weights that are gone take no values from a run, finished or not", arguments: [true, false])

@@ -106,7 +106,7 @@ struct UnitTests {
         #expect(try store.units(run: store.register(exampleRequest(planHash: "third")))[0] == renewed)
     }
 
-    @Test("A finished plan with other weights is another run, which the next time finds again")
+    @Test("A finished plan with other weights is another run, whose work the next time finds again")
     func otherWeights() throws {
         let first = try store.register(exampleRequest())
         try store.finish(run: first, state: .finished)
@@ -118,7 +118,8 @@ struct UnitTests {
         #expect(try Set(store.runs().map(\.planHash)) == ["plan"])
         try store.finish(run: second, state: .finished)
         #expect(try store.register(request) == second)
-        #expect(try store.register(exampleRequest()) == first)
+        #expect(try store.run(of: exampleRequest()) == first)
+        #expect(try store.run(store.register(exampleRequest())).state == .finished)
         // Both are kept apart when stores are joined.
         let target = try Scratch()
         let joined = try Store(path: target.store)

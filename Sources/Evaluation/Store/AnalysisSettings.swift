@@ -1,6 +1,6 @@
 internal import Hashing
 
-/// How an experiment judges the scores of a run. Other settings make another experiment on the same run, and compute nothing.
+/// How an experiment judges the scores of a run. Other settings make another experiment with the same work, and compute nothing.
 package struct AnalysisSettings: Sendable, Hashable, Codable {
     struct Variant: Sendable, Hashable, Codable {
         var title: String

@@ -192,20 +192,34 @@ struct AttachedRows {
 
     /// Makes the last experiment of the other store the last one here. A suite that has no run there keeps the one that it has here.
     func copyLastExperiment() throws {
-        let theirs = "(SELECT max(id) FROM other.recorded_experiment)"
-        try copy("recorded_experiment", where: "theirs.id = \(theirs)")
+        try copy("recorded_experiment", where: "theirs.id = \(Self.theirLastExperiment)")
+        let experiment = database.lastInsertedRowID
+        let runs = try Row.fetchAll(
+            database,
+            sql: """
+                SELECT number, own, plan FROM temp.same JOIN other.run AS theirs ON theirs.id = number
+                WHERE kind = 'run' AND number IN (\(Self.theirLastRuns))
+                """)
+        for run in runs {
+            try database.run(
+                "UPDATE temp.same SET own = ? WHERE kind = 'run' AND number = ?",
+                [try database.takeRun(run["own"], plan: run["plan"]), run["number"] as Int64])
+        }
         try database.execute(
             sql: """
                 INSERT INTO main.recorded_suite
                 SELECT :new, theirs.position, theirs.name, theirs.plan_key, theirs.generators, coalesce(own, earlier.run),
-                    CASE WHEN own IS NULL THEN 'outdated' ELSE theirs.coverage END, theirs.analysis,
-                    CASE WHEN own IS NULL THEN earlier.run_plan ELSE theirs.run_plan END, theirs.paper_table
+                    CASE WHEN own IS NULL THEN 'outdated' ELSE theirs.coverage END, theirs.analysis, theirs.paper_table
                 FROM other.recorded_suite AS theirs
                 LEFT JOIN temp.same ON kind = 'run' AND number = theirs.run
                 LEFT JOIN main.recorded_suite AS earlier ON earlier.experiment = :new - 1 AND earlier.name = theirs.name
-                WHERE theirs.experiment = \(theirs)
-                """, arguments: ["new": database.lastInsertedRowID])
+                WHERE theirs.experiment = \(Self.theirLastExperiment)
+                """, arguments: ["new": experiment])
     }
+
+    private static let theirLastExperiment = "(SELECT max(id) FROM other.recorded_experiment)"
+    private static let theirLastRuns =
+        "SELECT run FROM other.recorded_suite WHERE experiment = \(theirLastExperiment) AND coverage <> 'outdated'"
 
     /// Finds the run of the same plan for each run of the other store, or makes one. Of runs with other weights or settings for a
     /// metric, each stays a run of its own.
@@ -223,7 +237,10 @@ struct AttachedRows {
                         WHERE own_metric.run = run.id AND their_metric.run = theirs.id
                             AND own_metric.status = 'available' AND their_metric.status = 'available'
                             AND (own_metric.version, own_metric.weights) <> (their_metric.version, their_metric.weights))
-                    ORDER BY run.id DESC LIMIT 1
+                    -- New work does not fill the gaps of an earlier experiment.
+                    AND NOT (run.state <> 'finished' AND theirs.id IN (\(Self.theirLastRuns)) AND run.id IN (
+                        SELECT run FROM main.recorded_suite WHERE coverage <> 'outdated' AND experiment < \(Schema.lastExperiment)))
+                    ORDER BY run.requested DESC, run.id DESC LIMIT 1
                     """, arguments: [theirs])
             if own == nil {
                 try copy("run", where: "theirs.id = ?", [theirs])
@@ -237,6 +254,13 @@ struct AttachedRows {
                 sql: "INSERT INTO temp.same VALUES ('run', ?, ?)", arguments: [theirs, own])
             try copy("run_metric", where: "theirs.run = ?", [theirs])
         }
+        // Of several runs of one plan, the last has all that the others have, and its values of sets are those of the most videos.
+        try database.execute(
+            sql: """
+                DELETE FROM temp.same WHERE kind = 'run' AND number <> (
+                    SELECT id FROM temp.same AS twin JOIN other.run ON id = twin.number
+                    WHERE twin.kind = 'run' AND twin.own = same.own ORDER BY requested DESC, id DESC LIMIT 1)
+                """)
     }
 
     /// Copies the values of sets, and finishes the runs that are finished there and have the same videos here.

@@ -6,7 +6,7 @@ internal import Synchronization
 /// Records the experiment of a run, in the transaction that registers the run.
 ///
 /// A request continues the last experiment if it has the same results folder, and the same suites with the same plans and
-/// `AnalysisSettings`. Earlier experiments are never written to.
+/// `AnalysisSettings`. Earlier experiments and their runs are never written to.
 struct ExperimentRecorder {
     /// A row of `recorded_suite`.
     private struct Entry: Equatable {
@@ -17,8 +17,9 @@ struct ExperimentRecorder {
         var coverage = Coverage.outdated
         /// nil if the suite was not resolved.
         var analysis: AnalysisSettings?
-        var runPlan: String?
         var paperTable: Int?
+        /// The plan that the run is to get; nil if it keeps its own.
+        var newPlan: String?
     }
 
     private enum Coverage: String { case all, some, outdated }
@@ -31,11 +32,14 @@ struct ExperimentRecorder {
         self.database = database
     }
 
-    func record(_ run: Int64, of request: RunRequest) throws {
+    /// - Parameter run: a new run, or the one that the request goes on from.
+    /// - Returns: the run that the experiment has in its place.
+    func record(_ run: Int64, of request: RunRequest) throws -> Int64 {
         switch request.role {
-        case .worker: break
+        case .worker: return run
         case .suite(let experiment, let hasAllVariants):
-            try record(experiment, run: run, plan: request.plan, coverage: hasAllVariants ? .all : .some)
+            return try record(
+                experiment, run: run, plan: request.plan, coverage: hasAllVariants ? .all : .some)
         case .alone:
             let columns = request.availableColumns
             let key = SHA256.hex(of: ([request.planHash] + columns).joined(separator: "\n").utf8)
@@ -46,7 +50,7 @@ struct ExperimentRecorder {
                     database, sql: "SELECT json_extract(?, '$.command')", arguments: [request.plan]) ?? "",
                 suites: [.init(name: try text(Schema.suiteOfRun, of: run), versions: [version])], lastSuite: 0
             )
-            try record(experiment, run: run, plan: request.plan, coverage: .all)
+            return try record(experiment, run: run, plan: request.plan, coverage: .all)
         }
     }
 
@@ -55,9 +59,10 @@ struct ExperimentRecorder {
     }
 
     private func record(_ experiment: ExperimentRequest, run: Int64, plan: String, coverage: Coverage) throws
+        -> Int64
     {
         let name = try text(Schema.suiteOfRun, of: run)
-        if try hasRecorded(experiment, suite: name, run: run, plan: plan, coverage) { return }
+        if try hasRecorded(experiment, suite: name, run: run, plan: plan, coverage) { return run }
 
         var entries = try experiment.suites.map(entry)
         for index in entries.indices where entries[index].name == name {
@@ -65,7 +70,6 @@ struct ExperimentRecorder {
             guard coverage == .all || entries[index].coverage != .all else { continue }
             entries[index].run = run
             entries[index].coverage = coverage
-            entries[index].runPlan = plan
         }
 
         let last = try lastEntries()
@@ -75,11 +79,19 @@ struct ExperimentRecorder {
             try lastFolder == experiment.folder && last.count == entries.count
             && zip(last, entries).allSatisfy(continues)
         try describe(experiment, isNew: !continuesLast)
-        for (position, entry) in entries.enumerated() where !continuesLast || entry != last[position] {
-            try save(entry, at: position)
+
+        let own = try database.takeRun(run, plan: plan)
+        for (position, found) in entries.enumerated() {
+            var entry = found
+            entry.newPlan = nil
+            if let source = found.run, found.coverage != .outdated {
+                entry.run = try source == run ? own : database.takeRun(source, plan: found.newPlan)
+            }
+            if !continuesLast || entry != last[position] { try save(entry, at: position) }
         }
         let number = try database.number("SELECT \(Schema.lastExperiment)", [])
         store.recordedRequest.withLock { $0 = (experiment, number) }
+        return own
     }
 
     /// Whether an earlier suite of the command has recorded this one as it is. Reading all suites for each would take quadratic time.
@@ -93,12 +105,12 @@ struct ExperimentRecorder {
         let row = try Row.fetchOne(
             database,
             sql: """
-                SELECT run, coverage, run_plan FROM recorded_suite
+                SELECT run, coverage, plan FROM recorded_suite JOIN run ON run.id = recorded_suite.run
                 WHERE experiment = ? AND experiment = \(Schema.lastExperiment) AND position = ?
                 """, arguments: [recorded.experiment, position])
         guard let row else { return false }
         return row["run"] as Int64? == run && row["coverage"] as String == coverage.rawValue
-            && row["run_plan"] as String? == plan
+            && row["plan"] as String == plan
     }
 
     private func continues(_ old: Entry, _ new: Entry) throws -> Bool {
@@ -147,37 +159,39 @@ struct ExperimentRecorder {
             generators: try CanonicalJSON.text(version?.generators ?? []),
             run: run, coverage: coverage, analysis: try version.map { try AnalysisSettings(plan: $0.plan) })
         entry.paperTable = suite.paperTable
-        guard let run, let known = try text(Schema.planOfRun, of: run) else { return entry }
-        entry.runPlan = known
+        guard let run, let known = try text("plan", of: run) else { return entry }
 
         // New settings also apply to a suite that the command does not work on. Its metrics remain those that the run has.
         if coverage == .all, let version,
             try entry.analysis?.agrees(with: AnalysisSettings(plan: known)) == false
         {
-            entry.runPlan = try String.fetchOne(
+            entry.newPlan = try String.fetchOne(
                 database, sql: "SELECT json_set(?, '$.metrics', json_extract(?, '$.metrics'))",
                 arguments: [version.plan, known])
         }
         return entry
     }
 
+    /// As in `Store.register`, a finished run of all variants comes first, unless its videos were replaced.
     private func run(of version: ExperimentRequest.Version, named name: String?, _ coverage: Coverage) throws
         -> Int64?
     {
-        try database.number(
-            """
-            SELECT id FROM run WHERE id IN (
-                SELECT id FROM run WHERE plan_hash = :plan AND :coverage = 'all'
-                UNION SELECT run FROM recorded_suite WHERE plan_key = :key AND coverage = :coverage)
-            AND \(Schema.suiteOfRun) IS :name AND NOT EXISTS (
-                SELECT value FROM json_each(:columns) EXCEPT
-                SELECT metric || ' ' || version || ' ' || weights FROM run_metric WHERE run_metric.run = run.id)
-            ORDER BY requested DESC, id DESC LIMIT 1
-            """,
-            [
+        let candidates = try Int64.fetchAll(
+            database.cachedStatement(
+                sql: """
+                    SELECT id FROM run WHERE id IN (
+                        SELECT id FROM run WHERE plan_hash = :plan AND :coverage = 'all'
+                        UNION SELECT run FROM recorded_suite WHERE plan_key = :key AND coverage = :coverage)
+                    AND \(Schema.suiteOfRun) IS :name AND NOT EXISTS (
+                        SELECT value FROM json_each(:columns) EXCEPT
+                        SELECT metric || ' ' || version || ' ' || weights FROM run_metric WHERE run_metric.run = run.id)
+                    ORDER BY state = 'finished' AND :coverage = 'all' DESC, requested DESC, id DESC
+                    """),
+            arguments: [
                 "plan": version.planHash, "key": version.key, "coverage": coverage.rawValue, "name": name,
                 "columns": try CanonicalJSON.text(version.columns),
             ])
+        return try candidates.first { try !store.isSuperseded(run: $0) } ?? candidates.first
     }
 
     private func lastEntries() throws -> [Entry] {
@@ -191,7 +205,7 @@ struct ExperimentRecorder {
                 analysis: try (row["analysis"] as String?).map {
                     try CanonicalJSON.value(AnalysisSettings.self, $0)
                 },
-                runPlan: row["run_plan"], paperTable: row["paper_table"])
+                paperTable: row["paper_table"])
         }
     }
 
@@ -226,7 +240,7 @@ struct ExperimentRecorder {
                 "experiment": try database.number("SELECT \(Schema.lastExperiment)", []),
                 "position": position,
                 "name": entry.name, "plan_key": entry.key, "generators": entry.generators, "run": entry.run,
-                "coverage": entry.coverage.rawValue, "run_plan": entry.runPlan,
+                "coverage": entry.coverage.rawValue,
                 "paper_table": entry.paperTable,
                 "analysis": try entry.analysis.map { try CanonicalJSON.text($0) },
             ])

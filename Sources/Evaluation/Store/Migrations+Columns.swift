@@ -28,38 +28,10 @@ extension Migrations {
         }
     }
 
-    /// SQLite drops no column while a view is invalid, as the user's own are if they read one of ours.
-    private static func withoutViews(in database: Database, _ change: () throws -> Void) throws {
-        let views = try String.fetchAll(database, sql: "SELECT name FROM sqlite_master WHERE type = 'view'")
-        let definitions = try String.fetchAll(
-            database,
-            sql: """
-                SELECT sql FROM sqlite_master
-                WHERE tbl_name IN (SELECT name FROM sqlite_master WHERE type = 'view') ORDER BY type = 'trigger'
-                """)
-        for view in views { try database.drop(view: view) }
-        try change()
-        for definition in definitions { try database.execute(sql: definition) }
-    }
-
     /// Gives experiments a run of their own, because they have shown a shared one with other columns.
     private static func copyRun(_ run: Int64, for experiments: [Int64], in database: Database) throws -> Int64
     {
-        let copy = try database.number("SELECT max(id) + 1 FROM run", []) ?? 1
-        let tables = [
-            "run", "run_sample", "variant", "run_metric", "run_video", "run_reference", "run_score",
-            "run_frames",
-            "set_score", "set_failure",
-        ]
-        for table in tables {
-            let key = table == "run" ? "id" : "run"
-            let others = try database.columns(in: table).map(\.name).filter { $0 != key }.joined(
-                separator: ", ")
-            try database.run(
-                "INSERT INTO \(table) (\(key), \(others)) SELECT ?, \(others) FROM \(table) WHERE \(key) = ?",
-                [copy, run])
-        }
-        try database.run("UPDATE run SET requested = 0 WHERE id = ?", [copy])
+        let copy = try copyForEarlierExperiment(run, in: database)
         for experiment in experiments {
             try database.run(
                 "UPDATE recorded_suite SET run = ? WHERE run = ? AND experiment = ?", [copy, run, experiment])

@@ -14,7 +14,7 @@ enum Migrations {
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
         ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
         ("16-factors", factors), ("17-sources", sources), ("18-analysis", analysis), ("19-origins", origins),
-        ("20-plans", plans),
+        ("20-plans", plans), ("21-runs", runs),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -40,12 +40,13 @@ enum Migrations {
                 version == 0
                 ? [Schema.tables, Schema.programTables] : steps.dropFirst(version - firstVersion).map(\.1)
             for change in tables { try database.execute(sql: change) }
-            if version < analysisVersion { try completeAnalysis(in: database) }
+            if (firstVersion..<analysisVersion).contains(version) { try completeAnalysis(in: database) }
             if (firstVersion..<plansVersion).contains(version) {
                 try completePlans(in: database)
                 try recordPaperTables(in: database)
                 try adoptCarriedColumns(in: database)
             }
+            if (firstVersion...plansVersion).contains(version) { try separateSharedRuns(in: database) }
             try database.execute(sql: Schema.views)
             try database.execute(sql: "PRAGMA legacy_alter_table = OFF")
             try database.execute(sql: "PRAGMA application_id = \(applicationID)")
@@ -65,6 +66,9 @@ extension Migrations {
     /// `completePlans(in:)` rewrites the plans, and `adoptCarriedColumns(in:)` changes the tables. The views that are made anew have
     /// the means of the reports.
     static let plans = "ALTER TABLE recorded_suite ADD COLUMN paper_table INTEGER"
+
+    /// `separateSharedRuns(in:)` changes the tables.
+    static let runs = ""
 
     /// What made a number, what files were like, and results of ended runs that stay as they are.
     static let history = """

@@ -4,16 +4,6 @@ extension Schema {
     /// Of a row of `run`: its suite's name in a sweep.
     static let suiteOfRun = "json_extract(plan, '$.reportFolder')"
 
-    /// Of a row of `run`: its plan as the last experiment with that run has it.
-    static let planOfRun = planOfRun(asOf: nil)
-
-    /// - Parameter experiment: the last experiment that counts; nil for all.
-    static func planOfRun(asOf experiment: Int64?) -> String {
-        let limit = experiment.map { " AND experiment <= \($0)" } ?? ""
-        return "coalesce((SELECT run_plan FROM recorded_suite WHERE recorded_suite.run = run.id\(limit) "
-            + "ORDER BY experiment DESC LIMIT 1), run.plan)"
-    }
-
     /// The one definition of `SuiteStatus`, for the program and for the views.
     static let suitesWithStatus = """
         SELECT experiment, position, name, generators, run, coverage, analysis, paper_table, CASE
@@ -47,7 +37,7 @@ extension Schema {
         ), listed AS MATERIALIZED (
             SELECT run.id AS run, coalesce(\(suiteOfRun), suite.name) AS suite,
                 coalesce(json_extract(plan, '$.suite.dataName'), suite.title) AS title, state, started, finished,
-                json_extract(\(planOfRun), '$.command') AS command
+                json_extract(run.plan, '$.command') AS command
             FROM run JOIN suite ON suite.id = run.suite
         )
         SELECT run, suite, title, coalesce(status <> 'outdated', 0) AS is_current, state, started, finished, command,

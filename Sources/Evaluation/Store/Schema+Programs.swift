@@ -89,7 +89,7 @@ extension Schema {
     }
 
     private static let programsOfRuns = """
-        run, json_each(\(planOfRun), '$.programs') AS entry JOIN program ON program.key = json_extract(entry.value, '$.key')
+        run, json_each(run.plan, '$.programs') AS entry JOIN program ON program.key = json_extract(entry.value, '$.key')
         """
 
     /// A run that has ended does not show what later runs of the same program have used.

@@ -4,7 +4,7 @@ extension Schema {
         CREATE VIEW IF NOT EXISTS variant_settings AS
         WITH planned AS MATERIALIZED (
             SELECT run.id AS run, entry.key AS position, json_extract(entry.value, '$.settings') AS settings
-            FROM run, json_each(\(planOfRun), '$.variants') AS entry
+            FROM run, json_each(run.plan, '$.variants') AS entry
         ), listed AS (
             SELECT run, position, json_extract(entry.value, '$.name') AS setting, json_extract(entry.value, '$.value') AS value,
                 json_extract(entry.value, '$.origin') AS origin, json_extract(entry.value, '$.level') AS level

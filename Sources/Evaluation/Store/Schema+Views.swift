@@ -112,7 +112,7 @@ extension Schema {
                 json_extract(entry.value, '$.toggles.spatialConditioning') AS scond,
                 coalesce(json_extract(entry.value, '$.isControl'), 0) AS is_control,
                 coalesce(json_extract(entry.value, '$.isBaseline'), 0) AS is_baseline
-            FROM run, json_each(\(planOfRun), '$.variants') AS entry
+            FROM run, json_each(run.plan, '$.variants') AS entry
         ), complete AS (
             SELECT run, min(label) AS label FROM planned JOIN variant USING (run, position)
             WHERE frameinit AND tcond AND scond GROUP BY run HAVING count(*) = 1
@@ -130,7 +130,7 @@ extension Schema {
         CREATE VIEW IF NOT EXISTS metrics AS
         WITH planned AS MATERIALIZED (
             SELECT run.id AS run, json_extract(entry.value, '$.id') AS metric, entry.value AS info
-            FROM run, json_each(\(planOfRun), '$.metrics') AS entry
+            FROM run, json_each(run.plan, '$.metrics') AS entry
         )
         SELECT run, metric, json_extract(info, '$.title') AS title, json_extract(info, '$.direction') AS direction,
             coalesce(json_extract(info, '$.scale'), json_extract(info, '$.displayScale')) AS scale,

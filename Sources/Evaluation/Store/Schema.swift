@@ -37,8 +37,8 @@ enum Schema {
             provenance TEXT NOT NULL
         ) STRICT;
 
-        -- One plan of one suite. Running it again continues the same row, but a finished run never changes: a plan has several where its metrics
-        -- had other weights, or a deleted video was generated again with other bytes. `session` numbers the times that work began; an ended run shows no costs of later ones.
+        -- One suite of one experiment. Repeating the experiment continues the same row, and a later one starts from a copy.
+        -- `session` numbers the times that work began; an ended run shows no costs of later ones.
         -- `requested` orders the runs by the last time that a command asked for each.
         CREATE TABLE run (
             id INTEGER PRIMARY KEY,
@@ -70,9 +70,9 @@ enum Schema {
         ) STRICT;
 
         -- All suites of an experiment, selected or not. `plan_key` identifies the resolved plan, if that is known. `coverage` says
-        -- whether `run` has all variants of that plan, some of them, or another plan. `analysis` has the `AnalysisSettings` of the
-        -- whole plan, and `run_plan` is the run's plan with these settings and the experiment's command. `paper_table` is the
-        -- number of the ConsistI2V paper's table that the suite fills.
+        -- whether `run` has all variants of that plan or some of them. An outdated suite has no run of its own, and names the last
+        -- one that it had. `analysis` has the `AnalysisSettings` of the whole plan. `paper_table` is the number of the ConsistI2V
+        -- paper's table that the suite fills.
         CREATE TABLE recorded_suite (
             experiment INTEGER NOT NULL REFERENCES recorded_experiment ON DELETE CASCADE,
             position INTEGER NOT NULL,
@@ -82,12 +82,12 @@ enum Schema {
             run INTEGER REFERENCES run ON DELETE SET NULL,
             coverage TEXT NOT NULL CHECK (coverage IN ('all', 'some', 'outdated')),
             analysis TEXT CHECK (analysis IS NULL OR json_valid(analysis)),
-            run_plan TEXT CHECK (run_plan IS NULL OR json_valid(run_plan)),
             paper_table INTEGER,
             PRIMARY KEY (experiment, position)
         ) STRICT, WITHOUT ROWID;
 
         CREATE INDEX recorded_suite_by_run ON recorded_suite (run, experiment);
+        CREATE UNIQUE INDEX owner_of_run ON recorded_suite (run) WHERE coverage <> 'outdated';
 
         -- The samples that a run covers; `position` is the place in the suite.
         CREATE TABLE run_sample (

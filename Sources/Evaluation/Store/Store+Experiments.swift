@@ -19,11 +19,12 @@ extension Store {
         ).first
     }
 
-    /// The experiment that a run is read with; nil if none has it.
+    /// The experiment that owns a run, or else the last one that shows it as outdated; nil if there is neither.
     package func experiment(with run: Int64) throws -> ExperimentRecord? {
         try experiments(
-            where: "id = (SELECT max(experiment) FROM recorded_suite WHERE run = ? AND experiment <= ?)",
-            [run, shownExperiment ?? .max]
+            where: """
+                id = (SELECT experiment FROM recorded_suite WHERE run = ? ORDER BY coverage = 'outdated', experiment DESC LIMIT 1)
+                """, [run]
         ).first
     }
 

@@ -125,7 +125,6 @@ extension Store {
     ) throws {
         try write { database in
             try database.run("UPDATE run SET plan = ?, plan_hash = ? WHERE id = ?", [plan, planHash, run])
-            try database.run("UPDATE recorded_suite SET run_plan = ? WHERE run = ?", [plan, run])
             for system in systems {
                 let hash = try system.generatorHash(arithmetic: arithmetic)
                 let generator = try database.number(

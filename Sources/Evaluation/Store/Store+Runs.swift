@@ -2,49 +2,34 @@ internal import Foundation
 internal import GRDB
 
 extension Store {
-    /// Records a plan, its experiment and all videos that it needs, in one transaction. The same plan of a suite always gives
-    /// the same run, unless that had other weights or settings for its metrics, or its videos were replaced with other bytes.
+    /// Records a plan, its experiment and all videos that it needs, in one transaction. The same plan of a suite goes on
+    /// from its last run, unless that had other weights or settings for its metrics, or its videos were replaced with other bytes.
     ///
-    /// Videos that another run has already generated are shared. A finished run keeps its plan, videos, state and times.
-    /// - Returns: the id of the run.
+    /// Videos that another run has already generated are shared. A finished run keeps its videos, scores, state and times.
+    /// - Returns: the id of the experiment's own run.
     package func register(_ request: RunRequest) throws -> Int64 {
         try write { database in
             try Self.correctWeightLabels(for: request, in: database)
             try database.insert(or: .ignore, into: "location", ["folder": self.folder])
-            let recorder = ExperimentRecorder(self, database)
             let known = try self.run(of: request, in: database)
-            if let known, known.isFinished {
-                try recorder.record(known.id, of: request)
-                return known.id
-            }
+            let source = try known?.id ?? self.insertRun(request, in: database)
+            let run = try ExperimentRecorder(self, database).record(source, of: request)
+            if known?.isFinished == true { return run }
+
             let columns = try String.fetchAll(
                 database,
                 sql: "SELECT metric || ' ' || version || ' ' || weights FROM run_metric WHERE run = ?",
-                arguments: [known?.id])
+                arguments: [run])
             // A run that goes on sees its videos as they are now, and metrics may have become available.
             for table in ["run_video", "run_sample", "run_metric"] {
-                try database.execute(sql: "DELETE FROM \(table) WHERE run = ?", arguments: [known?.id])
+                try database.execute(sql: "DELETE FROM \(table) WHERE run = ?", arguments: [run])
             }
-            try database.insert(
-                into: "run",
-                [
-                    "id": known?.id, "plan_hash": request.planHash, "plan": request.plan,
-                    "suite": try Self.identifier(request.suite, in: database),
-                    "code_version": request.codeVersion, "machine": request.machine, "state": "running",
-                    "started": self.now(),
-                    "session": try Int64.fetchOne(
-                        database, sql: "SELECT coalesce(max(session), 0) + 1 FROM run"),
-                ],
-                """
-                ON CONFLICT (id) DO UPDATE SET state = 'running', finished = NULL, plan = excluded.plan,
-                    session = excluded.session, code_version = excluded.code_version, machine = excluded.machine
-                """)
-            let run = known?.id ?? database.lastInsertedRowID
             try database.run(
                 """
-                UPDATE recorded_suite SET run_plan = json_set(run_plan, '$.metrics', json_extract(:plan, '$.metrics'))
-                WHERE run = :run AND json_extract(run_plan, '$.metrics') <> json_extract(:plan, '$.metrics')
-                """, ["run": run, "plan": request.plan])
+                UPDATE run SET state = 'running', finished = NULL, plan = ?, code_version = ?, machine = ?,
+                    session = (SELECT max(session) + 1 FROM run)
+                WHERE id = ?
+                """, [request.plan, request.codeVersion, request.machine, run])
             for sample in request.samples { try Self.insert(sample, run: run, in: database) }
             for (position, metric) in request.metrics.enumerated() {
                 try database.insert(into: "run_metric", Self.row(of: metric, at: position, in: run))
@@ -55,10 +40,21 @@ extension Store {
             try database.run(
                 Schema.derivingSeeds(where: "video.id IN (SELECT video FROM run_video WHERE run = ?)"), [run])
             try Self.renewLinks(of: run, was: columns, request.metrics, in: database)
-            try recorder.record(run, of: request)
             try Self.markRequested(run, in: database)
             return run
         }
+    }
+
+    private func insertRun(_ request: RunRequest, in database: Database) throws -> Int64 {
+        try database.insert(
+            into: "run",
+            [
+                "plan_hash": request.planHash, "plan": request.plan,
+                "suite": try Self.identifier(request.suite, in: database),
+                "code_version": request.codeVersion, "machine": request.machine, "state": "running",
+                "started": now(),
+            ])
+        return database.lastInsertedRowID
     }
 
     static func row(of metric: MetricInfo, at position: Int, in run: Int64) -> Database.Columns {
@@ -151,7 +147,7 @@ extension Store {
         var isFinished: Bool
     }
 
-    /// The run that a plan goes on with or has finished; nil if going on would change results that were shown.
+    /// The run that a plan goes on from or has finished, in any experiment.
     private func run(of request: RunRequest, in database: Database) throws -> KnownRun? {
         let lacking = request.metrics.filter { $0.unavailable != nil }.map(\.id)
         let candidates = try Row.fetchAll(
@@ -159,10 +155,7 @@ extension Store {
             sql: """
                 WITH computed AS (
                     SELECT run, metric, status, metric || ' ' || version || ' ' || weights AS name FROM run_metric)
-                SELECT id, state, EXISTS (
-                    SELECT 1 FROM recorded_suite WHERE recorded_suite.run = run.id AND experiment < \(Schema.lastExperiment)
-                ) AS is_earlier
-                FROM run
+                SELECT id, state FROM run
                 WHERE plan_hash = :plan AND \(Schema.suiteOfRun) IS json_extract(:text, '$.reportFolder')
                 AND json_extract(plan, '$.earlierColumns') IS NULL
                 -- A finished run gets no further metrics.
@@ -173,7 +166,7 @@ extension Store {
                     SELECT 1 FROM computed WHERE computed.run = run.id AND status = 'available' AND (
                         metric IN (SELECT value FROM json_each(:lacking))
                         OR state = 'partial' AND name NOT IN (SELECT value FROM json_each(:columns))))
-                ORDER BY state = 'finished' DESC, id DESC
+                ORDER BY state = 'finished' DESC, requested DESC, id DESC
                 """,
             arguments: [
                 "plan": request.planHash, "text": request.plan,
@@ -183,16 +176,13 @@ extension Store {
 
         for candidate in candidates {
             let run = KnownRun(id: candidate["id"], isFinished: candidate["state"] == "finished")
-            // Going on would take the videos that exist today, and generate the deleted ones again.
-            let isEarlierResult = candidate["state"] == "partial" && candidate["is_earlier"]
-            if run.isFinished || isEarlierResult, try isSuperseded(run: run.id) { continue }
-            if isEarlierResult, try hasDeletedVideos(run: run.id) { continue }
+            if run.isFinished, try isSuperseded(run: run.id) { continue }
             return run
         }
         return nil
     }
 
-    /// The run that registering a plan would continue or find finished.
+    /// The run that registering a plan would go on from, or find finished.
     package func run(of request: RunRequest) throws -> Int64? {
         try read { try self.run(of: request, in: $0)?.id }
     }
@@ -224,7 +214,7 @@ extension Store {
 extension Store {
     /// All runs, oldest first.
     package func runs() throws -> [RunRecord] {
-        try settled(fetch(runQuery + " ORDER BY run.id", Self.run))
+        try settled(fetch(Self.runQuery + " ORDER BY run.id", Self.run))
     }
 
     /// Runs whose process was killed are interrupted, though nobody could write so.
@@ -241,7 +231,7 @@ extension Store {
     /// Returns the run with this id.
     /// - Throws: `StoreError.noSuchRun` with the ids of the existing runs.
     package func run(_ id: Int64) throws -> RunRecord {
-        let found = try fetch(runQuery + " WHERE run.id = ?", arguments: [id], Self.run)
+        let found = try fetch(Self.runQuery + " WHERE run.id = ?", arguments: [id], Self.run)
         guard let found = settled(found).first else {
             throw StoreError.noSuchRun(path: path, run: String(id), known: try runs().map(\.id))
         }
@@ -307,14 +297,12 @@ extension Store {
 }
 
 extension Store {
-    private var runQuery: String {
-        """
-        SELECT run.id, plan_hash, \(Schema.planOfRun(asOf: shownExperiment)) AS plan, code_version, machine, state, started,
+    private static let runQuery = """
+        SELECT run.id, plan_hash, plan, code_version, machine, state, started,
             finished, suite.name AS suite_name, suite.version AS suite_version, suite.hash AS suite_hash,
             suite.title, suite.frames, suite.width, suite.height, suite.frames_per_second
         FROM run JOIN suite ON suite.id = run.suite
         """
-    }
 
     private static func run(_ row: Row) -> RunRecord {
         RunRecord(

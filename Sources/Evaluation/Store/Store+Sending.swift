@@ -30,7 +30,7 @@ extension Store {
     /// By table: the columns that may name files of the machine.
     private static let columnsWithPaths: KeyValuePairs = [
         "run": ["plan", "machine"], "recorded_experiment": ["command", "plan"],
-        "recorded_suite": ["run_plan"], "run_metric": ["reason"],
+        "run_metric": ["reason"],
         "video": ["path", "reason", "reason_parts"], "score": ["reason", "reason_parts"],
         "run_video": ["image_path", "clip_path", "source"], "run_reference": ["path", "reason"],
         "set_score": ["details"], "set_failure": ["reason", "parts"], "suite": ["title"],
@@ -73,11 +73,8 @@ extension Store {
         "file_note": "substr(content_sha256, instr(content_sha256, ' ') + 1, 64) IN sent_content",
         "derived_seed": "sample_name IN (SELECT name FROM main.sample)",
         "recorded_experiment": "id IN sent_experiment", "recorded_suite": "experiment IN sent_experiment",
-        "program": """
-        key IN (SELECT json_extract(entry.value, '$.key') FROM (
-            SELECT plan FROM main.run UNION SELECT run_plan FROM main.recorded_suite WHERE run IN sent_run
-        ), json_each(plan, '$.programs') AS entry)
-        """,
+        "program":
+            "key IN (SELECT json_extract(entry.value, '$.key') FROM main.run, json_each(plan, '$.programs') AS entry)",
         "program_file": "program IN (SELECT id FROM main.program)",
         "program_package": "program IN (SELECT id FROM main.program)",
         "harmless_edit": "name IN (SELECT name FROM main.program_file)",
@@ -158,35 +155,25 @@ extension Store {
         try database.execute(
             sql: """
                 UPDATE main.recorded_experiment SET folder = '.';
-                UPDATE main.recorded_suite SET run = NULL, analysis = NULL, run_plan = NULL WHERE run NOT IN sent_run
+                UPDATE main.recorded_suite SET run = NULL, analysis = NULL WHERE run NOT IN sent_run
                 """)
     }
 
     private static func replacePaths(
         of sent: SentResults, in database: Database, shorten: @escaping @Sendable (String) -> String
     ) throws {
-        try database.execute(
-            sql: """
-                UPDATE run SET plan = json_remove(plan, '$.directory');
-                UPDATE recorded_suite SET run_plan = json_remove(run_plan, '$.directory');
-                """)
+        try database.execute(sql: "UPDATE run SET plan = json_remove(plan, '$.directory')")
         for (run, folders) in sent.videoFolders {
             for (variant, folder) in folders {
-                try database.execute(
-                    sql: """
-                        UPDATE run SET plan = json_set(plan, :key, :folder) WHERE id = :run;
-                        UPDATE recorded_suite SET run_plan = json_set(run_plan, :key, :folder) WHERE run = :run
-                        """,
-                    arguments: ["key": "$.variants[\(variant)].folder", "folder": folder, "run": run])
+                try database.run(
+                    "UPDATE run SET plan = json_set(plan, ?, ?) WHERE id = ?",
+                    ["$.variants[\(variant)].folder", folder, run])
             }
         }
         for (old, new) in sent.planTexts {
-            try database.execute(
-                sql: """
-                    UPDATE run SET plan = json_set(plan, '$.planText', :new) WHERE json_extract(plan, '$.planText') = :old;
-                    UPDATE recorded_suite SET run_plan = json_set(run_plan, '$.planText', :new)
-                    WHERE json_extract(run_plan, '$.planText') = :old
-                    """, arguments: ["old": old, "new": new])
+            try database.run(
+                "UPDATE run SET plan = json_set(plan, '$.planText', ?) WHERE json_extract(plan, '$.planText') = ?",
+                [new, old])
         }
         for (hash, path) in sent.videoPaths {
             try database.run("UPDATE video SET path = ? WHERE sha256 = ?", [path, hash])

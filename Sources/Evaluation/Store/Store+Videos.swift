@@ -151,17 +151,6 @@ extension Store {
         }
     }
 
-    /// Whether the file of a generated video of a run is gone.
-    func hasDeletedVideos(run: Int64) throws -> Bool {
-        let paths: [String] = try fetch(
-            """
-            SELECT path FROM run_video JOIN video ON video.id = run_video.video JOIN generator ON generator.id = video.generator
-            WHERE run = ? AND generator.name <> 'external' AND path IS NOT NULL
-            """, arguments: [run]
-        ) { $0[0] }
-        return paths.contains { !FileManager.default.fileExists(atPath: absolute($0)) }
-    }
-
     /// Whether a finished run has the video, or one other than `run` that has ended.
     static func isKept(_ video: Int64, besides run: Int64?, in database: Database) throws -> Bool {
         try database.number(endedRuns + " LIMIT 1", ["video": video, "run": run]) != nil

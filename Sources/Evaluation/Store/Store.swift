@@ -28,8 +28,6 @@ public final class Store: Sendable {
     let claims: ClaimFile?
     let busySeconds: Double
     let clock: @Sendable () -> Date
-    /// The experiment whose settings and command the runs are read with; nil for the last one of each run.
-    package let shownExperiment: Int64?
     /// The last experiment that was started through this object.
     let startedExperiment = Mutex<Int64?>(nil)
     /// The last request that was recorded through this object, and the experiment that it has started or continued.
@@ -49,7 +47,6 @@ public final class Store: Sendable {
         clock: @escaping @Sendable () -> Date = { Date() }
     ) throws {
         (self.path, self.busySeconds, self.clock) = (path, busySeconds, clock)
-        shownExperiment = nil
         usedSubsets = UsedSubsets()
         folder = URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path
         guard URL(fileURLWithPath: path).path.utf8.count <= Self.longestPath else {
@@ -87,22 +84,8 @@ public final class Store: Sendable {
         claims = nil
         busySeconds = 0.25
         clock = { Date() }
-        shownExperiment = nil
         usedSubsets = UsedSubsets()
         database = try StoreFile(path, busySeconds: busySeconds).openWithoutTraces()
-    }
-
-    /// The same open file, read as one of its experiments has left it.
-    package init(_ store: Store, asOf experiment: Int64) {
-        path = store.path
-        folder = store.folder
-        formerFolders = store.formerFolders
-        database = store.database
-        claims = store.claims
-        busySeconds = store.busySeconds
-        clock = store.clock
-        shownExperiment = experiment
-        usedSubsets = store.usedSubsets
     }
 
     /// A copy of a store that stands in for it, and can only be read.
@@ -114,7 +97,6 @@ public final class Store: Sendable {
         claims = nil
         busySeconds = store.busySeconds
         clock = store.clock
-        shownExperiment = store.shownExperiment
         usedSubsets = store.usedSubsets
     }
 

@@ -172,10 +172,8 @@ private struct Job {
         var arguments = try reproduction.arguments(out: folder, home: home)
         // Importing a table takes no longer than checking it.
         guard arguments[0] != "import-scores" else { return }
-        let experiment = try reproduction.store.experiment(with: reproduction.run).map { "@\($0.id)" } ?? ""
         arguments.insert(
-            contentsOf: ["--check-inputs", "\(reproduction.storePath)\(experiment):\(reproduction.run)"],
-            at: 1)
+            contentsOf: ["--check-inputs", "\(reproduction.storePath):\(reproduction.run)"], at: 1)
 
         // A word of the command may only look like an input, so the check decides. Its messages would obscure the cause.
         let missing = ResultsBundle(of: reproduction.store)?.missingInputs ?? []

@@ -63,7 +63,7 @@ struct RunsCommand: ExampleCommand {
     private struct Entry {
         let record: JSONObject
         let row: [String]
-        /// The number of the last experiment that has the run.
+        /// The number of the run's experiment.
         let experiment: Int64
 
         init(_ run: RunRecord, in store: Store, folder: String, _ history: ExperimentHistory) throws {

@@ -25,7 +25,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
         }
         var path = argument
         number = Self.takeNumber(after: ":", from: &path)
-        experiment = Self.takeNumber(after: "@", from: &path)
+        if number == nil { experiment = Self.takeNumber(after: "@", from: &path) }
         self.path = path
     }
 
@@ -76,7 +76,9 @@ struct RunReference: ExpressibleByArgument, Hashable {
         {
             throw SuiteError.unreadable(
                 file: named,
-                reason: "an experiment's number follows @; `i2vbench runs` lists the numbers and dates")
+                reason:
+                    "only an experiment's number follows @, as in FOLDER@1 or FOLDER/TESTSET@1; `i2vbench runs` lists the numbers and dates"
+            )
         }
         let location = try StoreLocation(of: named, given: option)
         if PathKind(at: named) == nil, PathKind(at: location.file) == nil,
@@ -133,11 +135,8 @@ struct RunReference: ExpressibleByArgument, Hashable {
                     kind: "test set of experiment \(experiment)", location.subfolder ?? "",
                     results.runs.map(\.name))
             }
-            guard let number = number ?? ofSubfolder?.id else { return results }
-            guard results.runs.contains(where: { $0.id == number }) else {
-                throw StoreError.noSuchRun(path: store.path, run: "\(number)", known: results.runs.map(\.id))
-            }
-            return try ExperimentResults(in: Store(store, asOf: found.id), folder: folder, run: number)
+            guard let ofSubfolder else { return results }
+            return try ExperimentResults(in: store, folder: folder, run: ofSubfolder.id)
         }
         if isResultsFolder, number == nil { return try ExperimentResults(in: store, folder: folder) }
 

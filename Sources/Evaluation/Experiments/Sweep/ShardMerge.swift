@@ -178,7 +178,7 @@ public struct ShardMerge {
                 advice: "Create shards with `i2vbench sweep PLAN --shard i/n`.")
         }
         // The newest first: a plan that has changed since leaves its earlier runs in the store.
-        let known = try store.runs().reversed().map { ($0, try $0.decodedPlan()) }
+        let known = try store.runsByRequest().map(store.run).map { ($0, try $0.decodedPlan()) }
         let hashes = try known.map { try $0.1.hash }
         let runs = try plans.map { plan in
             let hash = try plan.hash

@@ -44,7 +44,7 @@ package struct ExperimentHistory {
         }
     }
 
-    /// The last experiment with the plan of a run; nil if none has the run.
+    /// The experiment that owns a run; nil if none does.
     package func step(of run: Int64) -> Step? {
         steps.last { $0.results.runs.contains { $0.id == run && $0.status != .outdated } }
     }
@@ -53,15 +53,12 @@ package struct ExperimentHistory {
 extension ExperimentResults.Run {
     /// What was measured differently, then what is judged differently.
     package func changes(since old: Self) throws -> [PlanChange] {
-        let isSameRun = id == old.id && store.path == old.store.path
-        let hasSamePlan = isSameRun && record.plan == old.record.plan
-        guard !hasSamePlan else { return [] }
+        guard id != old.id || store.path != old.store.path else { return [] }
         var changes = try RunInputs(run: id, in: store).changes(since: RunInputs(run: old.id, in: old.store))
 
-        let isRegenerated =
-            try changes.isEmpty && !isSameRun && store.path == old.store.path
-            && record.planHash == old.record.planHash && store.isSuperseded(run: old.id)
-        if isRegenerated {
+        let hasSamePlan =
+            changes.isEmpty && store.path == old.store.path && record.planHash == old.record.planHash
+        if hasSamePlan, try hasOtherBytes(than: old) {
             changes.append(PlanChange(.videos, "deleted videos were generated again with other bytes"))
         }
 
@@ -77,5 +74,12 @@ extension ExperimentResults.Run {
             changes.append(PlanChange(.settings, "other factors"))
         }
         return changes
+    }
+
+    /// - Precondition: both runs have one plan, and so list the same videos.
+    private func hasOtherBytes(than old: Self) throws -> Bool {
+        try zip(store.units(run: id), store.units(run: old.id)).contains { unit, earlier in
+            unit.file != nil && earlier.file != nil && unit.file?.sha256 != earlier.file?.sha256
+        }
     }
 }

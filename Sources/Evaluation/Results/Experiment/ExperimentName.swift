@@ -14,11 +14,11 @@ package enum ExperimentName {
         guard experiment.suites.count > 1 else { return "\(place)@\(experiment.id)" }
 
         let testSet = experiment.suites.first { $0.run == run }?.name
-        guard let testSet, experiment.folder == "." else { return "\(place)@\(experiment.id):\(run)" }
+        guard let testSet, experiment.folder == "." else { return "\(place):\(run)" }
         return "\(place)/\(SweepDocument.folder(ofSuite: testSet))@\(experiment.id)"
     }
 
-    /// The same for the last experiment that has the run.
+    /// The same for the run's own experiment.
     package static func of(run: Int64, in store: Store) throws -> String {
         let ending = "/store.sqlite"
         let place = store.path.hasSuffix(ending) ? String(store.path.dropLast(ending.count)) : store.path

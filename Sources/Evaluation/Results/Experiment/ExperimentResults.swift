@@ -8,7 +8,6 @@ import StoredWork
 /// The suites and runs of an experiment, or one of them. Every command reads results through this type.
 package struct ExperimentResults: Sendable {
     package struct Run: Sendable {
-        /// Reads the run with the settings of its experiment.
         package let store: Store
         package let id: Int64
         let record: RunRecord
@@ -96,7 +95,7 @@ package struct ExperimentResults: Sendable {
         let isLast = isLastExperiment
         suites = try experiment.suites.map { suite in
             guard let id = suite.run else { return Suite(name: suite.name ?? "", run: nil) }
-            var run = try self.run(id, status: suite.status, in: experiment)
+            var run = try self.run(id, status: suite.status)
             run.destination = Self.folder(
                 ofSuite: suite.name, among: experiment.suites.count, in: reportFolder)
             run.suiteCount = experiment.suites.count
@@ -124,13 +123,8 @@ package struct ExperimentResults: Sendable {
         suites = [Suite(name: name, run: run)]
     }
 
-    /// - Parameter experiment: nil for the folder's last one if that has the run, or else the last one that has.
-    private func run(_ id: Int64, status: SuiteStatus?, in experiment: ExperimentRecord? = nil) throws -> Run
-    {
+    private func run(_ id: Int64, status: SuiteStatus?) throws -> Run {
         let statusToday = last?.status(of: id)
-        let isOfLast = statusToday != nil && self.store.shownExperiment == nil
-        let shown = experiment ?? (isOfLast ? last : nil)
-        let store = shown.map { Store(self.store, asOf: $0.id) } ?? self.store
         let record = try store.run(id)
         let plan = try record.decodedPlan()
         let name = plan.invocation.reportFolder

@@ -274,7 +274,7 @@ extension ResultFiles {
         guard let written = WrittenReport.read(in: url) else {
             return PostponedReport.owesContactSheets(of: run, in: url)
         }
-        return written.provenance.run == String(run.record.id) && !written.pictures.isEmpty
+        return run.isShown(by: written.provenance) && !written.pictures.isEmpty
     }
 
     /// `retire` is not enough: a run keeps its subject when it gains scores, as when failed videos are tried again.

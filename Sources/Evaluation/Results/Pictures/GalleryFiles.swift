@@ -54,7 +54,7 @@ struct GalleryFiles {
     ///
     /// Throws: `RunnerError.unwritable`.
     func earlierPictures(home: URL) throws -> [ReportContent.Picture] {
-        guard let written = WrittenReport.read(in: home), written.provenance.run == String(report.record.id)
+        guard let written = WrittenReport.read(in: home), report.isShown(by: written.provenance)
         else { return [] }
         return try written.pictures.filter { picture in
             let file = home.appendingPathComponent(picture.path)

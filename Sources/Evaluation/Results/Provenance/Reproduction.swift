@@ -12,7 +12,6 @@ package struct Reproduction: Sendable {
     package let run: Int64
     package let plan: RunPlan
     package let planHash: String
-    /// Reads the run with the settings of its experiment.
     package let store: Store
     private let project: ProjectFolder?
     private let isOfOtherVersion: Bool

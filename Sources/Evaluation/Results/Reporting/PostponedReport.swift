@@ -21,7 +21,7 @@ package struct PostponedReport: Codable {
     /// Whether the contact sheets of this run are still to be drawn.
     static func owesContactSheets(of run: StoredRun, in folder: URL) -> Bool {
         guard let postponed = read(in: folder) else { return false }
-        return postponed.hasContactSheets && postponed.provenance.run == String(run.record.id)
+        return postponed.hasContactSheets && run.isShown(by: postponed.provenance)
     }
 
     /// The file is in the group of `report.json`, so writing that removes it.

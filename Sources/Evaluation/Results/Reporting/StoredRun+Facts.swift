@@ -182,6 +182,12 @@ extension StoredRun {
         return provenance
     }
 
+    /// Whether a report shows this run, or the run of an earlier experiment that this is a copy of.
+    func isShown(by earlier: ReportContent.Provenance) -> Bool {
+        earlier.run == String(record.id)
+            || earlier.planHash == record.planHash && earlier.date == (record.finished ?? record.started)
+    }
+
     /// The run as `i2vbench explain` takes it where the run's own command was given.
     var reference: String { "\(place):\(record.id)" }
 
