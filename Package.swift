@@ -295,7 +295,8 @@ let package = Package(
             "MetricsTests",
             ["Metrics", "Networks", "Records", "Statistics", "Tensor", "Media", "Checkpoints", "SharedCases"]),
         tests("BenchmarksTests", ["Benchmarks", "DemoClips", "Media", "Files", "Hashing", "Tensor"]),
-        tests("StoreTests", ["Records", "Store", .product(name: "GRDB", package: "GRDB.swift")]),
+        tests(
+            "StoreTests", ["Records", "Store", "TestSupport", .product(name: "GRDB", package: "GRDB.swift")]),
         testSupport("AnalysisTestSupport", ["Analysis", "Metrics"]),
         tests("AnalysisTests", ["AnalysisTestSupport"]),
         tests("ReportsTests", ["Reports", "AnalysisTestSupport"], resources: [.copy("Fixtures")]),

@@ -142,9 +142,4 @@ import Testing
         #expect(try reportFiles().isEmpty)
     }
 
-    @Test func theRecordedCommandKeepsItsListOfReferences() {
-        var command = ShellWords(["score", "--reference", "real", "--no-report", "mine"])
-        command.remove(flag: "--no-report", keepingValuesOf: "--reference")
-        #expect(command.words == ["score", "mine", "--reference", "real"])
-    }
 }

@@ -156,10 +156,10 @@ struct PrecisionTests {
         try DatabaseQueue(path: project.path("out/store.sqlite")).write { database in
             try database.execute(
                 sql: """
-                    UPDATE run SET code_version = '0.7.0 (703767c131)', plan = replace(plan, '"--precision","fp32",', '')
+                    UPDATE run SET code_version = '0.7.0 (703767c131)', plan = replace(plan, '{"flag":"--precision","values":["fp32"]},', '')
                     """)
         }
-        try #require(!latestRun().decodedPlan().invocation.words.contains("--precision"))
+        try #require(latestRun().decodedPlan().invocation.request?.has("--precision") == false)
         try project.run(line: "reproduce out --execute")
     }
 

@@ -47,7 +47,7 @@ import Testing
         // A sweep makes the paths of its options absolute.
         let plan = """
             SELECT fullkey || ' ' || replace(atom, '\(project.path(""))', '') FROM run, json_tree(
-                json_remove(plan, '$.command', '$.words', '$.planText', '$.planValues', '$.reportFolder'))
+                json_remove(plan, '$.command', '$.request', '$.planText', '$.planValues', '$.reportFolder'))
             WHERE atom NOTNULL
             """
         let swept = Set<String>(try script.column(plan, in: "swept"))

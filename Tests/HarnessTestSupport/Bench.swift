@@ -129,7 +129,7 @@ package final class Bench {
             suite: try RunPlan.SuiteReference(suite), selection: samples.map(\.id), systems: systems,
             seeds: imports ? [0] : seeds, metrics: columns + setColumns, weights: "synthetic",
             encoding: "ffv1",
-            arithmetic: "fp32", command: "i2vbench sweep pattern", reference: plannedReference)
+            arithmetic: "fp32", command: PlanCommand("sweep", ["pattern"]), reference: plannedReference)
         return ResolvedPlan(
             plan: plan, suite: suite,
             members: try samples.enumerated().map {

@@ -76,7 +76,9 @@ final class Outputs {
         configuration.metrics = [reference == nil ? metric : "psnr"]
         configuration.reference = reference.map { [full($0)] } ?? []
         configuration.match = choice
-        if let command { configuration.record(command.components(separatedBy: " ").map(full)) }
+        if let command {
+            configuration.request = PlanCommand(words: command.components(separatedBy: " ").map(full))
+        }
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: root))
         return try PlanResolver(suites: SuiteRegistry(), locator: locator, store: root + "runs/store.sqlite")
             .resolve(configuration)

@@ -74,12 +74,12 @@ struct PlanTests {
         var other = plan
         other.inputs.promptIssues = ["a": "no row"]
         other.findings.notes = [.routine("a note")]
-        other.invocation.words = ["i2vbench", "sweep"]
+        other.invocation.request = PlanCommand("sweep", ["demo"])
         #expect(try other.hash == plan.hash)
 
         let text = try CanonicalJSON.text(other)
         let object = try #require(JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
-        #expect(Set(object.keys).isSuperset(of: ["variants", "promptIssues", "notes", "words"]))
+        #expect(Set(object.keys).isSuperset(of: ["variants", "promptIssues", "notes", "request"]))
         #expect(try CanonicalJSON.text(RunPlan(stored: text)) == text)
     }
 

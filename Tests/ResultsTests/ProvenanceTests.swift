@@ -141,12 +141,12 @@ struct ProvenanceTests {
         var reproduction = try Reproduction(store: try bench.open(), run: 1)
         #expect(reproduction.notices.isEmpty)
         #expect(
-            try reproduction.arguments(out: "new place", home: "old") == [
+            try reproduction.command(out: "new place", home: "old").arguments == [
                 "sweep", "pattern", "--out", "new place",
             ])
         reproduction.metrics = ["a", "b"]
         #expect(
-            try reproduction.arguments(out: "x", home: "old") == [
+            try reproduction.command(out: "x", home: "old").arguments == [
                 "sweep", "pattern", "--out", "x", "--metrics", "a,b",
             ])
         let other = try Reproduction(store: try bench.open(), run: 1, codeVersion: "9.9")
@@ -185,10 +185,23 @@ struct ProvenanceTests {
     }
 
     @Test("Options are found, replaced and taken out")
-    func options() {
-        var command = ShellWords(["run", "demo", "--out", "a", "--out=b", "--limit", "2"])
-        #expect(command.value(of: "--out") == "b" && command.value(of: "--limit") == "2")
+    func options() throws {
+        var command = try #require(PlanCommand(text: "i2vbench sweep demo --out a --out=b --limit 2"))
+        #expect(command.value(of: "--out") == "b")
+        #expect(command.value(of: "--limit") == "2")
         command.set("--out", to: "c")
-        #expect(command.words == ["run", "demo", "--limit", "2", "--out", "c"])
+        #expect(command.arguments == ["sweep", "demo", "--limit", "2", "--out", "c"])
+    }
+
+    @Test(arguments: [
+        ("score --reference real --no-report mine", "score mine --reference real --no-report"),
+        ("score --json a --fps=8 b --align=-1", "score a b --json --fps 8 --align=-1"),
+        ("score --limit 1 -- -a --json", "score --limit 1 -- -a --json"),
+        ("sweep demo --no-shared-noise --vary tau=1,2", "sweep demo --no-shared-noise --vary tau=1,2"),
+    ])
+    func aStoredCommandKeepsItsMeaning(typed: String, printed: String) throws {
+        let command = try #require(PlanCommand(text: "i2vbench " + typed))
+        #expect(command.text == "i2vbench " + printed)
+        #expect(PlanCommand(text: command.text) == command)
     }
 }

@@ -12,14 +12,14 @@ import Testing
         let words = ["i2vbench"] + line.components(separatedBy: " ")
         let command = EarlierCommand(
             words, testSet: testSet, importedModels: imported, hasUnlikeModels: unlike)
-        return command?.presentWords?.dropFirst().joined(separator: " ")
+        return command?.present?.arguments.joined(separator: " ")
     }
 
     @Test(arguments: [
         ("run demo --limit 2", "sweep demo --limit 2"),
-        ("run --limit=2 -q --lossless demo --ablate", "sweep demo --limit=2 -q --lossless --rows paper"),
+        ("run --limit=2 -q --lossless demo --ablate", "sweep demo --limit 2 -q --lossless --rows paper"),
         ("run demo --baseline full --store a.sqlite", "sweep demo --baseline full"),
-        ("run --align -1 --reference a b --json demo", "sweep demo --align -1 --reference a b --json"),
+        ("run --align -1 --reference a b --json demo", "sweep demo --align=-1 --reference a b --json"),
         ("run ucf-101 list.json --steps 1", "sweep ucf-101 --steps 1 --data list.json"),
         ("ablate ucf-101 list.json", "ablate ucf-101 --data list.json"),
         (

@@ -100,13 +100,14 @@ public struct Evaluation: Sendable {
         configuration.reference = reference
         configuration.weights = weights
         configuration.directory = FileManager.default.currentDirectoryPath
-        var words = ["i2vbench", "score"] + videos
-        for (option, value) in [
-            ("--metrics", configuration.metrics?.joined(separator: ",")), ("--prompts", prompts),
-            ("--images", images), ("--weights", weights),
-        ] { words += value.map { [option, $0] } ?? [] }
-        if !reference.isEmpty { words += ["--reference"] + reference }
-        configuration.record(words)
+        var command = PlanCommand("score", videos)
+        let given: KeyValuePairs = [
+            "--metrics": configuration.metrics?.joined(separator: ","), "--prompts": prompts,
+            "--images": images, "--weights": weights,
+        ]
+        for (flag, value) in given { command.options += .init(flag, each: [value]) }
+        if !reference.isEmpty { command.options.append(.init("--reference", reference)) }
+        configuration.request = command
         try self.init(configuration, folder: folder.map { ResultFolder($0) } ?? ResultFolder(scoring: videos))
     }
 

@@ -43,7 +43,7 @@ package struct ScoreImport {
     package var strays: [VideoMatch.Stray] { table.strays }
 
     /// Stores the values and writes the report. Values of a video that cannot be read are kept.
-    package func run(in folder: ResultFolder, command: [String], writesReport: Bool, note: (Note) -> Void)
+    package func run(in folder: ResultFolder, command: PlanCommand, writesReport: Bool, note: (Note) -> Void)
         throws
         -> EvaluationReport
     {
@@ -85,7 +85,7 @@ package struct ScoreImport {
                 + "of `i2vbench score`")
     }
 
-    private func plan(command: [String]) throws -> ResolvedPlan {
+    private func plan(command: PlanCommand) throws -> ResolvedPlan {
         let hash = try SHA256.hex(ofFile: file)
         let systems = table.entries.grouped(by: \.system).map { entries in
             let name = entries[0].system
@@ -100,7 +100,7 @@ package struct ScoreImport {
             suite: try RunPlan.SuiteReference(suite), selection: places.map(\.element.id), systems: systems,
             seeds: [0], metrics: metrics.map(\.descriptor.info), weights: "none", encoding: "as found",
             arithmetic: "none",
-            command: ShellWords(command).text, directory: FileManager.default.currentDirectoryPath)
+            command: command, directory: FileManager.default.currentDirectoryPath)
         var resolved = ResolvedPlan(
             plan: plan, suite: suite,
             members: try places.map {

@@ -95,19 +95,14 @@ package struct PlanOption: Sendable {
         }
     }
 
-    /// The words that give it this value on the command line.
-    package func words(for value: PlanValue) -> [String] {
+    /// What gives it this value on the command line.
+    package func options(for value: PlanValue) -> [PlanCommand.Option] {
         switch kind {
-        case .flag: return [flag]
-        case .list(.words): return [flag] + value.texts
-        case .list(.repeated): return value.texts.flatMap { Self.words(flag, $0) }
-        default: return Self.words(flag, value.text)
+        case .flag: [.init(flag)]
+        case .list(.words): [.init(flag, value.texts)]
+        case .list(.repeated): .init(flag, each: value.texts)
+        default: [.init(flag, [value.text])]
         }
-    }
-
-    /// A value that begins with a hyphen would pass for an option.
-    package static func words(_ flag: String, _ text: String) -> [String] {
-        text.hasPrefix("-") ? ["\(flag)=\(text)"] : [flag, text]
     }
 }
 

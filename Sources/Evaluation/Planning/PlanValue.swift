@@ -47,8 +47,8 @@ package typealias PlanValues = [String: PlanValue]
 
 extension PlanValues {
     /// The same on the command line.
-    package var words: [String] {
-        PlanOption.all.flatMap { option in self[option.name].map(option.words(for:)) ?? [] }
+    package var options: [PlanCommand.Option] {
+        PlanOption.all.flatMap { option in self[option.name].map(option.options(for:)) ?? [] }
     }
 
     package func of(_ isIncluded: (PlanOption) -> Bool) -> PlanValues {

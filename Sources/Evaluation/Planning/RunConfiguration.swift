@@ -88,8 +88,8 @@ public struct RunConfiguration: Sendable {
     package var freesGPU = false
     /// Seconds that such a program may take for one video.
     public var timeLimit = ExternalGenerator.defaultTimeLimit
-    /// The command line that repeats the run.
-    public var command = ""
+    /// The command that repeats the run.
+    package var request: PlanCommand?
     /// The working directory of the command, to which its paths are relative.
     public var directory: String?
     /// The folder of the report below that of the store, in a sweep.
@@ -104,9 +104,10 @@ public struct RunConfiguration: Sendable {
 
     public init(_ task: Task) { self.task = task }
 
-    /// Adds words to the command line.
-    package mutating func record(_ more: [String]) {
-        command = [command, ShellWords(more).text].filter { !$0.isEmpty }.joined(separator: " ")
+    /// The command line that repeats the run, such as `i2vbench score videos`; empty if there is none.
+    public var command: String {
+        get { request?.text ?? "" }
+        set { request = PlanCommand(text: newValue) }
     }
 
     /// The same run with other systems, also in its command line.
@@ -115,13 +116,8 @@ public struct RunConfiguration: Sendable {
     package func selecting(systems names: [String]) -> RunConfiguration {
         var other = self
         other.onlySystems = names
-        guard let words = ShellWords(parsing: command)?.words, !words.isEmpty else { return other }
-        // What follows `--` is no option.
-        var options = ShellWords(Array(words.prefix { $0 != "--" }))
-        let operands = words.dropFirst(options.words.count)
-        options.remove("--row")
-        other.command = ""
-        other.record(options.words + names.flatMap { ["--row", $0] } + operands)
+        other.request?.remove("--row")
+        other.request?.options += .init("--row", each: names)
         return other
     }
 }

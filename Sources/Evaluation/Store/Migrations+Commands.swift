@@ -2,30 +2,16 @@ internal import Foundation
 
 /// A stored command of `run`, `grid` or `ablate`, whose forms the migration replaces with those of `sweep`.
 package struct EarlierCommand {
-    /// The options of these commands that take no value.
-    private static let flags: Set = [
-        "--ablate", "--dry-run", "--exact", "--factorial", "--free-gpu", "--json", "--keep-videos",
-        "--layout-first-frame", "--lossless", "--match-length", "--match-size", "--no-chunk-frameinit",
-        "--no-frameinit", "--no-paper", "--no-report", "--no-spatial-conditioning",
-        "--no-temporal-conditioning",
-        "--offline", "--per-video", "--print-plan", "--quiet", "--real-clips", "--recompute",
-        "--retry-crashed",
-        "--verbose", "--with-published",
-    ]
     private static let metricsOfGrid =
         "dynamic_degree,dynamic_degree@flow,subject_consistency,background_consistency,motion_smoothness,"
         + "temporal_flickering,isim"
     /// The id of every test set that consists of the user's own files.
     private static let ownTestSet = "folder"
 
-    private let recorded: [String]
+    private let recorded: PlanCommand
     private let testSet: String
     private let importedModels: [String]
     private let hasUnlikeModels: Bool
-    private var operands: [String] = []
-    private var options = ShellWords([])
-
-    private var name: String { recorded[1] }
 
     /// - Parameters:
     ///   - testSet: its id.
@@ -34,59 +20,39 @@ package struct EarlierCommand {
     package init?(
         _ words: [String], testSet: String, importedModels: [String] = [], hasUnlikeModels: Bool = false
     ) {
-        guard words.count > 2, ["run", "grid", "ablate"].contains(words[1]) else { return nil }
-        recorded = words
+        guard let recorded = PlanCommand(words: words), ["run", "grid", "ablate"].contains(recorded.name),
+            !recorded.operands.isEmpty
+        else { return nil }
+        self.recorded = recorded
         self.testSet = testSet
         self.importedModels = importedModels
         self.hasUnlikeModels = hasUnlikeModels
-
-        var rest = words.dropFirst(2)
-        while let word = rest.popFirst() {
-            if word == "--" {
-                operands += rest.map { $0.hasPrefix("-") ? "./\($0)" : $0 }
-                break
-            } else if word.hasPrefix("-") {
-                let values = rest.prefix(valueCount(of: word, before: rest))
-                options.words += [word] + values
-                rest = rest.dropFirst(values.count)
-            } else {
-                operands.append(word)
-            }
-        }
-        guard !operands.isEmpty else { return nil }
-    }
-
-    private func valueCount(of option: String, before rest: ArraySlice<String>) -> Int {
-        if option.prefix(while: { $0 != "=" }) == "--reference" {
-            return rest.prefix { !$0.hasPrefix("-") }.count
-        }
-        let isFlag =
-            Self.flags.contains(option) || !option.hasPrefix("--") || name == "grid" && option == "--baseline"
-        return isFlag || option.contains("=") ? 0 : 1
     }
 
     /// The command that does the same today; nil if the recorded one still does.
-    package var presentWords: [String]? {
-        var command = options
+    package var present: PlanCommand? {
+        var command = recorded
+        if command.name != "ablate" { command.name = "sweep" }
         let input = moveInput(from: &command)
+        command.operands = [input]
         moveImportedModels(in: &command)
         command.remove("--store")
-        if command.words.contains("--ablate") {
-            command.words.removeAll { $0 == "--ablate" }
+        if command.has("--ablate") {
+            command.remove("--ablate")
             command.set("--rows", to: "paper")
         }
-        if name == "grid" { Self.turnGridIntoFactors(&command) }
+        if recorded.name == "grid" { Self.turnGridIntoFactors(&command) }
         if hasUnlikeModels {
             let allowed = [command.value(of: "--allow"), "size,length"].compactMap(\.self)
             command.set("--allow", to: allowed.joined(separator: ","))
         }
 
-        if name == "ablate", operands == [input], command == options { return nil }
-        return [recorded[0], name == "ablate" ? name : "sweep", input] + command.words
+        return command == recorded ? nil : command
     }
 
     /// Returns the test set as `sweep` names it, and leaves the folder of its files to `--data`.
-    private func moveInput(from command: inout ShellWords) -> String {
+    private func moveInput(from command: inout PlanCommand) -> String {
+        let operands = recorded.operands.map { $0.hasPrefix("-") ? "./\($0)" : $0 }
         var input = operands[0]
         if operands.count > 1 { command.set("--data", to: operands[1]) }
         guard testSet == Self.ownTestSet else { return input }
@@ -105,7 +71,7 @@ package struct EarlierCommand {
     }
 
     /// `--systems` named imported models, whose files `--model` lists today.
-    private func moveImportedModels(in command: inout ShellWords) {
+    private func moveImportedModels(in command: inout PlanCommand) {
         guard let systems = command.value(of: "--systems") else { return }
         let folder = (command.value(of: "--out") ?? "runs/\(testSet)") + "/systems"
         let names = Self.list(systems)
@@ -117,20 +83,19 @@ package struct EarlierCommand {
         }
 
         let generators = command.value(of: "--model") ?? command.value(of: "--generator") ?? "consisti2v"
-        for option in ["--systems", "--generator"] { command.remove(option) }
+        command.remove("--systems", "--generator")
         command.set(
             "--model", to: (Self.list(generators).filter { $0 != "none" } + files).joined(separator: ","))
     }
 
-    private static func turnGridIntoFactors(_ command: inout ShellWords) {
+    private static func turnGridIntoFactors(_ command: inout PlanCommand) {
         var factors = [
             "tau=" + (command.value(of: "--tau") ?? "1000,850,700"),
             "d0=" + (command.value(of: "--d0") ?? "0.25,0.5"),
         ]
-        if command.words.contains("--baseline") { factors.append("no-frameinit=false,true") }
-        command.words.removeAll { $0 == "--baseline" }
-        for option in ["--tau", "--d0"] { command.remove(option) }
-        command.words = factors.flatMap { ["--vary", $0] } + command.words
+        if command.has("--baseline") { factors.append("no-frameinit=false,true") }
+        command.remove("--baseline", "--tau", "--d0")
+        command.options = .init("--vary", each: factors) + command.options
         if command.value(of: "--metrics") == nil { command.set("--metrics", to: metricsOfGrid) }
     }
 

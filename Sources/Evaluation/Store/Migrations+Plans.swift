@@ -151,8 +151,8 @@ private struct EarlierPlan: Decodable {
         let earlier = EarlierCommand(
             recorded, testSet: suite.id, importedModels: variants.filter(\.isImported).map(\.name),
             hasUnlikeModels: hasUnlikeVideos && variants.count(where: \.isGenerated) > 1)
-        guard let present = earlier?.presentWords else { return (command, recorded) }
-        return (ShellWords(present).text, present)
+        guard let present = earlier?.present else { return (command, recorded) }
+        return (present.text, ["i2vbench"] + present.arguments)
     }
 
     func changes() throws -> JSONChanges {

@@ -31,6 +31,21 @@ extension Migrations {
         }
     }
 
+    /// Plans had their command as a list of words. Its text stays as it is.
+    static func recordCommandsAsValues(in database: Database) throws {
+        let rows = try Row.fetchAll(
+            database,
+            sql:
+                "SELECT id, json_extract(plan, '$.words') AS words FROM run WHERE json_type(plan, '$.words') = 'array'"
+        )
+        for row in rows {
+            let command = PlanCommand(words: try CanonicalJSON.value([String].self, row["words"]))
+            try database.run(
+                "UPDATE run SET plan = json_set(json_remove(plan, '$.words'), '$.request', json(?)) WHERE id = ?",
+                [try command.map { try CanonicalJSON.text($0) }, row["id"] as Int64])
+        }
+    }
+
     /// Commands go on from the original, which was requested later.
     static func copyForEarlierExperiment(_ run: Int64, in database: Database) throws -> Int64 {
         let copy = try database.copyRun(run)

@@ -46,7 +46,10 @@ enum Migrations {
                 try recordPaperTables(in: database)
                 try adoptCarriedColumns(in: database)
             }
-            if (firstVersion...plansVersion).contains(version) { try separateSharedRuns(in: database) }
+            if (firstVersion...plansVersion).contains(version) {
+                try separateSharedRuns(in: database)
+                try recordCommandsAsValues(in: database)
+            }
             try database.execute(sql: Schema.views)
             try database.execute(sql: "PRAGMA legacy_alter_table = OFF")
             try database.execute(sql: "PRAGMA application_id = \(applicationID)")
@@ -67,7 +70,7 @@ extension Migrations {
     /// the means of the reports.
     static let plans = "ALTER TABLE recorded_suite ADD COLUMN paper_table INTEGER"
 
-    /// `separateSharedRuns(in:)` changes the tables.
+    /// `separateSharedRuns(in:)` changes the tables, and `recordCommandsAsValues(in:)` rewrites the plans.
     static let runs = ""
 
     /// What made a number, what files were like, and results of ended runs that stay as they are.

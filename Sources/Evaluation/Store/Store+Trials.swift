@@ -9,9 +9,7 @@ extension Store {
     ///
     /// - Returns: the number of the last such experiment; nil if `experiment` is no trial.
     package func original(ofTrial experiment: ExperimentRecord) throws -> Int64? {
-        guard let command = ShellWords(parsing: experiment.command),
-            Self.selectingOptions.contains(where: { command.value(of: $0) != nil })
-        else { return nil }
+        guard try selectsSamples(experiment) else { return nil }
 
         let originals: [Int64] = try fetch(
             """
@@ -29,6 +27,17 @@ extension Store {
             """, arguments: ["trial": experiment.id, "folder": experiment.folder]
         ) { $0["experiment"] }
         return originals.first
+    }
+
+    private func selectsSamples(_ experiment: ExperimentRecord) throws -> Bool {
+        let flags: [String] = try fetch(
+            """
+            SELECT DISTINCT json_extract(option.value, '$.flag') FROM recorded_suite JOIN run ON run.id = recorded_suite.run,
+                json_each(run.plan, '$.request.options') AS option
+            WHERE experiment = ? AND coverage <> 'outdated'
+            """, arguments: [experiment.id]
+        ) { $0[0] }
+        return flags.contains(where: Self.selectingOptions.contains)
     }
 
     /// The numbers of each results folder's last experiment and, as long as one is a trial, of its original.

@@ -41,68 +41,6 @@ package struct ShellWords: Sendable, Equatable {
 
     package var text: String { words.map(ShellText.quoted).joined(separator: " ") }
 
-    /// The value of the last `--name value` or `--name=value`.
-    package func value(of option: String) -> String? {
-        var found: String?
-        for (place, word) in words.enumerated() {
-            if word == option, place + 1 < words.count { found = words[place + 1] }
-            if word.hasPrefix(option + "=") { found = String(word.dropFirst(option.count + 1)) }
-        }
-        return found
-    }
-
-    package mutating func remove(_ option: String) {
-        var kept: [String] = []
-        var skips = false
-        for word in words {
-            if skips {
-                skips = false
-            } else if word == option {
-                skips = true
-            } else if !word.hasPrefix(option + "=") {
-                kept.append(word)
-            }
-        }
-        words = kept
-    }
-
-    /// Removes a flag. If it alone ends the values of the option `list`, that option moves to the end.
-    package mutating func remove(flag: String, keepingValuesOf list: String) {
-        while let index = words.firstIndex(of: flag) {
-            let option = words[..<index].last { $0.hasPrefix("-") }
-            let followsList = option?.prefix { $0 != "=" } == list[...]
-            let precedesOperand = words.dropFirst(index + 1).first?.hasPrefix("-") == false
-            if followsList, precedesOperand {
-                moveToEnd(list: list)
-            } else {
-                words.remove(at: index)
-            }
-        }
-    }
-
-    /// Moves an option that takes all words up to the next option: without that one, it would take further words.
-    package mutating func moveToEnd(list option: String) {
-        let list = remove(list: option)
-        words += list
-    }
-
-    /// Removes such an option, and returns it with its words.
-    @discardableResult
-    package mutating func remove(list option: String) -> [String] {
-        var isInList = false
-        let parts = Dictionary(grouping: words) { word in
-            if word.hasPrefix("-") { isInList = word == option || word.hasPrefix(option + "=") }
-            return isInList
-        }
-        words = parts[false, default: []]
-        return parts[true, default: []]
-    }
-
-    /// Sets an option to one value, at the end.
-    package mutating func set(_ option: String, to value: String) {
-        remove(option)
-        words += [option, value]
-    }
 }
 
 package enum ShellText {

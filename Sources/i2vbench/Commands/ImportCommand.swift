@@ -150,14 +150,21 @@ struct ImportScoresCommand: ExampleCommand {
             file, options: options, suite: own.open(choice, annotations: annotations, input: selection),
             model: choice.id == "folder" ? folder : nil, lower: lower.map(HarnessOptions.list) ?? [])
 
-        let command = WorkOptions.repeatable(["i2vbench"] + CommandLine.arguments.dropFirst())
         let found = try scores.run(
             in: out.map { ResultFolder($0) } ?? ResultFolder(name: file.fileName.withoutEnding, for: file),
-            command: SuiteOptions.completing(command), writesReport: !reports.noReport,
+            command: recorded, writesReport: !reports.noReport,
             note: printToStandardError)
         try messages.show(found.summary, messages.text(of: found))
         for stray in scores.strays { printToStandardError("skipped: \(stray.file): \(stray.reason)") }
         if !scores.strays.isEmpty { throw ExitStatus.partial.exit }
+    }
+
+    private var recorded: PlanCommand {
+        let given: KeyValuePairs<String, String?> = [
+            "--suite": suite, "--data": data, "--annotations": annotations, "--lower": lower, "--out": out,
+        ]
+        let options = given.flatMap { [PlanCommand.Option]($0.key, each: [$0.value]) }
+        return PlanCommand("import-scores", [file], options: options + own.recorded + testSet.given.options)
     }
 }
 

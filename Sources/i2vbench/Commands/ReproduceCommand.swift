@@ -157,27 +157,26 @@ private struct Job {
         }
     }
 
-    private func arguments() throws -> [String] {
-        var arguments = try reproduction.arguments(out: folder, home: home)
-        if !writesReports { arguments.insert("--no-report", at: 1) }
-        return arguments
+    private func repetition() throws -> PlanCommand {
+        var command = try reproduction.command(out: folder, home: home)
+        if !writesReports { command.options.append(.init("--no-report")) }
+        return command
     }
 
     func command() throws -> String {
         let change = reproduction.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
-        return change + ShellWords(["i2vbench"] + (try arguments())).text
+        return change + (try repetition().text)
     }
 
     func checkInputs() throws {
-        var arguments = try reproduction.arguments(out: folder, home: home)
+        var check = try reproduction.command(out: folder, home: home)
         // Importing a table takes no longer than checking it.
-        guard arguments[0] != "import-scores" else { return }
-        arguments.insert(
-            contentsOf: ["--check-inputs", "\(reproduction.storePath):\(reproduction.run)"], at: 1)
+        guard check.name != "import-scores" else { return }
+        check.set("--check-inputs", to: "\(reproduction.storePath):\(reproduction.run)")
 
         // A word of the command may only look like an input, so the check decides. Its messages would obscure the cause.
         let missing = ResultsBundle(of: reproduction.store)?.missingInputs ?? []
-        let status = try Self.launch(arguments, in: reproduction.directory, isSilent: !missing.isEmpty)
+        let status = try Self.launch(check, in: reproduction.directory, isSilent: !missing.isEmpty)
         guard status != 0 else { return }
         guard !missing.isEmpty else { throw ExitCode(status) }
         throw SuiteError.unreadable(
@@ -187,14 +186,12 @@ private struct Job {
 
     func execute() throws -> ReproductionCheck {
         printToStandardError(try command())
-        var arguments = try arguments()
-        if arguments[0] != "import-scores" {
-            arguments.insert(
-                contentsOf: [
-                    "--original-store", reproduction.storePath, "--original-run", "\(reproduction.run)",
-                ], at: 1)
+        var repetition = try repetition()
+        if repetition.name != "import-scores" {
+            repetition.set("--original-store", to: reproduction.storePath)
+            repetition.set("--original-run", to: "\(reproduction.run)")
         }
-        let status = try Self.launch(arguments, in: reproduction.directory)
+        let status = try Self.launch(repetition, in: reproduction.directory)
         guard status == 0 || status == ExitStatus.partial.rawValue else { throw ExitCode(status) }
 
         let again = try RunReference(folder: folder).openAll(store: nil).leadingRun
@@ -205,12 +202,12 @@ private struct Job {
     }
 
     /// Runs this program again; its report goes to standard error, so that the comparison alone is the result.
-    private static func launch(_ arguments: [String], in directory: String?, isSilent: Bool = false) throws
+    private static func launch(_ command: PlanCommand, in directory: String?, isSilent: Bool = false) throws
         -> Int32
     {
         let process = Process()
         process.executableURL = URL(fileURLWithPath: try ProgramFile.path())
-        process.arguments = arguments
+        process.arguments = command.arguments
         process.standardOutput = isSilent ? FileHandle.nullDevice : FileHandle.standardError
         if isSilent { process.standardError = FileHandle.nullDevice }
         if let directory { process.currentDirectoryURL = URL(fileURLWithPath: directory, isDirectory: true) }

@@ -53,9 +53,8 @@ struct ScoreCommand: ShortHelpCommand {
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
-        var configuration = try options.configuration(
-            .score(videos: videos, prompts: nil, images: nil), computing)
-        configuration.apply(checked: images.given.replaced(by: comparison.given, rate.given))
+        let configuration = options.configuration(
+            scoring: videos, images.given.replaced(by: comparison.given, rate.given), computing)
         if videos == ["-"] {
             try require(
                 try computing.device.devices().count == 1,

@@ -124,11 +124,12 @@ extension SlurmCommand {
             if edits.keepVideos { try sweep.driver().recordHarmlessEdits() }
             try sweep.driver().downloadCheckInputs(
                 of: previews.map(\.plan), observer: ConsoleObserver(messages))
-            let words = WorkOptions.repeatable(["i2vbench"] + CommandLine.arguments.dropFirst()).map(
-                ShellText.quoted)
+            // A repeated `--keep-videos` would accept later edits too.
+            var command = PlanCommand(words: CommandLine.arguments)
+            command?.remove("--keep-videos")
             let request = SlurmCluster.Request(
                 arrayScript: scripts.array, reportScript: scripts.report, tasks: array, plan: scripts.plan,
-                planText: scripts.planText, previews: previews, command: words.joined(separator: " "))
+                planText: scripts.planText, previews: previews, command: command?.text)
             let submission = try SlurmCluster.submit(request, for: scripts.folder)
             if let earlier = submission.waitsFor, !earlier.isEmpty {
                 messages.note(

@@ -45,7 +45,7 @@ struct SlurmScripts {
         let words =
             [name, program, plan, directory, folder.path, submit.nodeFolder, image].compactMap(\.self)
             + arrayOptions + reportOptions + submit.options.own.folders
-            + submit.options.overridingWords
+            + submit.options.overriding.words
         for word in words where word.contains(where: \.isNewline) {
             throw RunnerError.option(
                 "slurm submit", expected: "a name without line breaks", found: word,
@@ -164,7 +164,7 @@ struct SlurmScripts {
     /// Both jobs have to read the same plan and change it in the same way.
     private var overrides: String {
         let copy = ["--plan-copy", SlurmCluster.copy(ofPlan: planText, in: folder)]
-        let words = copy + submit.options.own.versionWords + submit.options.overridingWords
+        let words = copy + (submit.options.own.versionOptions + submit.options.overriding).words
         return words.map { " " + ShellText.quoted($0) }.joined()
     }
 

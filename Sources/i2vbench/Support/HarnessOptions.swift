@@ -46,20 +46,16 @@ struct SuiteOptions: ParsableArguments {
     var versions: [String] = []
 
     /// The options that select the same versions in another command.
-    var versionWords: [String] { versions.flatMap { ["--suite-version", $0] } }
+    var versionOptions: [PlanCommand.Option] { .init("--suite-version", each: versions) }
 
     /// Full paths of all such folders.
     var folders: [String] {
         Self.fullPaths(Self.always + suites).uniqued()
     }
 
-    /// The options that were given, for a command that is recorded.
-    var words: [String] { suites.flatMap { ["--suites", $0] } + versionWords }
-
-    /// A command with options that name the folders of the environment, so that it can be repeated without it.
-    static func completing(_ command: [String]) -> [String] {
-        let end = command.firstIndex(of: "--") ?? command.count
-        return Array(command[..<end]) + fullPaths(always).flatMap { ["--suites", $0] } + command[end...]
+    /// For a command that is recorded. It names the folders of the environment, so that it can be repeated without that.
+    var recorded: [PlanCommand.Option] {
+        .init("--suites", each: Self.fullPaths(Self.always) + suites) + versionOptions
     }
 
     private static var always: [String] {
@@ -128,17 +124,6 @@ struct WorkOptions: ParsableArguments {
     /// For `reproduce`: the run in that database whose samples a limit selects.
     @Option(help: .private)
     var originalRun: Int64?
-
-    /// A command without the options that hold for one call only. A recorded `--keep-videos` would accept later edits too.
-    static func repeatable(_ command: [String]) -> [String] {
-        var options = ShellWords(Array(command.prefix { $0 != "--" }))
-        let operands = command.dropFirst(options.words.count)
-        for option in ["--original-store", "--original-run"] { options.remove(option) }
-        for flag in ["--keep-videos", "--no-report"] {
-            options.remove(flag: flag, keepingValuesOf: "--reference")
-        }
-        return options.words + operands
-    }
 
     func apply(to context: inout EvaluationContext) {
         context.isOffline = offline
@@ -251,18 +236,23 @@ struct HarnessOptions: ParsableArguments {
 
     var own: SuiteOptions { common.own }
 
-    func configuration(_ task: RunConfiguration.Task, _ computing: SharedComputeOptions) throws
+    /// - Parameter further: the values of the options that the command declares itself.
+    func configuration(scoring videos: [String], _ further: PlanValues, _ computing: SharedComputeOptions)
         -> RunConfiguration
     {
-        var configuration = RunConfiguration(task)
+        let values = common.given.replaced(by: further)
+        var configuration = RunConfiguration(.score(videos: videos, prompts: nil, images: nil))
         configuration.compute = computing.compute
         configuration.metrics = metrics.map(Self.list)
-        configuration.apply(checked: common.given)
-        let name = CommandLine.arguments.first.map { URL(fileURLWithPath: $0).lastPathComponent }
-        configuration.record(
-            SuiteOptions.completing(
-                WorkOptions.repeatable([name ?? "i2vbench"] + CommandLine.arguments.dropFirst())))
+        configuration.apply(checked: values)
         configuration.directory = FileManager.default.currentDirectoryPath
+
+        var command = PlanCommand("score", videos, options: .init("--metrics", each: [metrics]))
+        command.options += values.replaced(by: computing.arithmetic.given).options + own.recorded
+        command.options += .init("--device", each: [computing.chosenDevice?.name])
+        command.options += .init("--store", each: [store]) + .init("--out", each: [out])
+        if work.offline { command.options.append(.init("--offline")) }
+        configuration.request = command
         return configuration
     }
 

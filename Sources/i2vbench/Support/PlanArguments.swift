@@ -52,5 +52,6 @@ struct TestSetArguments: ParsableArguments {
 
     static let title = "Your own test set, as in `sweep`"
 
-    var options: InputOptions { files.given.replaced(by: prompts.given).configuration.input }
+    var given: PlanValues { files.given.replaced(by: prompts.given) }
+    var options: InputOptions { given.configuration.input }
 }

@@ -57,9 +57,8 @@ struct SweepOptions: ParsableArguments {
     var chosenMetrics: [String]? { metrics.map(HarnessOptions.list) }
 
     /// The options that change the plan, for another command on it.
-    var overridingWords: [String] {
-        guard let metrics else { return source.overrides.words }
-        return source.overrides.words + ["--metrics", metrics]
+    var overriding: [PlanCommand.Option] {
+        source.overrides.commandOptions + .init("--metrics", each: [metrics])
     }
 
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
@@ -104,7 +103,7 @@ struct SweepOptions: ParsableArguments {
     {
         var evaluation = try SweepEvaluation(
             changed ?? source, folder: out, suites: own.registry(),
-            options: SuiteOptions.completing([]) + own.words,
+            options: own.recorded,
             allowsMissingDatasets: allowsMissingDatasets)
         evaluation.threads = computing.workers.count
         evaluation.filter.metrics = chosenMetrics

@@ -49,7 +49,7 @@ struct PlanOptionTests {
     /// Every field but those that say where a value came from.
     private func meaning(of run: RunConfiguration) -> [String] {
         let origins = [
-            "planText", "planValues", "command", "weightsOrigin", "settings", "generatorWeights",
+            "planText", "planValues", "request", "weightsOrigin", "settings", "generatorWeights",
             "negativePrompt",
         ]
         let fields = Mirror(reflecting: run).children.filter { !origins.contains($0.label ?? "") }

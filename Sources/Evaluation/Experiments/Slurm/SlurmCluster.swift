@@ -64,11 +64,11 @@ package enum SlurmCluster {
         /// One for each suite.
         package var previews: [PlanPreview]
         /// The command line that submits it again.
-        package var command: String
+        package var command: String?
 
         package init(
             arrayScript: Script, reportScript: Script, tasks: Int, plan: String, planText: String,
-            previews: [PlanPreview], command: String
+            previews: [PlanPreview], command: String?
         ) {
             self.arrayScript = arrayScript
             self.reportScript = reportScript

@@ -39,23 +39,21 @@ public struct PlanOverrides: Sendable {
     }
 
     /// The options that say the same on the command line.
-    package var words: [String] {
-        var words: [String] = []
-        func add(_ flag: String, _ texts: [String]) {
-            words += texts.flatMap { PlanOption.words(flag, $0) }
-        }
+    package var commandOptions: [PlanCommand.Option] {
+        var given: [PlanCommand.Option] = []
+        func add(_ flag: String, _ texts: [String?]) { given += .init(flag, each: texts) }
         if !tables.isEmpty { add("--table", [tables.map(String.init).joined(separator: ",")]) }
         add("--data", data)
         add("--annotations", annotations)
-        words += values.words
+        given += values.options
         for (name, value) in options.sorted(by: { $0.key < $1.key }) {
-            words += value == .flag(true) ? ["--\(name)"] : PlanOption.words("--\(name)", value.text)
+            given.append(.init("--\(name)", value == .flag(true) ? [] : [value.text]))
         }
         if !generators.isEmpty { add("--model", [generators.joined(separator: ",")]) }
         add("--generator-option", modelOptions)
         add("--vary", vary)
-        if let ablations { add("--rows", [ablations]) }
-        return words
+        add("--rows", [ablations])
+        return given
     }
 
     /// With full paths, because those of a plan are relative to its file.

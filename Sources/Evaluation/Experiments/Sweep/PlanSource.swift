@@ -33,8 +33,8 @@ package struct PlanSource: Sendable {
     /// The command that runs this plan.
     ///
     /// - Parameter options: those that do not change the plan.
-    private func command(with options: [String]) -> [String] {
-        ["i2vbench", "sweep", name] + options + overrides.words
+    private func command(with options: [PlanCommand.Option]) -> PlanCommand {
+        PlanCommand("sweep", [name], options: options + overrides.commandOptions)
     }
 
     /// Names the results folder, and is where relative paths start.
@@ -82,19 +82,21 @@ package struct PlanSource: Sendable {
     }
 
     /// - Parameters:
-    ///   - options: further words of the command that runs the plan.
+    ///   - options: further options of the command that runs the plan.
     ///   - allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
     /// - Throws: `SuiteError.syntax` for a file that is no YAML, `RunnerError.plan` with every problem.
-    package func read(suites: SuiteRegistry, options: [String] = [], allowsMissingDatasets: Bool = false)
+    package func read(
+        suites: SuiteRegistry, options: [PlanCommand.Option] = [], allowsMissingDatasets: Bool = false
+    )
         throws -> Plan
     {
         var plan = try reader(suites, allowsMissingDatasets: allowsMissingDatasets).read(root(suites))
         if overrides.ablations != nil { plan.name += "-ablation" }
         plan.run.planText = try originalText()
         plan.run.planValues = try Self.possiblePaths(in: written()).uniqued()
-        plan.run.record(command(with: options))
+        plan.run.request = command(with: options)
         plan.run.directory = FileManager.default.currentDirectoryPath
-        plan.changingOptions = overrides.affectingResults.words
+        plan.changingOptions = overrides.affectingResults.commandOptions
 
         let whole = withAllTables(beside: plan)
         plan.command = whole.command(with: options)
@@ -144,7 +146,7 @@ package struct PlanSource: Sendable {
     /// - Throws: `RunnerError` for settings that cannot be read, or that no plan can express.
     package func text(suites: SuiteRegistry, metrics: [String]? = nil) throws -> String {
         let original = try originalText()
-        guard !overrides.words.isEmpty || metrics != nil else { return original }
+        guard !overrides.commandOptions.isEmpty || metrics != nil else { return original }
         // Only the opening comment survives the way through the parser.
         let comment = original.split(separator: "\n").prefix { $0.hasPrefix("#") }.map { $0 + "\n" }
         var reader = try reader(suites, allowsMissingDatasets: true)

@@ -194,9 +194,9 @@ package final class SweepArchive: Sendable {
 extension RunPlan {
     /// Full path of the plan file that the run belongs to; nil for other commands.
     fileprivate var planFile: String? {
-        let words = invocation.words
-        guard words.count > 2, words[1] == "sweep" else { return nil }
+        guard let request = invocation.request, request.name == "sweep", let file = request.operands.first
+        else { return nil }
         let base = directory.map { URL(fileURLWithPath: $0, isDirectory: true) }
-        return URL(fileURLWithPath: words[2], relativeTo: base).standardizedFileURL.path
+        return URL(fileURLWithPath: file, relativeTo: base).standardizedFileURL.path
     }
 }

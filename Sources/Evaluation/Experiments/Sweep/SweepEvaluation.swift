@@ -48,7 +48,6 @@ public struct SweepEvaluation: Sendable {
     package var context: EvaluationContext
     /// Where the results are backed up, and how many seconds lie between two backups.
     package var backup: SweepArchive.Settings?
-    private let mergeWords: [String]
     private var root: ResultFolder { context.folder }
 
     /// - Parameters:
@@ -64,13 +63,12 @@ public struct SweepEvaluation: Sendable {
             locator: locator)
     }
 
-    /// - Parameter options: further words of the command that repeats the sweep.
+    /// - Parameter options: further options of the command that repeats the sweep.
     package init(
         _ source: PlanSource, folder: String?, suites: SuiteRegistry, locator: WeightLocator = .standard,
-        options: [String] = [], allowsMissingDatasets: Bool = false
+        options: [PlanCommand.Option] = [], allowsMissingDatasets: Bool = false
     ) throws {
         plan = try source.read(suites: suites, options: options, allowsMissingDatasets: allowsMissingDatasets)
-        mergeWords = ["i2vbench", "merge", source.name] + options + source.overrides.words
 
         let root = folder.map { ResultFolder($0) } ?? ResultFolder(name: plan.name, for: source.input)
         context = EvaluationContext(folder: root, suites: suites, locator: locator)
@@ -85,7 +83,10 @@ public struct SweepEvaluation: Sendable {
 
     /// The command that joins the shards in the default results folder.
     package var mergeCommand: String {
-        ShellWords(mergeWords + PlanFilter(metrics: filter.metrics).words(suite: nil)).text
+        var command = plan.run.request
+        command?.name = "merge"
+        command?.options += filter.metricOptions
+        return command?.text ?? "i2vbench merge PLAN"
     }
 
     /// Creates the results folder and notes whose it is.
@@ -187,7 +188,7 @@ public struct SweepEvaluation: Sendable {
             observer.report(paper.reasonToKeep("the sweep has not finished"))
             return true
         }
-        let options = plan.changingOptions + PlanFilter(metrics: filter.metrics).words(suite: nil)
+        let options = (plan.changingOptions + filter.metricOptions).words
         return try paper.refresh(
             from: experiment, of: driver, name: plan.name, options: options, note: observer.report)
     }

@@ -24,9 +24,10 @@ extension EvaluationDriver {
         }
 
         let last = names.lastIndex(of: plans.last?.invocation.reportFolder) ?? 0
-        let words = plan.command + PlanFilter(metrics: filter.metrics).words(suite: nil)
-        let command = plan.origin == .configuration ? plans[0].command : ShellWords(words).text
-        var experiment = ExperimentRequest(command: command, suites: suites, lastSuite: last)
+        var command = plan.command
+        command?.options += filter.metricOptions
+        var experiment = ExperimentRequest(
+            command: command?.text ?? plans[0].command, suites: suites, lastSuite: last)
         experiment.name = plan.origin == .configuration ? nil : plan.name
         experiment.plan = plan.text
         experiment.folder = context.store == nil ? "." : store.name(ofResultsFolder: home)

@@ -17,7 +17,6 @@ struct StoredMetricsHint {
 
     init(for plan: RunPlan, run: Int64, in store: Store) throws {
         shown = plan.metrics
-        let command = ShellWords(plan.invocation.words)
         for (other, ids) in try store.otherMetrics(ofVideosOf: run) {
             let earlier = try store.run(other).decodedPlan()
             guard earlier.invocation.reportFolder == plan.invocation.reportFolder else { continue }
@@ -28,9 +27,8 @@ struct StoredMetricsHint {
             guard !further.isEmpty else { continue }
 
             stored += further
-            let earlierCommand = ShellWords(earlier.invocation.words)
             differingOptions += Self.inputOptions.filter {
-                earlierCommand.value(of: $0) != command.value(of: $0)
+                earlier.invocation.request?.values(of: $0) != plan.invocation.request?.values(of: $0)
             }
         }
     }

@@ -67,11 +67,11 @@ package struct Plan: Sendable {
     /// The tables and figures that a finished sweep writes; nil for none.
     package var paper: PlannedPaper?
     /// The command that runs all test sets.
-    package var command: [String] = []
+    package var command: PlanCommand?
     /// As YAML, with the changes of the command line.
     package var text: String?
     /// The options that can make the results differ from those of the plan as it is written.
-    package var changingOptions: [String] = []
+    package var changingOptions: [PlanCommand.Option] = []
 
     /// Stands for the name of each test set in paths.
     package static let suiteField = "{suite}"
@@ -142,7 +142,7 @@ extension Plan {
         run.suiteCount = testSets.count(where: \.isSelected)
         // A run has one test set, and its command makes that one.
         let isPlain = origin == .testSet || run.suiteCount == 1 && testSet.name == testSet.id
-        run.record(part.words(suite: isPlain ? nil : testSet.name))
+        run.request?.options += part.options(suite: isPlain ? nil : testSet.name)
         return run
     }
 

@@ -1,3 +1,5 @@
+import Planning
+
 /// Restricts a run to parts of a plan. An empty filter selects everything.
 public struct PlanFilter: Sendable, Hashable {
     /// Names of suites in the plan; empty for all.
@@ -13,11 +15,14 @@ public struct PlanFilter: Sendable, Hashable {
 
     package var isWhole: Bool { self == PlanFilter() }
 
-    /// The words of a command line that ask for this of one suite.
+    /// The options that ask for this of one suite.
     ///
     /// - Parameter suite: nil for the only one.
-    package func words(suite: String?) -> [String] {
-        (suite.map { ["--suite", $0] } ?? []) + systems.flatMap { ["--row", $0] }
-            + (metrics.map { ["--metrics", $0.joined(separator: ",")] } ?? [])
+    package func options(suite: String?) -> [PlanCommand.Option] {
+        .init("--suite", each: [suite]) + .init("--row", each: systems) + metricOptions
+    }
+
+    package var metricOptions: [PlanCommand.Option] {
+        .init("--metrics", each: [metrics?.joined(separator: ",")])
     }
 }

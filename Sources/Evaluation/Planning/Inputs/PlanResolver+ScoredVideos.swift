@@ -46,7 +46,7 @@ extension PlanResolver {
 
     /// nil unless the folder has an experiment.
     private func advice(toAddMetricsTo folder: String, _ configuration: RunConfiguration) -> String? {
-        guard let plan = host.lastPlan(inResults: folder), var command = ShellWords(parsing: plan.command)
+        guard let plan = host.lastPlan(inResults: folder), var command = plan.invocation.request
         else { return nil }
         let leftOut = plan.findings.defaultMetrics?.leftOut ?? []
         let computed = plan.metrics.filter { $0.program == nil && !leftOut.contains($0.id) }.map(\.id)
@@ -146,17 +146,13 @@ extension PlanResolver {
                 "List it under “models” in place of the folders, and remove the plan's \(inputs): \(table)"
         }
 
-        var command = ShellWords(parsing: configuration.command) ?? ShellWords([])
-        for option in replaced { command.remove(option.flag) }
-        var words = command.words
-        guard case .score(let videos, _, _) = configuration.task, let place = words.firstRange(of: videos)
-        else {
+        guard var command = configuration.request, command.name == "score" else {
             return "Score it in place of the videos and their \(inputs): \(table)"
         }
-        words.removeSubrange(place)
-        var options = ShellWords(words.dropFirst(2).filter { $0 != "--" })
-        if hasReferences { options.remove(list: "--reference") }
-        return "Then run: " + ShellWords(["i2vbench", "score", table] + options.words).text
+        command.operands = [table]
+        for option in replaced { command.remove(option.flag) }
+        if hasReferences { command.remove("--reference") }
+        return "Then run: " + command.text
     }
 
     /// - Parameter hasSettledPictures: whether it is known that the pictures beside the videos are no previews.

@@ -18,15 +18,10 @@ extension RunPlan {
 
     /// The command of a report must not suggest a setting that no video has.
     mutating func removeFromCommand(_ option: GivenSetting) {
-        guard !option.isForCustomModels else { return }
-        var line = ShellWords(invocation.words)
-        if case .flag = option.values[0].parsed {
-            line.words.removeAll { $0 == "--\(option.name)" }
-        } else {
-            line.remove("--\(option.name)")
-        }
-        invocation.words = line.words
-        command = line.text
+        guard !option.isForCustomModels, var request = invocation.request else { return }
+        request.remove("--\(option.name)")
+        invocation.request = request
+        command = request.text
     }
 
     /// What lists of runs call the test set: its name in a sweep, the name of a custom one, or the suite's id.

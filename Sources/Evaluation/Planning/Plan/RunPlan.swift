@@ -97,9 +97,10 @@ public struct RunPlan: Sendable, Hashable, Codable {
 
     /// How the run was asked for, so that it can be repeated.
     package struct Invocation: Sendable, Hashable, Codable {
+        /// As reports and views show it.
         package var command: String
-        /// The command as words, which `reproduce` starts from. Empty for a run that a program has started.
-        package var words: [String]
+        /// nil for a run that a program has started without naming a command.
+        package var request: PlanCommand?
         package var directory: String?
         /// The text of a sweep's plan file when the command was given.
         package var planText: String?
@@ -111,14 +112,14 @@ public struct RunPlan: Sendable, Hashable, Codable {
         var suiteCount = 1
 
         private enum CodingKeys: String, CodingKey {
-            case command, words, directory, planText, planValues, reportFolder
+            case command, request, directory, planText, planValues, reportFolder
         }
     }
 
     package init(
         suite: SuiteReference, selection: [String], systems: [System], seeds: [UInt64],
         metrics: [MetricInfo], weights: String, encoding: String, arithmetic: String,
-        scoringArithmetic: String? = nil, promptSource: String? = nil, command: String,
+        scoringArithmetic: String? = nil, promptSource: String? = nil, command: PlanCommand?,
         directory: String? = nil,
         reference: PlannedReference? = nil, prescribed: SuiteProtocol? = nil, files: FileCounts? = nil
     ) {
@@ -129,7 +130,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             files: files)
         hashed.complete()
         invocation = Invocation(
-            command: command, words: ShellWords(parsing: command)?.words ?? [], directory: directory)
+            command: command?.text ?? "", request: command, directory: directory)
         inputs.promptSource = promptSource
         findings.prescribed = prescribed
     }
@@ -159,7 +160,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             seeds: areMade ? configuration.seeds : [0],
             metrics: metrics, weights: weights, encoding: areMade ? configuration.encoding.label : "as found",
             arithmetic: areMade ? generating : scoring, scoringArithmetic: scoring,
-            promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
+            promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.request,
             directory: configuration.directory)
 
         invocation.planText = configuration.planText

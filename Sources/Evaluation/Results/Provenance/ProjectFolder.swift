@@ -40,20 +40,17 @@ struct ProjectFolder: Sendable {
         return Set(names.filter { !$0.hasPrefix("/") && $0 != "." })
     }
 
-    private static func arguments(of plan: RunPlan) -> [String] {
-        Array(plan.invocation.words.dropFirst(2))
-    }
-
     private static func possiblePaths(in plan: RunPlan) -> [String] {
-        var command = ShellWords(arguments(of: plan))
-        for option in ["--out", "--store", "--suite", "--weights"] { command.remove(option) }
-        let ofCommand = command.words.flatMap { $0.split(whereSeparator: ",=".contains) }
+        var command = plan.invocation.request
+        command?.remove("--out", "--store", "--suite", "--weights")
+        let values = command.map { $0.operands + $0.options.flatMap(\.values) } ?? []
+        let ofCommand = values.flatMap { $0.split(whereSeparator: ",=".contains) }
         return ofCommand.map(String.init) + (plan.invocation.planValues ?? [])
     }
 
     /// As the command names it; nil for a command that was given a test set.
     static func planFile(of plan: RunPlan) -> String? {
-        guard plan.invocation.planText != nil, let input = arguments(of: plan).first,
+        guard plan.invocation.planText != nil, let input = plan.invocation.request?.operands.first,
             ["yaml", "yml"].contains(input.fileEnding)
         else { return nil }
         // A table of samples can be YAML too. The plan then lists it.

@@ -96,34 +96,29 @@ package struct Reproduction: Sendable {
     /// Where the command has to be given; nil if that is unknown.
     package var directory: String? { project?.path }
 
-    /// The arguments of the command.
+    /// The recorded command, with another results folder.
     ///
     /// - Parameters:
     ///   - folder: where the new run writes; the old one's store is left alone.
     ///   - home: the old run's folder, which may have been moved with the imported models in it.
     ///
     /// Throws: `RunnerError.option` for a run whose command was not noted.
-    package func arguments(out folder: String, home: String) throws -> [String] {
-        let words = plan.invocation.words.dropFirst().map { project?.following($0) ?? $0 }
-        guard let name = words.first
-        else {
+    package func command(out folder: String, home: String) throws -> PlanCommand {
+        guard var command = plan.invocation.request?.mapValues({ project?.following($0) ?? $0 }) else {
             throw RunnerError.option(
                 "run", expected: "an experiment started from the command line", found: plan.command,
                 advice: "Those started by other programs record no command.")
         }
-        // What follows `--` is no option, whatever it looks like.
-        let operands = words.drop { $0 != "--" }
-        var command = ShellWords(Array(words.dropLast(operands.count)))
-        command.moveToEnd(list: "--reference")
-        command.words.removeAll(where: ["--dry-run", "--json", "--per-video"].contains)
-        command.remove("--store")
-        if name == "sweep", words.count > 1, let copy = try planCopy(insteadOf: words[1], in: [home, folder])
+        let name = command.name
+        command.remove("--dry-run", "--json", "--per-video", "--store")
+        if name == "sweep", let file = command.operands.first,
+            let copy = try planCopy(insteadOf: file, in: [home, folder])
         {
             command.set("--plan-copy", to: copy)
         }
         // The user's paper shows the latest results, and this may be an earlier plan.
         if name == "sweep", plan.invocation.planText?.contains(#/paper["']?\s*:/#) == true {
-            command.words.append("--no-paper")
+            command.options.append(.init("--no-paper"))
         }
         command.set("--out", to: folder)
         if plan.suite.isSuperseded {
@@ -138,7 +133,7 @@ package struct Reproduction: Sendable {
             command.set("--precision", to: "fp32")
         }
         // A table is imported whole.
-        if name == "import-scores" { return command.words + operands }
+        if name == "import-scores" { return command }
         // Where a run has stopped depends on all its models, and on the metrics that it waited for.
         if let metrics {
             // Naming a default metric that no sample can have would be an error.
@@ -149,7 +144,11 @@ package struct Reproduction: Sendable {
             command.set("--metrics", to: names.joined(separator: ","))
         }
         // Features of scored videos would be taken from the run itself.
-        if name == "score" { return command.words + ["--recompute"] + operands }
+        if name == "score" {
+            command.remove("--recompute")
+            command.options.append(.init("--recompute"))
+            return command
+        }
         // A sweep has other names for the points of a stored grid.
         let canSelectRow = plan.hashed.stopping == nil && !plan.systems.contains(where: \.isGridPoint)
         if let row, canSelectRow, plan.systems.count(where: { $0.kind != .reference }) > 1 {
@@ -160,7 +159,7 @@ package struct Reproduction: Sendable {
         {
             command.set("--model", to: found)
         }
-        return command.words + operands
+        return command
     }
 
     /// A file with the recorded plan; nil if the user's file still has it.

@@ -1,0 +1,115 @@
+/// A command that fills a plan, as a value. Runs record it, and `reproduce` and advice print their commands from it.
+package struct PlanCommand: Sendable, Hashable, Codable {
+    /// A flag has no values, and only `--reference` has several.
+    package struct Option: Sendable, Hashable, Codable {
+        package var flag: String
+        package var values: [String]
+
+        package init(_ flag: String, _ values: [String] = []) {
+            self.flag = flag
+            self.values = values
+        }
+
+        package var words: [String] {
+            // A value that begins with a hyphen would pass for an option.
+            guard values.count == 1, values[0].hasPrefix("-") else { return [flag] + values }
+            return ["\(flag)=\(values[0])"]
+        }
+    }
+
+    /// Such as `sweep`.
+    package var name: String
+    package var operands: [String]
+    package var options: [Option]
+
+    package init(_ name: String, _ operands: [String], options: [Option] = []) {
+        self.name = name
+        self.operands = operands
+        self.options = options
+    }
+
+    /// What follows the program's name.
+    package var arguments: [String] {
+        guard operands.contains(where: { $0.hasPrefix("-") }) else {
+            return [name] + operands + options.words
+        }
+        return [name] + options.words + ["--"] + operands
+    }
+
+    package var text: String { ShellWords(["i2vbench"] + arguments).text }
+
+    package func has(_ flag: String) -> Bool { options.contains { $0.flag == flag } }
+
+    /// The values of an option, however often it is given.
+    package func values(of flag: String) -> [String] { options.filter { $0.flag == flag }.flatMap(\.values) }
+
+    package func value(of flag: String) -> String? { values(of: flag).last }
+
+    package mutating func remove(_ flags: String...) { options.removeAll { flags.contains($0.flag) } }
+
+    /// Gives an option one value, at the end.
+    package mutating func set(_ flag: String, to value: String) {
+        remove(flag)
+        options.append(Option(flag, [value]))
+    }
+
+    package func mapValues(_ transform: (String) -> String) -> PlanCommand {
+        let changed = options.map { Option($0.flag, $0.values.map(transform)) }
+        return PlanCommand(name, operands.map(transform), options: changed)
+    }
+}
+
+extension [PlanCommand.Option] {
+    /// An option once for each value, and so not at all for none.
+    package init(_ flag: String, each values: [String?]) {
+        self = values.compactMap(\.self).map { PlanCommand.Option(flag, [$0]) }
+    }
+
+    package var words: [String] { flatMap(\.words) }
+}
+
+// Earlier versions and other programs give a command as words.
+extension PlanCommand {
+    /// The options that take no value. Others are known as flags only if a further option follows them.
+    private static let flags: Set = [
+        "--ablate", "--dry-run", "--exact", "--factorial", "--free-gpu", "--json", "--keep-videos",
+        "--layout-first-frame", "--lossless", "--match-length", "--match-size", "--no-chunk-frameinit",
+        "--no-frameinit", "--no-paper", "--no-report", "--no-spatial-conditioning",
+        "--no-temporal-conditioning", "--offline", "--per-video", "--print-plan", "--quiet", "--real-clips",
+        "--recompute", "--retry-crashed", "--verbose", "--with-published",
+    ]
+
+    package init?(text: String) { self.init(words: ShellWords(parsing: text)?.words ?? []) }
+
+    /// - Parameter words: beginning with the program's name.
+    /// - Returns: nil without the name of a command.
+    package init?(words: [String]) {
+        guard words.count > 1 else { return nil }
+        self.init(words[1], [])
+
+        var rest = words.dropFirst(2)
+        while let word = rest.popFirst() {
+            if word == "--" {
+                operands += rest
+                break
+            } else if word.hasPrefix("-"), word != "-" {
+                let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+                var option = Option(String(parts[0]), parts.dropFirst().map(String.init))
+                let count = valueCount(of: option, before: rest)
+                option.values += rest.prefix(count)
+                rest = rest.dropFirst(count)
+                options.append(option)
+            } else {
+                operands.append(word)
+            }
+        }
+    }
+
+    private func valueCount(of option: Option, before rest: ArraySlice<String>) -> Int {
+        if option.flag == "--reference" { return rest.prefix { !$0.hasPrefix("-") }.count }
+        let isFlag =
+            Self.flags.contains(option.flag) || !option.flag.hasPrefix("--")
+            || name == "grid" && option.flag == "--baseline" || rest.first?.hasPrefix("--") == true
+        return isFlag || !option.values.isEmpty ? 0 : 1
+    }
+}
