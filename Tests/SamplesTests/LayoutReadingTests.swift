@@ -32,9 +32,10 @@ struct LayoutReadingTests {
     /// Reads the set again with each option that the question names.
     private func followingAdvice() throws -> [[String]] {
         let error = try #require(throws: SuiteError.self) { try read() }
-        return try "\(error)".matches(of: #/--include '([^']+)'/#).map { match in
-            try read { $0.include = [String(match.1)] }
+        let readings = "\(error)".split(separator: "\n").map { line in
+            line.matches(of: #/--include '([^']+)'/#).map { String($0.1) }
         }
+        return try readings.filter { !$0.isEmpty }.map { patterns in try read { $0.include = patterns } }
     }
 
     @Test func severalImagesInASamplesFolderAreAQuestion() throws {
@@ -43,6 +44,34 @@ struct LayoutReadingTests {
         #expect(try followingAdvice().first == right)
         #expect(try read { $0.exclude = ["final_frame*"] } == right)
         #expect(try read("set/**").count == 12)
+    }
+
+    @Test(arguments: [
+        (["walk/0", "walk/65", "cat1", "cat2"], ["cat1|all", "walk/0|all"]),
+        (["a_frame1", "a_frame21", "b_frame1", "b_frame3"], ["a_frame1|all", "b_frame1|all"]),
+        (["cats/x0", "cats/x9", "dogs/y0", "dogs/y7"], ["cats/x0|cats", "dogs/y0|dogs"]),
+    ])
+    func firstAndLastFramesAreAQuestion(files: [String], samples: [String]) throws {
+        for file in files { try data.write(file, to: "set/\(file).jpg") }
+        let found = try followingAdvice().joined().map {
+            $0.split(separator: "|").prefix(2).joined(separator: "|")
+        }
+        #expect(found.sorted() == samples)
+    }
+
+    @Test func aListForTheFirstFramesNeedsOneAdvice() throws {
+        for name in ["a_frame1", "a_frame3", "b_frame1", "b_frame3"] {
+            try data.write(name, to: "set/\(name).jpg")
+        }
+        try data.write("it walks\nit flies\n", to: "set/prompts.txt")
+        let error = try #require(throws: SuiteError.self) { try read() }
+        #expect("\(error)".hasSuffix("--include '*_frame1' --match order"))
+    }
+
+    @Test(arguments: [["cat1", "cat2", "dog1", "dog2"], ["cats/7", "cats/93", "dogs/5", "dogs/8"]])
+    func otherNumbersCountSamples(files: [String]) throws {
+        for file in files { try data.write(file, to: "set/\(file).jpg") }
+        #expect(try read().count == 4)
     }
 
     @Test func oneImageAndOneVideoAreInputAndReference() throws {

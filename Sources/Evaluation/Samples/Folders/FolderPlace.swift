@@ -36,6 +36,8 @@ struct FolderPlace: Sendable {
         return place
     }
 
+    private var path: String { (folders + [name]).joined(separator: "/") }
+
     /// The category of a sample that is alone.
     var category: String { folders.last ?? fallback ?? Manifest.defaultCategory }
 
@@ -53,7 +55,9 @@ struct FolderPlace: Sendable {
 
         let selected = SampleFolders(zip(members, places).map { isSelected?[$0] == false ? nil : $1 })
         let areOwn =
-            selected.haveOneFileEach && (selected.looksLikeSamples || SampleFolders(places).looksLikeSamples)
+            selected.haveOneFileEach
+            && (selected.looksLikeSamples || SampleFolders(places).looksLikeSamples
+                || FramePairs(places.map(\.path))?.haveOwnFolders == true)
         // In `fast/clip1/0.mp4`, the innermost folder names the sample, too.
         if areOwn || places.count > 1 && Set(places.map(\.name)).count == 1 {
             for (index, place) in places.enumerated() {

@@ -65,6 +65,47 @@ struct SampleFolders {
     var haveOneFileEach: Bool { folders.allSatisfy { $0.count == 1 } }
 }
 
+/// The first and the last frame of each video, as test sets for interpolation have them: `0.png` and `65.png`, or `cat_1.png` and
+/// `cat_9.png`.
+struct FramePairs {
+    struct Frame {
+        var path: String
+        /// The path before the number.
+        var start: Substring
+        var digits: Substring
+        var number: Int
+
+        init?(_ path: String) {
+            let stem = path.withoutEnding
+            digits = stem.suffix(stem.reversed().prefix(while: \.isNumber).count)
+            guard FileKind(path: path) == .image, let number = Int(digits) else { return nil }
+            self.path = path
+            self.number = number
+            start = stem.dropLast(digits.count)
+        }
+
+        var isOnlyNumbered: Bool { start.isEmpty || start.hasSuffix("/") }
+
+        /// For `--include` and `--exclude`: the files with this number.
+        var pattern: String { (isOnlyNumbered ? "" : "*[!0-9]") + path.dropFirst(start.count) }
+    }
+
+    let pairs: [(first: Frame, last: Frame)]
+
+    /// nil unless all files are such frames. Where every pair has consecutive numbers, these may as well count samples.
+    init?(_ paths: [String]) {
+        let groups = paths.compactMap(Frame.init).sorted { $0.number < $1.number }.grouped(by: \.start)
+        let pairs = groups.filter { $0.count == 2 && $0[0].number <= 1 }.map { (first: $0[0], last: $0[1]) }
+        guard pairs.count > 1, 2 * pairs.count == paths.count,
+            pairs.contains(where: { $0.last.number > $0.first.number + 1 })
+        else { return nil }
+        self.pairs = pairs
+    }
+
+    /// Whether the folders name the videos, because the files in them do not.
+    var haveOwnFolders: Bool { pairs.allSatisfy { $0.first.isOnlyNumbered || !$0.first.path.contains("/") } }
+}
+
 extension FolderScan {
     /// Makes the only video in a sample's folder the reference of its only image.
     ///
@@ -105,7 +146,7 @@ extension FolderScan {
     /// - Throws: `SuiteError` with the option or pattern for each reading.
     func requireOneInput(among described: [Sample]) throws {
         guard pattern == nil else { return }
-        let own = described.filter { foundFiles.contains($0.file ?? "") }.uniqued(by: \.file)
+        let own = scanned(among: described)
         let paths = own.map { tree.relative($0.file ?? "") }
         func areUntold(_ files: [SampleFolders.File]) -> Bool {
             files.count > 1 && Set(files.compactMap { own[$0.index].prompt }).count < 2
@@ -139,11 +180,34 @@ extension FolderScan {
                 ? "--include '\(choice.role)'" : others.joined(separator: " ")
             return "  if \(paths[choice.index].fileName) is the input, add \(option)"
         }
-        let names = files.prefix(4).map { tree.absolute(paths[$0.index]) }.joined(separator: ", ")
-        throw SuiteError.unmatched(
-            (["\(names) may belong to one sample:"] + lines
-                + ["  if every file is a sample, give '\(tree.root)/**' as the test set"]).joined(
-                    separator: "\n"))
+        throw question(about: files.prefix(4).map { paths[$0.index] }, readings: lines)
+    }
+
+    /// Last frames do not become samples unasked, unless they have prompts of their own.
+    func requireFirstFrames(among described: [Sample]) throws {
+        let own = scanned(among: described)
+        guard pattern == nil, 2 * Set(own.compactMap(\.prompt)).count <= own.count,
+            let frames = FramePairs(own.map { tree.relative($0.file ?? "") })
+        else { return }
+
+        let selection = frames.pairs.map { pair in
+            options.include.isEmpty ? "--include '\(pair.first.pattern)'" : "--exclude '\(pair.last.pattern)'"
+        }
+        let example = frames.pairs[0]
+        let reading =
+            "  if \(example.first.path.fileName) is the input, add \(selection.uniqued().joined(separator: " "))"
+        throw question(about: [example.first.path, example.last.path], readings: [reading])
+    }
+
+    private func scanned(among described: [Sample]) -> [Sample] {
+        described.filter { foundFiles.contains($0.file ?? "") }.uniqued(by: \.file)
+    }
+
+    private func question(about paths: [String], readings: [String]) -> SuiteError {
+        let lines =
+            ["\(paths.map(tree.absolute).joined(separator: ", ")) may belong to one sample:"] + readings
+            + ["  if every file is a sample, give '\(tree.root)/**' as the test set"]
+        return .unmatched(lines.joined(separator: "\n"))
     }
 
     /// `first_frame` of `cat_first_frame`; nil unless the name says that the file is an input.

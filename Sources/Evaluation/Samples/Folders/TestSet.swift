@@ -35,6 +35,7 @@ package struct TestSet: Sendable {
             throw error
         }
         if var scan {
+            try scan.requireFirstFrames(among: samples)
             try scan.requireOneInput(among: samples)
             // A row replaces the category of a folder, but not that of the user's pattern.
             try scan.pattern?.name(&samples) { _ in false }
