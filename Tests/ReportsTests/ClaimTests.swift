@@ -246,5 +246,6 @@ import Testing
             system.id == "new" ? 0.9 + 0.002 * sin(Double(sample)) : 0.8
         }
         #expect(try Report(content).findingsText.contains("BETA: scored with custom weights."))
+        #expect(try WrittenPage(content).lines.count { $0.contains("custom weights") } == 1)
     }
 }

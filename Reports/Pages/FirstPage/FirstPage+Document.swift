@@ -101,6 +101,8 @@ extension FirstPage {
         }
         var setUp = SetUp(suites, design: design, missing: missing, command: command)
         setUp.isOfPaper = tables.isEmpty
+        let onWeights = findings.filter { $0.claims.contains { $0.kind == .weights && $0.text != nil } }
+        setUp.metricsWithStatedWeights = Set(onWeights.flatMap(\.leads).map(\.metric.id))
         return Document(blocks + setUp.blocks(links))
     }
 

@@ -7,6 +7,8 @@ struct SetUp {
     let missing: [String]
     /// Whether the page compares all its test sets with the paper, and has named the settings and datasets that differ from it.
     var isOfPaper = false
+    /// The ids of the metrics whose custom weights a finding names.
+    var metricsWithStatedWeights: Set<String> = []
     private let command: String
 
     private static let mostEntries = 12
@@ -84,7 +86,9 @@ struct SetUp {
     private var metrics: String {
         let remarks = suites.flatMap { suite -> [String] in
             let content = suite.content
-            let custom = content.metrics.filter(\.hasCustomWeights)
+            let custom = content.metrics.filter {
+                $0.hasCustomWeights && !metricsWithStatedWeights.contains($0.id)
+            }
 
             var texts = content.omissions
             if !custom.isEmpty {
