@@ -152,7 +152,8 @@ public struct SweepEvaluation: Sendable {
         driver.part = .joined
         driver.context.otherStores += shards.map { SweepFolder($0).store }
         driver.storage = MergedStorage(
-            planFile: plan.file, shards: shards, target: folder, context: driver.context)
+            planFile: plan.run.request?.operands.first ?? plan.file, shards: shards, target: folder,
+            context: driver.context)
         return try report(driver.run(observer: observer, interruption: interruption), of: driver, observer)
     }
 
