@@ -31,9 +31,7 @@ package struct SampleGrouping {
     package init(_ samples: [SampleRecord], declared: (String) -> String?) {
         let needed = PairedPermutationTest.minimumClusters()
         guard samples.count >= needed else { return }
-        func count(_ groups: [String: String]) -> Int {
-            samples.count - groups.count + Set(groups.values).count
-        }
+        func count(_ groups: [String: String]) -> Int { Self.units(of: samples.count, in: groups) }
 
         let areDeclared = samples.allSatisfy { Self.manifestGroup(declared($0.id)) != nil }
         var used: [String] = []
@@ -79,14 +77,15 @@ package struct SampleGrouping {
             },
         ]
     }
+
+    /// The number of units that tests resample: groups of related samples, and the other samples.
+    fileprivate static func units(of samples: Int, in groups: [String: String]) -> Int {
+        samples - groups.count + Set(groups.values).count
+    }
 }
 
 extension ResolvedPlan {
     var grouping: SampleGrouping { SampleGrouping(members) { plan.inputs.declaredGroups?[$0] } }
 
-    /// The number of units that tests resample: groups of related samples, and the other samples.
-    var independentGroups: Int {
-        let groups = grouping.groups
-        return members.count - groups.count + Set(groups.values).count
-    }
+    var independentGroups: Int { SampleGrouping.units(of: members.count, in: grouping.groups) }
 }

@@ -61,8 +61,7 @@ package struct OpenQuestion {
     private static func samples(toRepeat losses: Int, among samples: Int) -> Int? {
         guard losses >= 3 else { return nil }
         let expectedLosses = 15.0
-        let needed = Double(samples) * max(expectedLosses / Double(losses), 1.5)
-        return needed < Double(Limits.videos) ? Int(needed.roundedUpToTwoDigits.rounded(.up)) : nil
+        return samples.multiplied(forAnotherExperimentBy: expectedLosses / Double(losses))
     }
 
     /// In the units of the tables. Rounding down would rule out more than the interval does.
@@ -113,8 +112,15 @@ extension Assessment {
             StudentT.quantile(tail: tail, degreesOfFreedom: Double(samples - 1))
             / StudentT.quantile(tail: tail, degreesOfFreedom: 1000)
         let ratio = (interval.upper - interval.lower) / 2 / allowance / wanted
+        return samples.multiplied(forAnotherExperimentBy: ratio * ratio)
+    }
+}
+
+extension Int {
+    /// A larger number of samples, rounded up; nil if no experiment may have that many.
+    fileprivate func multiplied(forAnotherExperimentBy factor: Double) -> Int? {
         // Hardly more samples than were undecided are not worth another experiment.
-        let needed = max(Double(samples) * ratio * ratio, 1.5 * Double(samples))
+        let needed = Double(self) * Swift.max(factor, 1.5)
         return needed < Double(Limits.videos) ? Int(needed.roundedUpToTwoDigits.rounded(.up)) : nil
     }
 }
