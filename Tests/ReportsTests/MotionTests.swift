@@ -41,6 +41,24 @@ import Testing
         #expect(finding.plain.contains("move significantly more"))
     }
 
+    @Test func eachWinnerThatMovesLessHasItsCaveat() throws {
+        let shifts = [
+            "ours": ["subject_consistency": 4.0, Self.flicker: 6, Self.motion: -40],
+            "rival": ["subject_consistency": 4, Self.flicker: 3, Self.motion: -20],
+            "weak": ["subject_consistency": -20, Self.flicker: 6, Self.motion: 0],
+        ]
+        let content = PlantedScores.content(
+            shifts.keys.sorted().map { System(id: $0) },
+            metrics: ["subject_consistency", Self.flicker, Self.motion]
+        ) { system, metric, _ in shifts[system.id]?[metric] }
+        for finding in try PlantedScores.page(content).findings {
+            let winners = finding.claims.filter { $0.kind == .better }.flatMap(\.variants)
+            let cautioned = finding.claims.filter { $0.kind == .lessMotion }.flatMap(\.variants)
+            #expect(Set(cautioned) == Set(winners).subtracting(["weak"]), "\(finding.plain)")
+            if finding.plain.contains("reduces motion") { #expect(finding.plain.contains("; ")) }
+        }
+    }
+
     /// Half the flow explains 6 dB at most.
     @Test(arguments: [(2.0, Finding.Kind.motion), (20, .effect)]) func lessMotionExplainsASmallGainInPSNR(
         decibels: Double, kind: Finding.Kind

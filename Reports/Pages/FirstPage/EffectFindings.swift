@@ -286,9 +286,12 @@ extension EffectFindings {
         if isOnlyStiller { title = "\(winner) reduces motion:" }
 
         let losses = losses(of: lead.winner, along: factor)
+        // These titles do not say which of several rivals has lost.
+        let namesLoser =
+            standing.isBest || isOnlyStiller && suite.rivals(of: lead.winner, along: factor).count > 1
         var text =
             (isOnlyStiller ? "it leads only in " : "in ")
-            + quotes(gains, naming: standing.isBest ? factor : nil)
+            + quotes(gains, naming: namesLoser ? factor : nil)
             + suite.context(of: lead.winner, besides: factor)
         let byRival = losses.grouped(by: \.winner)
         if let first = byRival.first {

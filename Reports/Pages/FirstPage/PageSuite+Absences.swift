@@ -99,7 +99,9 @@ extension PageSuite {
         let directed = metrics.filter { $0.direction != .neither }
         let sound = directed.filter { confounds(in: $0).isEmpty }
         let candidates = sound.filter(context.videoMetrics.contains) + sound + directed + metrics
-        let reason = reasonForNoTest(in: candidates[0])
+        // That a metric has failed for a variant does not explain the others.
+        let scored = candidates.first { metric in variants.count { mean($0, metric) != nil } > 1 }
+        let reason = reasonForNoTest(in: scored ?? candidates[0])
         let factors = testedFactors
         if factors.count == 1, factor.kind != .component, !isBlock {
             return Finding(kind: .undecided, title: "No difference was tested:", text: reason + ".")

@@ -68,7 +68,17 @@ extension PageSuite {
     /// The sentences of some of the caveats that invalidate the numbers.
     private func warnings(where isWanted: (Caveat.Kind) -> Bool) -> [String] {
         CaveatText(context, isFinding: true).sentences(
-            context.grid.caveats().filter { $0.invalidates && isWanted($0.kind) })
+            context.grid.caveats().filter { $0.invalidates && isWanted($0.kind) && isOfComparedVariants($0) })
+    }
+
+    /// Rivals are compared with the full model, and not with its ablations.
+    private func isOfComparedVariants(_ caveat: Caveat) -> Bool {
+        guard case .doubt = caveat.kind, let full = design.fullModelAmongRivals else { return true }
+        let pairs = caveat.variants.flatMap { variant in caveat.others.map { [variant, $0] } }
+        return pairs.contains { pair in
+            let own = pair.filter { design.variant($0)?.model == full.model }
+            return own.count != 1 || own[0] == full.id || pair.contains { $0 == content.statedBaseline }
+        }
     }
 
     private func problem(_ kind: Finding.Kind, _ title: String, _ sentences: [String]) -> Finding? {
@@ -201,10 +211,10 @@ extension PageSuite {
         }
     }
 
-    /// The facts to print beside some leads, one of each kind.
+    /// The facts to print beside some leads: one of each kind, but less motion for each winner.
     func caveats(about leads: [Lead]) -> [Claim] {
-        func fact(_ kind: Claim.Kind, _ words: (Lead) -> String?) -> Claim? {
-            for lead in leads {
+        func fact(_ kind: Claim.Kind, among own: [Lead]? = nil, _ words: (Lead) -> String?) -> Claim? {
+            for lead in own ?? leads {
                 guard let text = words(lead) else { continue }
                 return Claim(
                     kind: kind, metrics: [lead.metric.id], variants: lead.contrast.variants,
@@ -219,8 +229,10 @@ extension PageSuite {
         let named = unofficial.filter { Provenance.warning([$0.weights]) == nil }
         let beaten = leads.filter { isBeatenByControl([$0.winner], in: $0.metric) }.map(\.metric).uniqued()
 
-        var facts = [
-            fact(.lessMotion) { lessMotion(behind: $0, among: leads) },
+        let ofMotion = leads.grouped(by: \.winner).map { own in
+            fact(.lessMotion, among: own) { lessMotion(behind: $0, among: leads) }
+        }
+        let others = [
             fact(.control) {
                 beaten.contains($0.metric) ? "A still image scores even better in \(names(beaten))." : nil
             },
@@ -237,7 +249,8 @@ extension PageSuite {
                 guard named.count < leads.count else { return "Scored with \(weights)." }
                 return "\(names(named.uniqued()).withCapital): scored with \(weights)."
             },
-        ].compactMap(\.self)
+        ]
+        var facts = (ofMotion + others).compactMap(\.self)
 
         // `report.json` keeps this fact with its finding, although the page says it further up.
         for (index, claim) in facts.enumerated() where claim.kind == .weights && named.isEmpty {
