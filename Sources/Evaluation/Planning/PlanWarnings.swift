@@ -85,7 +85,8 @@ package struct PlanWarnings {
         let absent = metrics.filter(lacksWeights)
         let misfits = absent.compactMap { metric -> Problem? in
             guard let gap = metric.unavailable, gap.cause == .otherWeights else { return nil }
-            return Problem(metric: metric.id, text: "will not be computed: \(gap.reason) \(gap.remedy)")
+            let cause = "\(gap.reason) \(gap.remedy)"
+            return Problem(metric: metric.id, text: "will not be computed: \(cause)", topic: .text(cause))
         }
         return Self.sentences(misfits) + [Note(missingWeightsOf: absent)?.at(.warning)].compactMap(\.self)
     }

@@ -147,7 +147,9 @@ struct RunTables {
         let missing = absent.filter { $0.unavailable?.cause != .otherWeights }
 
         var lines = misfits.grouped(by: reason).map { alike in
-            Note("not computed: \(alike.map(\.id).joined(separator: ", ")). \(reason(alike[0]))")
+            let cause = reason(alike[0])
+            return Note(
+                "not computed: \(alike.map(\.id).joined(separator: ", ")). \(cause)", about: .text(cause))
         }
         if let line = Note(missingWeightsOf: missing) { lines.append(line) }
         return lines + (listsFailures ? missing.map(reason).uniqued().map { Note($0) } : [])
