@@ -289,14 +289,14 @@ extension ReportContext {
 extension ReportContext {
     /// A difference with its interval, in bold if its verdict is a difference. Untested differences have no interval.
     func differenceCell(
-        _ assessment: Assessment, of metric: MetricInfo, between systems: [String], remark: String
+        _ assessment: Assessment, of metric: MetricInfo, remark: String
     )
         -> Table.Cell
     {
         let signed = NumberFormat.signed(assessment.difference, of: metric)
         var cell = Table.Cell(
             [assessment.verdict.isDifference ? .strong(signed) : .text(signed)], suffix: remark,
-            weights: content.systems.filter { systems.contains($0.id) }.map(\.weights) + [metric.weights])
+            weights: [metric.weights])
         if report.style.hasIntervals, assessment.isTested, let interval = assessment.interval {
             cell.remarks.margin = Table.Margin(interval, around: assessment.difference, of: metric)
         }

@@ -29,6 +29,19 @@ import Testing
             "\(page.text)")
     }
 
+    @Test func aDifferenceIsNotMarkedForTheWeightsOfItsModels() throws {
+        let systems = zip(["a", "b", "toy"], [Provenance.official, .official, .demo]).map { id, kind in
+            let weights = WeightIdentity(provenance: kind, name: id, sha256: id)
+            return System(
+                id: id, generator: GeneratorIdentity(id: id, version: 1, settings: [:], weights: [weights]),
+                seeds: [0])
+        }
+        let report = try PlantedScores.report(PlantedScores.content(systems, samples: 8))
+        let table = try SelectedResults(report, Selection()).files(ofTable: "differences", in: .markdown).text
+        #expect(table.contains("toy"))
+        #expect(!table.contains("‡"))
+    }
+
     @Test func aPlainAblationHasNoRivalUnlessItIsChosen() throws {
         let own = VerdictContent.variants(Ablation.paperRows)
         let report = try PlantedScores.report(PlantedScores.content(own + [System(id: "rival")], samples: 8))

@@ -45,7 +45,7 @@ struct ComparisonSection: ReportSection {
                 + Table.numbers(pairs.map { "\(letter($0.system)) − \(letter($0.baseline))" }),
             metrics.map { metric in
                 [Table.Cell(metric.titleWithUnit)]
-                    + zip(pairs, assessments(metric)).map { cell($1, of: metric, $0) }
+                    + assessments(metric).map { cell($0, of: metric) }
             }
         ).explained(nil)
         if report.ranking?.systems.apart.contains(where: \.isShort) == true {
@@ -76,13 +76,13 @@ struct ComparisonSection: ReportSection {
         ].compactMap(\.self).joined(separator: "; ")
     }
 
-    private func cell(_ assessment: Assessment?, of metric: MetricInfo, _ pair: Comparisons.Pair)
+    private func cell(_ assessment: Assessment?, of metric: MetricInfo)
         -> Table.Cell
     {
         guard let assessment else { return Table.Cell(NumberFormat.missing) }
         let chance = assessment.adjustedPValue.flatMap { assessment.isTested ? NumberFormat.chance($0) : nil }
         return context.differenceCell(
-            assessment, of: metric, between: [pair.system, pair.baseline],
+            assessment, of: metric,
             remark: " \(assessment.words)" + (chance.map { ", \($0)" } ?? ""))
     }
 }

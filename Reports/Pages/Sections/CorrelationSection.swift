@@ -22,7 +22,7 @@ struct CorrelationSection: ReportSection {
             }
             return Table.Cell(
                 NumberFormat.fixed(value, decimals: 2),
-                weights: systems.map(\.weights) + [metrics[row].weights, metrics[column].weights])
+                weights: [metrics[row].weights, metrics[column].weights])
         }
         let counts = Set(found.map(\.videos)).sorted()
         let range = counts.count == 1 ? "\(counts[0])" : "\(counts[0]) to \(counts[counts.count - 1])"

@@ -37,9 +37,8 @@ struct DriftSection: ReportSection {
     }
 
     private func row(_ drift: Drift, _ metric: MetricInfo) -> [Table.Cell] {
-        let weights = [context.systemsByID[drift.variant]?.weights, metric.weights]
         func cell(_ text: String, _ estimate: Drift.Estimate? = nil) -> Table.Cell {
-            var cell = Table.Cell(text, weights: weights)
+            var cell = Table.Cell(text, weights: [metric.weights])
             if report.style.hasIntervals, let estimate, let interval = estimate.interval {
                 cell.remarks.margin = Table.Margin(interval, around: estimate.mean, of: metric)
             }

@@ -255,7 +255,7 @@ extension FactorSection {
                             return Table.Cell(NumberFormat.missing)
                         }
                         tests.append(effect)
-                        return effectCell(effect, isInteraction: components.count > 1, design, metric)
+                        return effectCell(effect, isInteraction: components.count > 1, metric)
                     }
             }
         }
@@ -272,7 +272,7 @@ extension FactorSection {
     }
 
     private func effectCell(
-        _ effect: Assessment, isInteraction: Bool, _ design: Factorial, _ metric: MetricInfo
+        _ effect: Assessment, isInteraction: Bool, _ metric: MetricInfo
     ) -> Table.Cell {
         // The sign is the opposite of that in the table of contrasts, so the words are others, too.
         let words =
@@ -283,7 +283,7 @@ extension FactorSection {
             default: effect.difference > 0 ? "positive" : "negative"
             }
         return context.differenceCell(
-            effect, of: metric, between: Array(design.variants.values), remark: " " + words)
+            effect, of: metric, remark: " " + words)
     }
 
     // MARK: - The paper

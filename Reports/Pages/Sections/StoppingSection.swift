@@ -46,7 +46,7 @@ struct StoppingSection: ReportSection {
         guard systems.allSatisfy(report.selection.shows) else { return nil }
         return systems.map { Table.Cell(content.title(of: $0)) } + [
             Table.Cell(metric.titleWithUnit),
-            context.differenceCell(assessment, of: metric, between: systems, remark: ""),
+            context.differenceCell(assessment, of: metric, remark: ""),
             Table.Cell([assessment.span]),
             Table.Cell("\(assessment.samples ?? 0)"),
         ]
