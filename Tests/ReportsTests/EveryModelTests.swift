@@ -29,6 +29,19 @@ import Testing
             "\(page.text)")
     }
 
+    @Test func twoRivalsDisplaceNoComponent() throws {
+        let own = VerdictContent.variants(Ablation.paperRows)
+        let rivals = [System(id: "first rival"), System(id: "second rival")]
+        let content = PlantedScores.content(own + rivals, samples: 16, categories: 2) { system, _, _ in
+            own.firstIndex(of: system).map { -0.5 * Double($0) } ?? -5
+        }
+        let page = try WrittenPage(content)
+        let chart = try #require(page.files["assets/first-page.svg"])
+        for name in ["FrameInit", "T.Cond", "S.Cond", "first", "second"] { #expect(chart.contains(name)) }
+        let categories = try #require(page.tables.first { $0[0][0] == "Category" })
+        #expect(categories[0].count == 2 + own.count + rivals.count)
+    }
+
     @Test func aDifferenceIsNotMarkedForTheWeightsOfItsModels() throws {
         let systems = zip(["a", "b", "toy"], [Provenance.official, .official, .demo]).map { id, kind in
             let weights = WeightIdentity(provenance: kind, name: id, sha256: id)

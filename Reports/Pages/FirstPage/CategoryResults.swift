@@ -42,8 +42,6 @@ struct CategoryResults {
     private static let fewestSamples = 3
     static let mostRows = 24
     private static let mostColumns = 6
-    /// Further columns only go to further models.
-    private static let usualChanges = 4
     private static let mark = "◆"
 
     init(_ suite: PageSuite) {
@@ -268,7 +266,7 @@ extension CategoryResults {
         let ofItsKind = alike.filter { ($0.change?.step == nil) == (first.step == nil) }
         let preferred = [first] + ofItsKind.sorted { overallSize($0) > overallSize($1) }.compactMap(\.change)
         let chosen = suite.selection(
-            of: alike.compactMap(\.change), preferring: preferred, room: Self.usualChanges)
+            of: alike.compactMap(\.change), preferring: preferred)
         let fitting = ([first] + chosen).uniqued().prefix(Self.mostColumns)
         return alike.filter { $0.change.map(fitting.contains) == true }
     }

@@ -54,9 +54,9 @@ extension PageSuite {
         guard reference != .best, let first = metrics.first else { return nil }
         let all = changes(in: first)
         let planned = all.filter { $0.step != nil }
-        let changes = selection(of: all, preferring: planned.isEmpty ? all : planned, room: Self.mostPanels)
+        let changes = selection(of: all, preferring: planned.isEmpty ? all : planned)
         // The chart of the means has room for more models.
-        guard changes.count <= Self.mostPanels else { return nil }
+        guard changes.count <= roomForChanges else { return nil }
         let isRemoval = changes.allSatisfy { $0.step?.component != nil }
         let baselines = changes.map(\.baseline).uniqued()
         let differences = baselines.count == 1 ? "Difference from \(labels[baselines[0]])" : "Differences"

@@ -214,12 +214,17 @@ struct PageSuite {
         return added
     }
 
+    /// In a chart or a table of categories. Rivals get further room, because they would displace the components of an ablation.
+    var roomForChanges: Int { design.fullModelAmongRivals == nil ? 4 : 6 }
+
     /// The changes that a chart or a table has room for, in their order. It shows every model, even if that takes more.
     ///
     /// - Parameter preferred: some of all changes, the most important first.
-    func selection(of all: [Change], preferring preferred: [Change], room: Int) -> [Change] {
+    func selection(of all: [Change], preferring preferred: [Change]) -> [Change] {
         let needed = changes(addingModelsTo: [], among: preferred + all)
-        let chosen = (needed + preferred).uniqued().prefix(max(room, needed.count))
+        // Against the full model, the later rows of a cumulative ablation are no planned steps.
+        let further = design.fullModelAmongRivals == nil ? [] : all
+        let chosen = (needed + preferred + further).uniqued().prefix(max(roomForChanges, needed.count))
         return all.uniqued().filter(chosen.contains)
     }
 
