@@ -296,7 +296,7 @@ let package = Package(
             ["Metrics", "Networks", "Records", "Statistics", "Tensor", "Media", "Checkpoints", "SharedCases"]),
         tests("BenchmarksTests", ["Benchmarks", "DemoClips", "Media", "Files", "Hashing", "Tensor"]),
         tests(
-            "StoreTests", ["Records", "Store", "TestSupport", .product(name: "GRDB", package: "GRDB.swift")]),
+            "StoreTests", ["Records", "Store", .product(name: "GRDB", package: "GRDB.swift")]),
         testSupport("AnalysisTestSupport", ["Analysis", "Metrics"]),
         tests("AnalysisTests", ["AnalysisTestSupport"]),
         tests("ReportsTests", ["Reports", "AnalysisTestSupport"], resources: [.copy("Fixtures")]),

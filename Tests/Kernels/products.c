@@ -119,7 +119,7 @@ static void multiply_in_int16(int tier, int instructions, size_t rows, size_t de
     const size_t record = ck_int16_record(ck_int16_part(depth)), size = ck_int16_parts(depth) * rows * record;
     const ck_int16_rows a = {(uint32_t *)blank(scratch_end, size), record, rows * record};
     uint32_t *strip = (uint32_t *)blank(strip_end, ck_int16_strip_size(depth));
-    kernels->round_rows(inputs_end - rows * depth, depth, rows, depth, a);
+    kernels->round_rows(inputs_end - rows * depth, depth, rows, depth, 0, a);
     for (size_t panel = 0; panel < panel_count(columns); panel++) {
         kernels->round_panel(weights_end - (panel + 1) * depth * CK_PANEL, depth, panel * CK_PANEL, strip);
     }

@@ -52,8 +52,8 @@ static const ck_kernels *kernels(int tier) {
 
 void ck_gemm(int tier, const ck_product *product) { kernels(tier)->gemm(product); }
 
-void ck_round_rows(int tier, const float *x, size_t x_stride, size_t rows, size_t depth, ck_int16_rows to) {
-    kernels(tier)->round_rows(x, x_stride, rows, depth, to);
+void ck_round_rows(int tier, const float *x, size_t x_stride, size_t rows, size_t depth, int are_cached, ck_int16_rows to) {
+    kernels(tier)->round_rows(x, x_stride, rows, depth, are_cached, to);
 }
 
 void ck_round_panel(int tier, const float *panel, size_t depth, size_t column, uint32_t *strip) {

@@ -6,7 +6,7 @@
 
 typedef struct {
     void (*gemm)(const ck_product *);
-    void (*round_rows)(const float *, size_t, size_t, size_t, ck_int16_rows);
+    void (*round_rows)(const float *, size_t, size_t, size_t, int, ck_int16_rows);
     void (*round_panel)(const float *, size_t, size_t, uint32_t *);
     void (*restore_panel)(const uint32_t *, size_t, size_t, float *);
     void (*multiply_strip)(const ck_int16_strip *, const ck_product *);

@@ -305,18 +305,36 @@ package struct InceptionV3: Network {
             "images of at least \(smallest)×\(smallest) pixels, 3 channels")
     }
 
+    /// The last blocks have small images and half of all weights, so they take the whole batch.
+    private static let batchedBlocks = 2
+
     private func pool3(_ images: Tensor, trace: Trace?) -> Tensor {
+        var h: Tensor
+        if trace != nil || DeviceGraph.isRecording || images.shape[0] < 2 {
+            h = earlyLayers(images, trace: trace)
+        } else {
+            // One image stays in the cache from layer to layer, whereas a batch goes through main memory.
+            h = .stacked(Parallel.map(images.shape[0]) { earlyLayers(images[$0..<$0 + 1], trace: nil) })
+        }
+        for block in blocks.suffix(Self.batchedBlocks) {
+            h = block(h)
+            trace?.recordImages(block.name, h)
+        }
+        return h.reshaped([h.shape[0], h.shape[1] * h.shape[2], h.width]).transposed([0, 2, 1])
+            .meanOfLastAxis()
+    }
+
+    private func earlyLayers(_ images: Tensor, trace: Trace?) -> Tensor {
         var h = images
         for (number, units) in stem.enumerated() {
             h = units.reduce(h) { $1($0) }.pooled(.maximum, kernel: 3, stride: 2)
             trace?.recordImages("block\(number)", h)
         }
-        for block in blocks {
+        for block in blocks.dropLast(Self.batchedBlocks) {
             h = block(h)
             trace?.recordImages(block.name == "Mixed_6e" ? "block2" : block.name, h)
         }
-        return h.reshaped([h.shape[0], h.shape[1] * h.shape[2], h.width]).transposed([0, 2, 1])
-            .meanOfLastAxis()
+        return h
     }
 }
 

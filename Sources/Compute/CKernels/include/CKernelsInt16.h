@@ -46,7 +46,8 @@ typedef struct {
     size_t row_stride, part_stride;
 } ck_int16_rows;
 
-void ck_round_rows(int tier, const float *x, size_t x_stride, size_t rows, size_t depth, ck_int16_rows to);
+/* Unless the rows are cached, those that follow them in memory are prefetched. */
+void ck_round_rows(int tier, const float *x, size_t x_stride, size_t rows, size_t depth, int are_cached, ck_int16_rows to);
 
 /* A panel [depth][32] to the columns of a strip from `column` (0 or 32) on, and the values that those stand for. */
 void ck_round_panel(int tier, const float *panel, size_t depth, size_t column, uint32_t *strip);

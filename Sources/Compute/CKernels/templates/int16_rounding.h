@@ -66,7 +66,7 @@ CK_INLINE v16 row_values(const float *row, size_t start, size_t count) {
 
 /* One part of `count` values, of at most 16 rows. A constant `is_whole` says that the part ends with a whole step. */
 CK_INLINE void round_row_part(const int is_whole, const float *x, size_t x_stride, size_t rows, size_t count,
-                              uint32_t *records, size_t record_stride) {
+                              const float *next, uint32_t *records, size_t record_stride) {
 #define VALUES(row, start) (is_whole ? load(x + (row) * x_stride + (start)) : row_values(x + (row) * x_stride, start, count))
     i16 magnitudes[LANES];
     for (size_t row = 0; row < LANES; row++) {
@@ -81,8 +81,7 @@ CK_INLINE void round_row_part(const int is_whole, const float *x, size_t x_strid
     float factors[LANES], scales[LANES];
     store(factors, splat(1.0f) / unit);
 
-    /* Only the first pass waits for memory, so the other two fetch the rows that come next. They need not exist. */
-    const float *next = x + LANES * x_stride;
+    /* Only the first pass waits for memory, so the other two fetch the `next` rows. They need not exist. */
     v16 squares[LANES];
     for (size_t row = 0; row < LANES; row++) {
         v16 low = {0}, high = {0};
@@ -119,17 +118,17 @@ CK_INLINE void round_row_part(const int is_whole, const float *x, size_t x_strid
 #undef VALUES
 }
 
-static void round_rows(const float *x, size_t x_stride, size_t rows, size_t depth, ck_int16_rows to) {
-    const size_t part = ck_int16_part(depth);
+static void round_rows(const float *x, size_t x_stride, size_t rows, size_t depth, int are_cached, ck_int16_rows to) {
+    const size_t part = ck_int16_part(depth), ahead = are_cached ? 0 : LANES * x_stride;
     for (size_t row = 0; row < rows; row += LANES) {
         uint32_t *records = to.records + row * to.row_stride;
         for (size_t start = 0; start < depth; start += part, records += to.part_stride) {
             const float *from = x + row * x_stride + start;
             const size_t height = fewer(rows - row, LANES), count = fewer(depth - start, part);
             if (count % CK_INT16_STEP == 0) {
-                round_row_part(1, from, x_stride, height, count, records, to.row_stride);
+                round_row_part(1, from, x_stride, height, count, from + ahead, records, to.row_stride);
             } else {
-                round_row_part(0, from, x_stride, height, count, records, to.row_stride);
+                round_row_part(0, from, x_stride, height, count, from + ahead, records, to.row_stride);
             }
         }
     }

@@ -28,8 +28,9 @@ struct Int16Kernel: Sendable {
         ck_int16_rows(records: base.words + first * record, row_stride: record, part_stride: height * record)
     }
 
-    func round(_ x: UnsafePointer<Float>, stride: Int, rows: Int, to target: ck_int16_rows) {
-        ck_round_rows(tier, x, stride, rows, depth, target)
+    /// - Parameter areCached: true for rows that were just written. Prefetching beyond them would only load the memory bus.
+    func round(_ x: UnsafePointer<Float>, stride: Int, rows: Int, areCached: Bool, to target: ck_int16_rows) {
+        ck_round_rows(tier, x, stride, rows, depth, areCached ? 1 : 0, target)
     }
 
     /// Writes or adds the products to `sums` `[count, 64]`. With a `result`, they go on through its epilogue.

@@ -125,7 +125,7 @@ struct Int16Winograd: BlockedProduct, @unchecked Sendable {
                 // The positions of this tile are rounded together, and go to the same row of every plane.
                 var target = tiles(of: block, position: 0, frame: frame, row: row)
                 target.row_stride = plane(height: block.height)
-                kernel.round(plain.base, stride: stride, rows: positions, to: target)
+                kernel.round(plain.base, stride: stride, rows: positions, areCached: true, to: target)
             }
         }
         withExtendedLifetime(plain) {}

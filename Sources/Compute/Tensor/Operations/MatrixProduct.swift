@@ -148,6 +148,7 @@ private struct Int16Product: BlockedProduct {
         case .inMemory(let matrix):
             kernel.round(
                 matrix.base + (block.first + part.lowerBound) * depth, stride: depth, rows: part.count,
+                areCached: false,
                 to: kernel.rows(at: block.base, height: block.height, from: part.lowerBound))
         case .produced(let fill):
             let stride = ck_row_stride(depth)
@@ -156,7 +157,7 @@ private struct Int16Product: BlockedProduct {
                 let count = min(rowUnit, part.upperBound - row)
                 fill(block.first + row, count, plain.base, stride)
                 kernel.round(
-                    plain.base, stride: stride, rows: count,
+                    plain.base, stride: stride, rows: count, areCached: true,
                     to: kernel.rows(at: block.base, height: block.height, from: row))
             }
             withExtendedLifetime(plain) {}
