@@ -37,6 +37,11 @@ enum LaTeXText {
         return result
     }
 
+    /// A line for each text. A line break in a name would end its comment.
+    static func comments(_ texts: [String]) -> [String] {
+        texts.map { "% " + $0.split(whereSeparator: \.isNewline).joined(separator: " ") }
+    }
+
     /// A caption in which no line breaks within `N = 8` or `× 100`.
     static func caption(_ text: String) -> String {
         escaped(text.replacing("N = ", with: "N\u{A0}=\u{A0}").replacing("× 100", with: "×\u{A0}100"))

@@ -3,18 +3,19 @@ import Analysis
 /// The words for caveats, in all tables and captions.
 struct CaveatText {
     private let context: ReportContext
-    private let isFinding: Bool
 
     static let rankingRule = "Only models with the same test set and protocol are ranked."
 
-    /// - Parameter isFinding: true for a finding, which names the options that would give a verdict.
-    init(_ context: ReportContext, isFinding: Bool = false) {
-        self.context = context
-        self.isFinding = isFinding
-    }
+    init(_ context: ReportContext) { self.context = context }
 
     func sentences(_ caveats: [Caveat]) -> [String] {
-        caveats.grouped(by: Self.topic).map { sentence($0).withSingleFullStops }
+        var defects: [ModelDefect] = []
+        for case .defect(let defect) in caveats.map(\.kind).uniqued() { defects.append(defect) }
+        // A doubt about a defect shares its sentence.
+        let groups = caveats.grouped { caveat in
+            defects.first { $0.explains(caveat) }.map { [$0.subject] } ?? Self.topic(of: caveat)
+        }
+        return groups.map { sentence($0).withSingleFullStops }
     }
 
     /// Caveats with the same topic share a sentence.
@@ -50,7 +51,7 @@ struct CaveatText {
             let text = fact.text(owners: namesVariants ? " of \(list(variants.map(name)))" : "")
             return alike[0].metric == nil ? "\(text.withCapital)." : "\(metrics.withCapital): \(text)."
         case .doubt:
-            return Doubt.entries(of: alike, in: context.content).sentences(withAdvice: isFinding).joined(
+            return Doubt.entries(of: alike, in: context.content).notes(withAdvice: false).texts.joined(
                 separator: " ")
         case .unequalSets:
             var sizes: Set<Int> = []
@@ -98,7 +99,10 @@ struct CaveatText {
             let bound = defect.isLowerBound ? "at least " : ""
             owners.append("\(name(defect.variant)) (\(bound)\(defect.affected) of \(defect.inspected))")
         }
-        return "\(first.subject): \(list(owners))."
+        let withheld = metrics(of: alike.filter { $0.doubt != nil })
+        let outcome =
+            withheld.isEmpty ? "" : ", so some comparisons in \(Phrase.names(withheld)) are not tested"
+        return "\(first.subject): \(list(owners))\(outcome)."
     }
 
     private func unranked(_ alike: [Caveat]) -> String {

@@ -89,7 +89,7 @@ struct BrokenModelTests {
     @Test func aCropIsIntendedOnlyWithinOneCommand() throws {
         try write(Model(name: "equal"))
         try run("score equal --metrics flicker --crop left --out runs/new")
-        #expect(try gate("runs/new", status: 4).contains("differs in crop"))
+        #expect(try gate("runs/new", status: 4).contains("--allow crop"))
         _ = try gate("runs/new", " --allow crop", status: 0)
         try run("score old equal --metrics flicker --crop equal=left --margin auto --out both")
         try run("compare both --system equal --baseline old --fail-if-worse")
@@ -109,7 +109,7 @@ struct BrokenModelTests {
                 "score old --metrics clipsim,flicker --weights demo --prompts \(name).csv --out runs/\(name)")
         }
         let text = try run("compare runs/other runs/one --fail-if-worse", status: 4)
-        #expect(text.contains("differs in prompts"))
+        #expect(text.contains("--allow prompts"))
         try run("compare runs/other runs/one --fail-if-worse --metrics flicker")
     }
 

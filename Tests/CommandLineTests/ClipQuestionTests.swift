@@ -108,6 +108,13 @@ struct ClipQuestionTests {
         try model.results("score list.csv \(PerfectModel.options)").expectPerfect("made")
     }
 
+    @Test func aQuestionIsAskedOnce() throws {
+        let model = try model(Output(realFrames: 48, stride: 1, rate: 8))
+        let score = "score made perfect frozen --reference real --metrics psnr"
+        let printed = try model.project.run(score.components(separatedBy: " "), status: 2)
+        #expect((printed.errors + printed.output).ranges(of: "--reference-stride made=1").count == 1)
+    }
+
     @Test func otherModelsAndMetricsGoOn() throws {
         let model = try model(Output(realFrames: 48, stride: 1, rate: 8))
         let score = "score made perfect frozen --reference real --metrics psnr,flicker"

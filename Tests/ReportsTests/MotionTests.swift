@@ -51,7 +51,9 @@ import Testing
             shifts.keys.sorted().map { System(id: $0) },
             metrics: ["subject_consistency", Self.flicker, Self.motion]
         ) { system, metric, _ in shifts[system.id]?[metric] }
-        for finding in try PlantedScores.page(content).findings {
+        let findings = try PlantedScores.page(content).findings
+        #expect(findings.flatMap(\.claims).contains { $0.kind == .lessMotion })
+        for finding in findings {
             let winners = finding.claims.filter { $0.kind == .better }.flatMap(\.variants)
             let cautioned = finding.claims.filter { $0.kind == .lessMotion }.flatMap(\.variants)
             #expect(Set(cautioned) == Set(winners).subtracting(["weak"]), "\(finding.plain)")

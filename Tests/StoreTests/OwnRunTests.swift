@@ -23,8 +23,7 @@ struct OwnRunTests {
     }
 
     /// Gives every video of a run a file and a score, except that the last one may fail.
-    private func work(on run: Int64, failing: Bool, in other: Store? = nil) throws {
-        let store = other ?? self.store
+    private func work(on run: Int64, failing: Bool) throws {
         let units = try store.units(run: run)
         for unit in units where unit.status != .finished {
             if failing, unit == units.last {

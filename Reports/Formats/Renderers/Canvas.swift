@@ -23,6 +23,8 @@ protocol Drawing: Sendable {
 
     /// Ids of the systems that it shows; nil for all.
     var variants: [String]? { get }
+    /// The comparisons that it shows; nil if any two variants can be compared in it.
+    var contrasts: [VariantContrast]? { get }
 
     /// The first `Canvas.titleHeight` pixels stay empty.
     func draw(width: Double) -> Canvas
@@ -30,6 +32,7 @@ protocol Drawing: Sendable {
 
 extension Drawing {
     var variants: [String]? { nil }
+    var contrasts: [VariantContrast]? { nil }
 }
 
 /// The shapes and texts of a chart, in pixels from the top left. `SVGRenderer` and `TikZRenderer` turn them into files.

@@ -80,10 +80,7 @@ struct PlainLaTeXTable {
                 : "  \\par\\smallskip\\parbox{\\linewidth}{\\fontsize{7}{8}\\selectfont\\centering \(note)}",
             "\\end{\(room.environment("table"))}",
         ]
-        // A line break in a name would end its comment.
-        let comments = (table.setUpNotes + table.protocolNotes).map {
-            "% " + $0.split(whereSeparator: \.isNewline).joined(separator: " ")
-        }
+        let comments = LaTeXText.comments(table.setUpNotes + table.protocolNotes)
         return LaTeXRenderer.Float(
             text: (comments + lines.compactMap(\.self)).joined(separator: "\n"),
             warning: warning(layout, in: room))

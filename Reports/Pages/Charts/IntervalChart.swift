@@ -22,8 +22,11 @@ struct IntervalChart: Drawing {
     var panels: [String]
     /// By row and panel.
     var points: [[Point?]]
+    /// By panel; nil for a chart of means.
+    var contrasts: [VariantContrast]?
+
     /// Differences have a line at zero and one scale for each row. Means have one scale for each panel.
-    var showsDifferences: Bool
+    private var showsDifferences: Bool { contrasts != nil }
 
     private static let narrowestPanel = 150.0
     private static let gap = 22.0

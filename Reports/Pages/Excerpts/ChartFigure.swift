@@ -4,11 +4,14 @@ import Analysis
 package struct ChartFigure: Excerpt {
     private let drawing: any Drawing
     private let facts: [String]
+    /// They only say how numbers were made, so LaTeX has them as comments.
+    private let protocolNotes: [String]
 
     /// - Parameter facts: sentences about its data.
-    init(_ drawing: any Drawing, facts: [String]) {
+    init(_ drawing: any Drawing, facts: [String], protocolNotes: [String] = []) {
         self.drawing = drawing
         self.facts = facts
+        self.protocolNotes = protocolNotes
     }
 
     /// Stands for a chart for which the results have no values.
@@ -19,7 +22,9 @@ package struct ChartFigure: Excerpt {
     package func files(in format: OutputFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
         let width = options.width ?? .column
         let explanation = (drawing.subtitle.sentences + facts).joined(separator: " ")
-        let caption = options.title(otherwise: drawing.title + ".") + " " + explanation
+        let caption =
+            options.title(otherwise: drawing.title + ".") + " "
+            + ([explanation] + protocolNotes).joined(separator: " ")
         let svg = SVGRenderer.render(drawing, width: TikZRenderer.pixels(for: width), hasTitle: false)
         let image = ExcerptFiles(svg, .svg, options)
 
@@ -29,6 +34,7 @@ package struct ChartFigure: Excerpt {
             var float = LaTeXRenderer.figure(
                 picture, caption: options.latexCaption(title: drawing.title + ".", details: explanation),
                 label: options.name, width: width)
+            float.text = (LaTeXText.comments(protocolNotes) + [float.text]).joined(separator: "\n")
             if TikZRenderer.height(of: drawing, width: width) > PageWidth.tallest {
                 float.warning = "it is taller than a page; show fewer variants or metrics"
             }

@@ -136,12 +136,12 @@ extension SelectedResults {
         }
         let main = FirstPage(part.context).chart.map { [("main", $0)] } ?? []
         return (main + named).map {
-            ($0, ChartFigure($1.drawing, facts: facts(about: $1.drawing, named: $0)))
+            ($0, figure(of: $1.drawing, named: $0))
         }
     }
 
-    /// The sentences of a caption about the variants that a chart shows, and about those that it lacks.
-    private func facts(about drawing: any Drawing, named name: String) -> [String] {
+    /// Its caption is about the variants that the chart shows, and about those that it lacks.
+    private func figure(of drawing: any Drawing, named name: String) -> ChartFigure {
         var part = parts[0]
         let systems = part.context.content.systems
         let omitted = systems.filter { drawing.variants?.contains($0.id) == false }
@@ -156,9 +156,15 @@ extension SelectedResults {
         let metrics = part.context.content.metrics
         var own = metrics.filter { name.hasSuffix("-" + FileSlug.text($0.id)) }
         if name.hasPrefix("grid-") { own += metrics.filter(\.measuresMotion) }
-        let scope = ResultScope(metrics: own.isEmpty ? nil : own.map(\.id))
-        return ["Data: \(part.name), \(part.context.sizePhrase)."] + part.context.unequalCounts
-            + part.context.caveatSentences(scope)
+        var scope = ResultScope(metrics: own.isEmpty ? nil : own.map(\.id))
+        scope.pairs = drawing.contrasts.map { contrasts in
+            Set(contrasts.flatMap { zip($0.variants, $0.baselines).map { Set([$0, $1]) } })
+        }
+        let facts =
+            ["Data: \(part.name), \(part.context.sizePhrase)."] + part.context.unequalCounts
+            + part.context.caveatSentences(scope, except: \.isProtocol)
             + (missing.isEmpty ? [] : [omission.withSingleFullStops])
+        return ChartFigure(
+            drawing, facts: facts, protocolNotes: part.context.caveatSentences(scope) { !$0.isProtocol })
     }
 }

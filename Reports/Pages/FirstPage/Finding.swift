@@ -74,6 +74,8 @@ package struct Finding {
     var leads: [Lead] = []
     /// Of the samples that it names, although their mean has no verdict.
     var largeLosses: LargeLosses?
+    /// The parts of its text, if a command may have printed some of them before.
+    var notes: [Note] = []
 
     var spans: [Span] {
         let place = suite.map { [Span.text($0 + ": ")] } ?? []
@@ -86,7 +88,15 @@ package struct Finding {
     package var plain: String { spans.map(\.plain).joined() }
 
     /// For the terminal, which leaves examples to the report.
-    package var brief: String { kind == .events ? title + "." : plain }
+    ///
+    /// - Returns: nil if all of it has been said.
+    package func brief(after said: Set<Note.Topic>) -> String? {
+        guard kind != .events else { return title + "." }
+        guard !notes.isEmpty else { return plain }
+        var rest = self
+        rest.text = notes.filter { !said.contains($0.topic) }.texts.joined(separator: " ")
+        return rest.text.isEmpty ? nil : rest.plain
+    }
 
     /// Gains that less motion explains are no effect to feature.
     mutating func setAsideAsMotion() {

@@ -198,15 +198,10 @@ extension PageSuite {
         return margins.isShared(by: metrics) ? margins.words(for: metrics) : nil
     }
 
-    /// The kinds of confound that have cost its variants a verdict in a metric.
-    func confounds(in metric: MetricInfo) -> [BasisDifference.Kind] {
-        var kinds: [BasisDifference.Kind] = []
-        for caveat in context.grid.caveats(in: ResultScope(variants: variants, metrics: [metric.id])) {
-            if case .doubt(let doubt) = caveat.kind, doubt.outcome == .withheld {
-                kinds.append(doubt.difference.kind)
-            }
-        }
-        return kinds.uniqued()
+    /// The titles of the confounds that have cost its variants a verdict in a metric.
+    func confounds(in metric: MetricInfo) -> [String] {
+        let caveats = context.grid.caveats(in: ResultScope(variants: variants, metrics: [metric.id]))
+        return caveats.compactMap(\.doubt).filter { $0.outcome == .withheld }.map(\.title).uniqued()
     }
 
     func reasonForNoTest(in metric: MetricInfo) -> String {
@@ -215,7 +210,7 @@ extension PageSuite {
         }
         let confounds = confounds(in: metric)
         guard confounds.isEmpty else {
-            return "a difference in \(Phrase.list(confounds.map(\.title))) can explain the result"
+            return "a difference in \(Phrase.list(confounds)) can explain the result"
         }
         let shortfalls = variants.compactMap { change(to: $0, in: metric) }.compactMap {
             test($0, metric)?.notTested

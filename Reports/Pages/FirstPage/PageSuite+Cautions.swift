@@ -65,20 +65,18 @@ extension PageSuite {
                 : "")
     }
 
+    private var invalidating: [Caveat] { context.grid.caveats().filter(\.invalidates) }
+
     /// The sentences of some of the caveats that invalidate the numbers.
     private func warnings(where isWanted: (Caveat.Kind) -> Bool) -> [String] {
-        CaveatText(context, isFinding: true).sentences(
-            context.grid.caveats().filter { $0.invalidates && isWanted($0.kind) && isOfComparedVariants($0) })
+        CaveatText(context).sentences(invalidating.filter { isWanted($0.kind) })
     }
 
     /// Rivals are compared with the full model, and not with its ablations.
-    private func isOfComparedVariants(_ caveat: Caveat) -> Bool {
-        guard case .doubt = caveat.kind, let full = design.fullModelAmongRivals else { return true }
-        let pairs = caveat.variants.flatMap { variant in caveat.others.map { [variant, $0] } }
-        return pairs.contains { pair in
-            let own = pair.filter { design.variant($0)?.model == full.model }
-            return own.count != 1 || own[0] == full.id || pair.contains { $0 == content.statedBaseline }
-        }
+    private func isCompared(_ pair: [String]) -> Bool {
+        let ablations = pair.filter(design.isAblationAmongRivals)
+        let isOneModel = Set(pair.map { design.variant($0)?.model }).count == 1
+        return ablations.isEmpty || isOneModel || pair.contains { $0 == content.statedBaseline }
     }
 
     private func problem(_ kind: Finding.Kind, _ title: String, _ sentences: [String]) -> Finding? {
@@ -96,13 +94,13 @@ extension PageSuite {
     }
 
     private var unlike: Finding? {
-        let sentences = warnings { kind in
-            switch kind {
-            case .doubt, .unequalSets: true
-            default: false
-            }
-        }
-        return problem(.unlike, "Not like for like.", sentences)
+        let doubts = Doubt.entries(
+            of: invalidating.filter { isCompared($0.variants + $0.others) }, in: content)
+        let ofSets = warnings { if case .unequalSets = $0 { true } else { false } }
+        let notes = doubts.notes(withAdvice: true) + ofSets.map(Note.warning)
+        var finding = problem(.unlike, "Not like for like.", notes.texts)
+        finding?.notes = notes
+        return finding
     }
 
     private var failures: Finding? {
@@ -325,7 +323,7 @@ extension PageSuite {
         guard let control = content.systems.first(where: { $0.isControl == true }),
             let own = mean(control.id, metric),
             metric.measuresQuality, !context.report.isNoise(metric),
-            context.aggregates.cuts(of: variants + [control.id], in: metric).count < 2
+            context.aggregates.cuts(of: variants + [control.id], in: metric.id).count < 2
         else { return false }
         let means = variants.compactMap { mean($0, metric) }
         return !means.isEmpty && means.allSatisfy { metric.sign * own > metric.sign * $0 }

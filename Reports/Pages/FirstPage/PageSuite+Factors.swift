@@ -49,10 +49,7 @@ extension PageSuite {
 
     /// Among other models, an ablated one competes with its full variant.
     func represents(_ id: String, in factor: Factor) -> Bool {
-        guard factor.kind == .model, factor != .systems, let full = design.fullModelAmongRivals else {
-            return true
-        }
-        return id == full.id || design.variant(id)?.model != full.model
+        factor.kind != .model || factor == .systems || !design.isAblationAmongRivals(id)
     }
 
     /// The planned comparisons, and each level against the first.

@@ -60,8 +60,9 @@ extension PageSuite {
         let isRemoval = changes.allSatisfy { $0.step?.component != nil }
         let baselines = changes.map(\.baseline).uniqued()
         let differences = baselines.count == 1 ? "Difference from \(labels[baselines[0]])" : "Differences"
+        let part = changes.count < all.uniqued().count ? " (\(changes.count) of \(all.uniqued().count))" : ""
         return chart(
-            titled: isRemoval ? "Effect of removing each component" : differences,
+            titled: (isRemoval ? "Effect of removing each component" : differences) + part,
             of: changes.map(\.contrast),
             panels: changes.map { title(of: $0, beside: changes) })
     }
@@ -82,7 +83,7 @@ extension PageSuite {
             panels: panels,
             points: rows.map { metric in contrasts.map { test($0, metric).map { point(of: $0, in: metric) } }
             },
-            showsDifferences: true)
+            contrasts: contrasts)
     }
 
     private func point(of test: Assessment, in metric: MetricInfo) -> IntervalChart.Point {
@@ -114,7 +115,7 @@ extension PageSuite {
                             text: value(system.id, metric))
                     }
                 }
-            }, showsDifferences: false)
+            })
     }
 }
 

@@ -40,8 +40,9 @@ struct VerdictLegend {
         return meaning + " The printed intervals are not corrected, so they may still exclude zero."
     }
 
+    /// Confounds have caveats of their own.
     private var reasons: [String] {
-        let shortfalls = assessments.compactMap(\.notTested).grouped(by: \.reason)
+        let shortfalls = assessments.filter { !$0.isWithheld }.compactMap(\.notTested).grouped(by: \.reason)
         return shortfalls.compactMap { alike in
             alike.max { $0.needed ?? 0 < $1.needed ?? 0 }.map { "Not tested: \($0.text)." }
         }

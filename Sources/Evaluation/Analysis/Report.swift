@@ -155,7 +155,7 @@ public struct Report: Sendable {
 
     /// Says which verdicts are withheld, why, and what would give them.
     package var doubts: [String] {
-        Doubt.entries(of: grid.caveats(), in: shown).sentences(withAdvice: true)
+        Doubt.entries(of: grid.caveats(), in: shown).notes(withAdvice: true).texts
     }
 }
 

@@ -22,7 +22,7 @@ extension PlanResolver {
     }
 
     /// Says which verdicts the formats will cost, while other options can still save days of generating.
-    func foreseenDoubts(in plan: RunPlan, _ clips: PlannedClips) throws -> [String] {
+    func foreseenDoubts(in plan: RunPlan, _ clips: PlannedClips) throws -> [Note] {
         guard plan.systems.contains(where: { $0.kind == .generated }),
             plan.systems.count(where: \.competes) > 1
         else {
@@ -61,7 +61,7 @@ extension PlanResolver {
         return Doubt.foreseen(
             among: systems, formats: formats, metrics: plan.metrics.filter { $0.unavailable == nil },
             allowed: plan.hashed.reportSettings?.allowed ?? Allowances()
-        ).map(\.withoutFullStop)
+        ).map { Note($0.text.withoutFullStop, .warning, about: $0.topic) }
     }
 }
 

@@ -144,7 +144,8 @@ public struct PlanResolver: Sendable {
         resolved.settingWarnings =
             (sources.generators?.warnings ?? []) + resolved.programWarnings + clips.frames.unusedOptions
             + FrameOptionEffects(plan).unused + (try versionWarnings(for: sources.suite))
-        resolved.clipWarnings = try sources.warnings + plan.avoidableFacts + foreseenDoubts(in: plan, clips)
+        resolved.clipWarnings =
+            try (sources.warnings + plan.avoidableFacts).map(Note.warning) + foreseenDoubts(in: plan, clips)
         resolved.cutWarnings = referenceClips?.warnings ?? []
         resolved.hasShortReferences = referenceClips?.hasShortVideos ?? false
         if let referenceClips, referenceClips.hasOnlyShortVideos {

@@ -22,10 +22,9 @@ package struct PlanWarnings {
 
     package var notes: [Note] {
         get throws {
-            let inputs =
-                try GeneratorInputs(resolved, decoder: decoder).warnings + missingVideos
-                + resolved.questionWarnings + cutWarnings + resolved.clipWarnings
+            let inputs = try GeneratorInputs(resolved, decoder: decoder).warnings + missingVideos
             var notes = missingWeights + inputs.map(Note.warning)
+            notes += resolved.questionWarnings + cutWarnings.map(Note.warning) + resolved.clipWarnings
             notes += Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
             notes += fewSamples.map(Note.warning) + Self.sentences(smallSets)
             return notes + (unusedMargins + metricAdvice + ignoredGroups).map(Note.warning)

@@ -193,7 +193,7 @@ public struct ResolvedPlan: Sendable {
     /// Those whose frames are checked: `pairs`, or else those that distribution metrics are cut like.
     var checkedPairs: VideoPairs?
     /// What is known about the reference clips before the first video.
-    var clipWarnings: [String] = []
+    var clipWarnings: [Note] = []
     /// Those about how the real videos are cut.
     var cutWarnings: [String] = []
     /// The finished videos of folders and manifests.

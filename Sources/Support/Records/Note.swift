@@ -14,7 +14,7 @@ package struct Note: Sendable, Hashable, Codable {
     /// What a note is about. The terminal says one thing about each topic.
     package enum Topic: Sendable, Hashable {
         case text(String)
-        /// A video could not be generated or read.
+        /// A video could not be generated, read or scored.
         case failure(Reason)
         /// A metric skips some videos.
         case skip(Reason)

@@ -42,6 +42,8 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         case unusedReferences(videos: Int)
         case otherReferenceSize(isOtherShape: Bool)
         case otherReferenceLength, otherReferenceRate
+
+        package static let differentClips = Kind.condition("the variants have different reference clips")
     }
 
     package var kind: Kind

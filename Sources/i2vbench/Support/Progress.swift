@@ -315,7 +315,9 @@ final class ConsoleObserver: NoteObserver {
 
     func receive(_ note: Note) {
         guard !messages.quiet else { return }
-        if endsWithResults, case .failure = note.topic, stage == .score || hasAnnounced(note.topic) {
+        if endsWithResults, note.level == .failure, case .failure = note.topic,
+            stage == .score || hasAnnounced(note.topic)
+        {
             return detail(note.line)
         }
         topics.withLock { _ = $0.insert(note.topic) }

@@ -33,8 +33,9 @@ struct ResultScreen {
         let areEventsSaid =
             isDetailed || runs.contains { $0.report.grid.caveats().contains(where: \.repeatsEvents) }
         let remarked = Self.remarked.union(areEventsSaid ? [.events] : [])
-        let findings = page.findings.filter { !remarked.contains($0.kind) }.flatMap { finding in
-            finding.brief.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
+        let briefs = page.findings.filter { !remarked.contains($0.kind) }.compactMap { $0.brief(after: said) }
+        let findings = briefs.flatMap { brief in
+            brief.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
                 ($0 == 0 ? "- " : "  ") + $1
             }
         }
@@ -45,6 +46,12 @@ struct ResultScreen {
         let paragraphs = [remarks, results, page.mainEffects.map(Self.text(of:)), findings]
         let parts = scores + paragraphs.map { $0.joined(separator: "\n") }
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n").withoutControlCharacters
+    }
+
+    /// Before the videos, or in a note above the table.
+    private var said: Set<Note.Topic> {
+        let noted = runs.flatMap(\.report.content.facts).filter { $0.note != nil }
+        return announced.union(noted.map { .text($0.kind.text()) })
     }
 
     private static func text(of effects: MainEffects) -> String {

@@ -71,6 +71,8 @@ package struct Assessment: Sendable, Codable, Equatable {
     /// The verdict as tables print it.
     package var words: String {
         guard isIdentical != true else { return "identical videos" }
+        // A doubt below the table names the cause.
+        guard !isWithheld else { return "not tested" }
         let unlike = differences.map { " (differs in \(Phrase.list($0.map(\.kind.rawValue))))" } ?? ""
         guard notTested == nil else { return "not tested" + unlike }
         return (verdict == .notEnoughData ? "undecided" : verdict.words) + unlike

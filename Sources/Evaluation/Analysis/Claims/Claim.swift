@@ -149,8 +149,8 @@ extension Aggregates {
     }
 
     /// The ways in which the reference clips of some systems were cut.
-    package func cuts(of systems: [String], in metric: MetricInfo) -> Set<ClipCut> {
-        let bases = systems.compactMap { self.set($0, metric.id)?.basis ?? all($0, metric.id).first?.basis }
+    package func cuts(of systems: [String], in metric: String) -> Set<ClipCut> {
+        let bases = systems.compactMap { self.set($0, metric)?.basis ?? all($0, metric).first?.basis }
         return Set(bases.compactMap(\.cut))
     }
 }

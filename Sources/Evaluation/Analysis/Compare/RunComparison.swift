@@ -162,7 +162,7 @@ package final class RunComparison: Sendable {
             }
         }
         self.findings = findings
-        self.doubts = doubts.sentences(withAdvice: true)
+        self.doubts = doubts.notes(withAdvice: true).texts
         let lacking = missing.union(findings.filter { $0.category == nil && $0.isWithheld }.map(\.metric))
         totals =
             columns.contains { $0.sequence != nil }

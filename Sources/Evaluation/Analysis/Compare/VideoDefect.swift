@@ -60,9 +60,7 @@ package struct VideoDefect: Sendable, Encodable {
             }
             let samples = found.samples.sorted()
             let examples = samples.prefix(3).joined(separator: ", ") + (samples.count > 3 ? ", …" : "")
-            let isZoom =
-                flaw == .frozen
-                && own.flatMap { $0.events ?? [] }.allSatisfy { $0.kind != .freeze || $0.isZoom }
+            let isZoom = flaw == .frozen && own.areFreezesZooms
             return "\(isZoom ? "only zooms" : "has \(flaw.title)") in \(found.difference.videos ?? 0) of "
                 + "\(CountText.text(own.count, "video")), unlike the baseline (\(examples))"
         }

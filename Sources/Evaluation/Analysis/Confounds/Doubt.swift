@@ -11,6 +11,10 @@ package struct Doubt: Sendable, Hashable {
     package var outcome: Outcome
     /// What would make the comparison fair; nil if nothing does.
     var remedy: String?
+    /// Whether the suspect's frozen videos all zoom. The metrics reward them in the same way, so that changes only the words.
+    var isZoom = false
+
+    package var title: String { isZoom ? "steady zooms" : difference.kind.title }
 
     /// A doubt with the names that a sentence gives it.
     package struct Entry: Sendable {
@@ -85,10 +89,12 @@ extension Doubt {
     struct Side {
         var system: System
         var videos: [ReportContent.StoredVideo]
+        var onlyZooms: Bool
 
         init(_ system: System, in content: ReportContent) {
             self.system = system
             videos = content.storedVideos[system.id] ?? []
+            onlyZooms = content.timelines.filter { $0.video.system == system.id }.areFreezesZooms
         }
     }
 
@@ -111,6 +117,7 @@ extension Doubt {
             isWithheld ? .withheld : .allowed,
             of: suspect.system, other: sides[isReversed ? 0 : 1].system,
             panel: panels.max { $0.count < $1.count }?.first)
+        isZoom = confound.kind == .frozen && suspect.onlyZooms
     }
 }
 
@@ -120,7 +127,7 @@ extension Doubt {
     /// Those among some caveats.
     package static func entries(of caveats: [Caveat], in content: ReportContent) -> [Entry] {
         caveats.compactMap { caveat in
-            guard case .doubt(let doubt) = caveat.kind,
+            guard let doubt = caveat.doubt,
                 let metric = content.metrics.first(where: { $0.id == caveat.metric })
             else { return nil }
             return Entry(
@@ -131,23 +138,40 @@ extension Doubt {
 }
 
 extension [Doubt.Entry] {
-    /// One sentence for each kind of difference, however many metrics and variants have it.
+    /// One for each kind of difference, however many metrics and variants have it. A forecast and its outcome have one topic.
     ///
     /// - Parameter withAdvice: false for a table, whose readers have no command to change.
     /// - Parameter isForecast: true before the scores are known. A result that the difference works against keeps its verdict.
-    package func sentences(withAdvice: Bool, isForecast: Bool = false) -> [String] {
-        grouped { [$0.doubt.difference.kind, $0.doubt.outcome] as [AnyHashable] }.map { alike in
+    package func notes(withAdvice: Bool, isForecast: Bool = false) -> [Note] {
+        grouped { [$0.doubt.title, $0.doubt.outcome] as [AnyHashable] }.map { alike in
             let doubt = alike[0].doubt
             let metrics = Phrase.names(alike.map(\.metric).uniqued(by: \.id))
+            let cause = alike.oriented.cause
             guard doubt.outcome == .withheld else {
-                return "Tested on request in \(metrics), although \(alike.cause)."
+                return .warning("Tested on request in \(metrics), although \(cause).")
             }
             let kind = doubt.difference.kind
             let options = [
                 doubt.remedy, kind == .cut ? nil : "accept the difference with --allow \(kind.rawValue)",
             ].compactMap(\.self)
             let advice = withAdvice ? " To get a verdict: \(options.joined(separator: ", or "))." : ""
-            return "\(isForecast ? "May not be" : "Not") tested in \(metrics): \(alike.cause).\(advice)"
+            return Note(
+                "\(isForecast ? "May not be" : "Not") tested in \(metrics): \(cause).\(advice)", .warning,
+                about: .text(kind == .cut ? ScoreFact.Kind.differentClips.text() : cause))
+        }
+    }
+
+    /// A difference without a suspect may be seen from either side. This puts the variants with the same value on one side.
+    private var oriented: [Doubt.Entry] {
+        let first = self[0].doubt.difference
+        return map { entry in
+            let own = entry.doubt.difference
+            guard !own.kind.isFlaw, own.value == first.baselineValue, own.baselineValue == first.value else {
+                return entry
+            }
+            var doubt = entry.doubt
+            doubt.difference = own.reversed
+            return Doubt.Entry(doubt, in: entry.metric, variant: entry.other, other: entry.variant)
         }
     }
 
@@ -172,19 +196,19 @@ extension [Doubt.Entry] {
         let count = isSingle ? compactMap(\.doubt.difference.videos).max() : nil
         let extent = count.map { " (\(CountText.text($0, "video")))" } ?? ""
         return
-            "\(list(variants)) \(isSingle ? "has" : "have") \(difference.kind.title)\(extent), unlike \(rivals)"
+            "\(list(variants)) \(isSingle ? "has" : "have") \(self[0].doubt.title)\(extent), unlike \(rivals)"
     }
 }
 
 // MARK: - Before the first video
 
 extension Doubt {
-    /// What the known formats of the variants' videos will cost, in sentences.
+    /// What the known formats of the variants' videos will cost.
     ///
     /// - Parameter formats: by the id of the variant.
     package static func foreseen(
         among systems: [System], formats: [String: ScoreBasis], metrics: [MetricInfo], allowed: Allowances
-    ) -> [String] {
+    ) -> [Note] {
         let intentions = Intentions(systems, Design(systems))
         let known = systems.filter { $0.competes && formats[$0.id] != nil }
         var entries: [Entry] = []
@@ -208,7 +232,7 @@ extension Doubt {
                 }
             }
         }
-        return entries.sentences(withAdvice: true, isForecast: true)
+        return entries.notes(withAdvice: true, isForecast: true)
     }
 }
 

@@ -137,6 +137,12 @@ package struct Design: Sendable {
         return variants.first { $0.model == ablated[0] && !components.contains(where: $0.lacks) }
     }
 
+    /// Whether it is another variant of the model of `fullModelAmongRivals`.
+    package func isAblationAmongRivals(_ id: String) -> Bool {
+        guard let full = fullModelAmongRivals else { return false }
+        return id != full.id && variant(id)?.model == full.model
+    }
+
     /// The settings and training steps that have several levels.
     package var variedSettings: [Factor] {
         factors.filter { [.setting, .checkpoint].contains($0.kind) && $0.levels.count > 1 }

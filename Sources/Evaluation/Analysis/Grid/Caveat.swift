@@ -46,6 +46,8 @@ package struct Caveat: Sendable, Hashable {
         self.metric = metric
     }
 
+    package var doubt: Doubt? { if case .doubt(let doubt) = kind { doubt } else { nil } }
+
     /// Whether a reader has to know it before any result.
     package var invalidates: Bool {
         switch kind {

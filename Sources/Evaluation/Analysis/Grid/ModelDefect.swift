@@ -47,6 +47,21 @@ package struct ModelDefect: Sendable, Hashable {
         }
     }
 
+    /// Whether a doubt is about the same videos.
+    package func explains(_ caveat: Caveat) -> Bool {
+        let flaw: BasisDifference.Kind =
+            switch kind {
+            case .blank: .blank
+            case .frozen: .frozen
+            case .copy: .copies
+            case .bars: .bars
+            case .panels: .panels
+            case .repeats: .repeats
+            }
+        return caveat.doubt?.outcome == .withheld && caveat.doubt?.difference.kind == flaw
+            && caveat.variants == [variant]
+    }
+
     func affects(_ metric: MetricInfo) -> Bool {
         switch kind {
         case .blank, .bars, .panels: true

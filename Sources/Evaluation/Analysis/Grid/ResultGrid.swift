@@ -118,9 +118,12 @@ package struct ResultGrid: Sendable {
         let comparesVariants = variants.count(where: competing.contains) > 1
         guard !variants.isEmpty else { return [] }
 
-        return allCaveats.compactMap { caveat in
+        let found = allCaveats.compactMap { caveat -> Caveat? in
             if let metric = caveat.metric, metrics?.contains(metric) == false { return nil }
             if caveat.isAboutRanks, !comparesVariants { return nil }
+            if caveat.doubt != nil, scope.pairs?.contains(Set(caveat.variants + caveat.others)) == false {
+                return nil
+            }
             var part = caveat
             part.variants = caveat.variants.filter(variants.contains)
             part.others = caveat.others.filter(variants.contains)
@@ -128,6 +131,12 @@ package struct ResultGrid: Sendable {
                 part.variants.isEmpty == caveat.variants.isEmpty
                 && part.others.isEmpty == caveat.others.isEmpty
             return keepsSides ? part : nil
+        }
+        // A doubt says the same, and names the variants.
+        let doubted = Set(found.filter { $0.doubt?.difference.kind == .cut }.map(\.metric))
+        return found.filter { caveat in
+            guard caveat.kind == .found(.differentClips), let metric = caveat.metric else { return true }
+            return !doubted.contains(metric) && aggregates.cuts(of: Array(variants), in: metric).count != 1
         }
     }
 }

@@ -3,6 +3,8 @@ package struct ResultScope: Sendable, Equatable {
     /// Ids; nil for all.
     package var variants: [String]?
     package var metrics: [String]?
+    /// The variants that it compares with each other; nil for all pairs.
+    package var pairs: Set<Set<String>>?
 
     package init(variants: [String]? = nil, metrics: [String]? = nil) {
         self.variants = variants

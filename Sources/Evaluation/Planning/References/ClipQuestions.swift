@@ -122,7 +122,7 @@ package struct ClipQuestions: Sendable, Equatable {
             !models.isEmpty && models.allSatisfy { affects(metric, ofSystem: $0) && asked[$0]?.videos == nil }
         }
         guard !impossible.isEmpty else { return }
-        throw Unanswered(description: warnings(about: metrics).joined(separator: ".\n") + ".")
+        throw Unanswered(description: warnings(about: metrics).texts.joined(separator: ".\n") + ".")
     }
 
     struct Unanswered: UserFacingError {
@@ -135,7 +135,7 @@ package struct ClipQuestions: Sendable, Equatable {
 // In words.
 extension ClipQuestions {
     /// One for each question that affects any of these metrics.
-    package func warnings(about metrics: [MetricInfo]) -> [String] {
+    package func warnings(about metrics: [MetricInfo]) -> [Note] {
         asked.keys.sorted().grouped(by: text(ofSystem:)).compactMap { alike in
             let affected = metrics.filter { affects($0, ofSystem: alike[0]) }.map(\.id)
             guard !affected.isEmpty, let text = text(ofSystem: alike[0]) else { return nil }
@@ -143,7 +143,9 @@ extension ClipQuestions {
             if let samples = asked[alike[0]]?.videos?.map(\.sample).sorted().uniqued() {
                 subject += " in \(CountText.text(samples.count, "sample")) (\(PlanWarnings.listed(samples)))"
             }
-            return "\(affected.joined(separator: ", ")) cannot be computed for \(subject): \(text)"
+            return Note(
+                "\(affected.joined(separator: ", ")) cannot be computed for \(subject): \(text)", .warning,
+                about: .failure(.openQuestion(text)))
         }
     }
 
@@ -181,7 +183,7 @@ extension ResolvedPlan {
     }
 
     /// What is known of them before the first video.
-    package var questionWarnings: [String] {
+    package var questionWarnings: [Note] {
         checkedPairs?.questions.warnings(about: metrics.map(planned)) ?? []
     }
 }

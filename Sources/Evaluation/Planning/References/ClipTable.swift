@@ -109,7 +109,7 @@ extension FramePlanner {
 // In words.
 extension ClipTable {
     private func names(_ systems: [Int]) -> String {
-        PlanWarnings.listed(systems.map { plan.systems[$0].title })
+        PlanWarnings.listed(systems.map { plan.systems[$0].withShownTitle.title })
     }
 
     private var metrics: String {
@@ -177,8 +177,7 @@ extension ClipTable {
         let readers = plan.metrics.filter(\.readsReferences).map(\.id)
         var notes = models.compactMap(\.strideAdvice).map(Note.routine) + misfits.map(Note.fact)
         if let differences {
-            notes.append(
-                .changing(readers, of: [], differences, brief: "the variants have different reference clips"))
+            notes.append(.fact(ScoreFact(.differentClips, metrics: readers, note: differences)))
         }
         if let assumption { notes.append(.fact(assumption)) }
         if let unusedRate { notes.append(.routine(unusedRate)) }

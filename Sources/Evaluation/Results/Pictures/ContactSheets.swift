@@ -53,13 +53,13 @@ struct ContactSheets {
 
     /// “demo weights” or the like, if that holds for all models. The image says it, since it may be seen without the report.
     private var commonWeights: String? {
-        let labels = report.plan.systems.map(\.weightsLabel).uniqued()
+        let labels = report.plan.systems.map(\.labelOfNamedWeights).uniqued()
         return labels.count == 1 ? labels[0] : nil
     }
 
     /// A row's label. It names the weights only if the models differ in them.
     private func named(_ name: String, _ unit: RunUnit) -> String {
-        guard commonWeights == nil, let weights = report.plan.systems[unit.system].weightsLabel else {
+        guard commonWeights == nil, let weights = report.plan.systems[unit.system].labelOfNamedWeights else {
             return name
         }
         return "\(name) (\(weights))"
@@ -219,4 +219,8 @@ extension ContactSheets {
 
     /// Stands for an image that is not there.
     private static let blank = RGBImage(width: 1, height: 1, pixels: [255, 255, 255])
+}
+
+extension System {
+    fileprivate var labelOfNamedWeights: String? { namedWeights == nil ? nil : weightsLabel }
 }

@@ -135,7 +135,7 @@ package final class VideoIntake {
         guard let count = streaks.recordFailure(of: unit),
             try missing().contains(where: { $0.status == .planned && hasStopped($0.system) })
         else { return }
-        let title = run.resolved.plan.systems[unit.system].title
+        let title = run.resolved.plan.systems[unit.system].withShownTitle.title
         share.tell {
             $0.note(
                 "stopped: \(count) videos of \(title) failed in a row, so its other videos are not tried. "

@@ -88,7 +88,7 @@ package struct StoppingProgress {
                 } catch  where !error.endsRun {
                     messages.append(
                         .warning(
-                            "\(plan.systems[system].title) was not tested in \(id) after \(count) samples: \(Reason(error))"
+                            "\(plan.systems[system].withShownTitle.title) was not tested in \(id) after \(count) samples: \(Reason(error))"
                         )
                     )
                 }
@@ -114,7 +114,7 @@ package struct StoppingProgress {
         return messages
             + stopped.map {
                 Note(
-                    "\(plan.systems[$0].title): decided after \(count) of \(CountText.text(rule.order.count, "sample"))"
+                    "\(plan.systems[$0].withShownTitle.title): decided after \(count) of \(CountText.text(rule.order.count, "sample"))"
                 )
             }
     }

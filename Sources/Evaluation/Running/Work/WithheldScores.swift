@@ -43,10 +43,10 @@ final class WithheldScores {
 
     /// Says what was not known before the first video.
     private func announce(_ resolved: ResolvedPlan, _ share: SharedWork) {
-        let known = resolved.questionWarnings
+        let known = resolved.questionWarnings.map(\.topic)
         for warning in questions.warnings(about: resolved.metrics.map(resolved.planned))
-        where !known.contains(warning) {
-            share.tellOnce(.warning(warning))
+        where !known.contains(warning.topic) {
+            share.tellOnce(warning)
         }
     }
 

@@ -65,47 +65,6 @@ struct SampleFolders {
     var haveOneFileEach: Bool { folders.allSatisfy { $0.count == 1 } }
 }
 
-/// The first and the last frame of each video, as test sets for interpolation have them: `0.png` and `65.png`, or `cat_1.png` and
-/// `cat_9.png`.
-struct FramePairs {
-    struct Frame {
-        var path: String
-        /// The path before the number.
-        var start: Substring
-        var digits: Substring
-        var number: Int
-
-        init?(_ path: String) {
-            let stem = path.withoutEnding
-            digits = stem.suffix(stem.reversed().prefix(while: \.isNumber).count)
-            guard FileKind(path: path) == .image, let number = Int(digits) else { return nil }
-            self.path = path
-            self.number = number
-            start = stem.dropLast(digits.count)
-        }
-
-        var isOnlyNumbered: Bool { start.isEmpty || start.hasSuffix("/") }
-
-        /// For `--include` and `--exclude`: the files with this number.
-        var pattern: String { (isOnlyNumbered ? "" : "*[!0-9]") + path.dropFirst(start.count) }
-    }
-
-    let pairs: [(first: Frame, last: Frame)]
-
-    /// nil unless all files are such frames. Where every pair has consecutive numbers, these may as well count samples.
-    init?(_ paths: [String]) {
-        let groups = paths.compactMap(Frame.init).sorted { $0.number < $1.number }.grouped(by: \.start)
-        let pairs = groups.filter { $0.count == 2 && $0[0].number <= 1 }.map { (first: $0[0], last: $0[1]) }
-        guard pairs.count > 1, 2 * pairs.count == paths.count,
-            pairs.contains(where: { $0.last.number > $0.first.number + 1 })
-        else { return nil }
-        self.pairs = pairs
-    }
-
-    /// Whether the folders name the videos, because the files in them do not.
-    var haveOwnFolders: Bool { pairs.allSatisfy { $0.first.isOnlyNumbered || !$0.first.path.contains("/") } }
-}
-
 extension FolderScan {
     /// Makes the only video in a sample's folder the reference of its only image.
     ///
