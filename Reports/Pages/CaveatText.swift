@@ -9,8 +9,7 @@ struct CaveatText {
     init(_ context: ReportContext) { self.context = context }
 
     func sentences(_ caveats: [Caveat]) -> [String] {
-        var defects: [ModelDefect] = []
-        for case .defect(let defect) in caveats.map(\.kind).uniqued() { defects.append(defect) }
+        let defects = caveats.compactMap(\.defect).uniqued()
         // A doubt about a defect shares its sentence.
         let groups = caveats.grouped { caveat in
             defects.first { $0.explains(caveat) }.map { [$0.subject] } ?? Self.topic(of: caveat)
@@ -94,14 +93,14 @@ struct CaveatText {
     }
 
     private func defects(_ alike: [Caveat], like first: ModelDefect) -> String {
-        var owners: [String] = []
-        for case .defect(let defect) in alike.map(\.kind).uniqued() {
-            let bound = defect.isLowerBound ? "at least " : ""
-            owners.append("\(name(defect.variant)) (\(bound)\(defect.affected) of \(defect.inspected))")
+        let defects = alike.compactMap(\.defect).uniqued()
+        let owners = defects.map { defect in
+            "\(name(defect.variant)) (\(defect.isLowerBound ? "at least " : "")\(defect.affected) of \(defect.inspected))"
         }
-        let withheld = metrics(of: alike.filter { $0.doubt != nil })
-        let outcome =
-            withheld.isEmpty ? "" : ", so some comparisons in \(Phrase.names(withheld)) are not tested"
+        let doubts = alike.filter { $0.doubt != nil }
+        let doubted = doubts.flatMap(\.variants).uniqued()
+        let subject = doubted.count < defects.count ? list(doubted.map(name)) + " " : ""
+        let outcome = doubts.isEmpty ? "" : "; \(subject)not ranked in \(Phrase.names(metrics(of: doubts)))"
         return "\(first.subject): \(list(owners))\(outcome)."
     }
 

@@ -26,11 +26,11 @@ struct DoubtTests {
     }
 
     @Test(arguments: [(0.0, "frozen", "zoom"), (2.5, "zoom", "frozen")])
-    func aZoomIsNeverCalledFrozen(change: Double, said: String, unsaid: String) throws {
+    func aPageNamesADefectOnce(change: Double, said: String, unsaid: String) throws {
         let content = frozenPair(change: change)
         #expect(try PlantedScores.page(content).findings.contains { $0.kind == .unlike })
         let text = try WrittenPage(content).text.replacing("--allow frozen", with: "").lowercased()
-        #expect(text.contains(said))
+        #expect(text.ranges(of: said).count == 1)
         #expect(!text.contains(unsaid))
     }
 
@@ -38,11 +38,15 @@ struct DoubtTests {
         let report = try PlantedScores.report(frozenPair(change: 2.5))
         let note = try SelectedResults(report).printed("main").note
         #expect(note.ranges(of: "zoom").count == 1)
-        #expect(note.contains("not tested"))
+        #expect(note.contains("not ranked"))
     }
 
     @Test func theTerminalOmitsADoubtThatWasForeseen() throws {
-        let report = try PlantedScores.report(frozenPair(change: 0))
+        var content = PlantedScores.content(metrics: ["clipsim"], samples: 12)
+        for index in content.scores.indices {
+            content.scores[index].basis = ScoreBasis([.prompts: content.scores[index].video.system])
+        }
+        let report = try PlantedScores.report(content)
         let finding = try #require(FirstPage(report).findings.first { $0.kind == .unlike })
         let foreseen = Doubt.entries(of: report.grid.caveats(), in: report.shown)
             .notes(withAdvice: true, isForecast: true)
@@ -66,7 +70,34 @@ struct DoubtTests {
         let chart = try #require(SelectedResults(report, Selection()).charts.first { $0.name == "main" })
         let figure = try chart.figure.files(in: .latex, ExcerptOptions(name: "main")).text
         #expect(figure.contains("rival"))
-        #expect(!figure.lowercased().contains("not tested"))
+        #expect(!figure.contains("not ranked"))
+    }
+
+    /// The odd one is the later variant of one pair, and the earlier one of the other.
+    @Test func variantsThatAreAlikeStandOnOneSide() throws {
+        let systems = ["first", "odd", "last"].map { System(id: $0) }
+        var content = PlantedScores.content(systems, metrics: ["clipsim"], samples: 12)
+        for index in content.scores.indices {
+            let isOdd = content.scores[index].video.system == "odd"
+            content.scores[index].basis = ScoreBasis([.prompts: isOdd ? "a dog" : "a cat"])
+        }
+        let sides = try #require(PlantedScores.report(content).doubts.first).split(separator: " from ")
+        #expect(
+            sides.map { side in systems.map(\.id).filter { side.contains("“\($0)”") } } == [
+                ["odd"], ["first", "last"],
+            ])
+    }
+
+    @Test func aChartDrawsNoVerdictThatIsWithheld() throws {
+        let own = VerdictContent.variants([Ablation(), Ablation(frameInit: false)])
+        let rival = System(id: "rival")
+        var content = PlantedScores.content(own + [rival], samples: 16) { system, _, _ in
+            system == own[1] ? -5 : system == rival ? 5 : 0
+        }
+        freeze([rival], in: &content)
+        let chart = try #require(WrittenPage(content).files["assets/first-page.svg"])
+        #expect(chart.contains("not tested"))
+        #expect(!chart.contains("undecided"))
     }
 
     @Test func aChartHasItsProtocolInComments() throws {

@@ -42,6 +42,17 @@ import Testing
         #expect(categories[0].count == 2 + own.count + rivals.count)
     }
 
+    @Test(arguments: [true, false]) func theSmallModelNeverHasThePublishedName(isPlain: Bool) throws {
+        var own = VerdictContent.variants(Ablation.paperRows, of: "ConsistI2V")
+        for index in own.indices { own[index].isSmallModel = true }
+        let report = try PlantedScores.report(PlantedScores.content(own + [System(id: "rival")], samples: 8))
+        let results = SelectedResults(report, style: isPlain ? .plainWithoutMarks : report.style)
+        let table = try results.files(ofTable: "main", in: .markdown).text
+        let rows = table.split(separator: "\n").filter { $0.hasPrefix("|") }.joined()
+        #expect(rows.contains("small model"))
+        #expect(!rows.contains("ConsistI2V"))
+    }
+
     @Test func aDifferenceIsNotMarkedForTheWeightsOfItsModels() throws {
         let systems = zip(["a", "b", "toy"], [Provenance.official, .official, .demo]).map { id, kind in
             let weights = WeightIdentity(provenance: kind, name: id, sha256: id)

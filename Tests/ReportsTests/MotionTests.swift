@@ -61,6 +61,29 @@ import Testing
         }
     }
 
+    @Test(arguments: [(-40.0, 1), (0, 0), (40, 0)]) func aComparisonSaysWhetherTheWinnerMovesLess(
+        motion: Double, caveats: Int
+    ) throws {
+        let content = PlantedScores.content(metrics: [Self.flicker, Self.motion]) { system, metric, _ in
+            guard system.id == "new" else { return 0 }
+            return metric == Self.motion ? motion : 5
+        }
+        let report = try PlantedScores.report(content)
+        let comparison = try RunComparison(
+            report, with: report, pairs: [.init(system: "old", baseline: "new")])
+        #expect(comparison.caveats.count { $0.hasPrefix("“new”") } == caveats)
+    }
+
+    @Test func aFewLargeChangesInMotionGiveNoUpperEstimate() throws {
+        let content = PlantedScores.content(metrics: ["dynamic_degree@flow"], samples: 12, noise: 0) {
+            system, _, sample in
+            guard system.id == "new" else { return 0 }
+            return sample < 3 ? 2000 : 0.1 * Double(sample % 3 - 1)
+        }
+        let table = try SelectedResults(PlantedScores.report(content)).printed("undecided")
+        #expect(table.column(4).map(\.text) == [NumberFormat.missing])
+    }
+
     /// Half the flow explains 6 dB at most.
     @Test(arguments: [(2.0, Finding.Kind.motion), (20, .effect)]) func lessMotionExplainsASmallGainInPSNR(
         decibels: Double, kind: Finding.Kind

@@ -12,6 +12,8 @@ struct IntervalChart: Drawing {
         var verdict: Verdict?
         /// Of equivalence, for a difference.
         var margin: Double?
+        /// Without a test, a difference has only its text.
+        var hasMarker = true
 
         fileprivate var ends: [Double] { [interval?.lower ?? value, interval?.upper ?? value] }
     }
@@ -151,7 +153,7 @@ struct IntervalChart: Drawing {
 
     private func legendEntries(width: Double) -> [LegendEntry] {
         guard showsDifferences else { return [] }
-        let drawn = points.joined().compactMap(\.self)
+        let drawn = points.joined().compactMap(\.self).filter(\.hasMarker)
         let used = Verdict.allCases.filter { verdict in drawn.contains { $0.verdict == verdict } }
         var entries = used.map { Style($0) }.uniqued(by: \.meaning).map {
             LegendEntry(text: $0.meaning, style: $0)
@@ -184,6 +186,10 @@ struct IntervalChart: Drawing {
     ) {
         canvas.line([(span.lowerBound, y), (span.upperBound, y)], .grid)
         guard let point = points[row][panel] else { return }
+        guard point.hasMarker else {
+            let middle = (span.lowerBound + span.upperBound) / 2
+            return canvas.text(point.text, x: middle + 5, y: y - 8, style: .value)
+        }
         let axis = showsDifferences ? nil : scale(ofMeansIn: panel, span)
         let reach = points[row].compactMap(\.self).flatMap { $0.ends + [$0.margin ?? 0] }.map(abs).max() ?? 0
         func x(_ value: Double) -> Double {

@@ -1,4 +1,5 @@
 import Analysis
+import Statistics
 
 extension RunComparison {
     /// The pair under the names that are shown. Built-in models are stored under the name of the published one.
@@ -20,5 +21,27 @@ extension RunComparison {
         return
             (sentences(of: run, titles: pairs.map(\.system))
             + sentences(of: baselineRun, titles: pairs.map(\.baseline))).uniqued()
+            + pairs.compactMap(lessMotion)
+    }
+
+    /// Says which leads a significant loss of motion may explain.
+    private func lessMotion(in pair: Pair) -> String? {
+        func difference(in metric: MetricInfo) -> Double? {
+            finding(of: pair, in: metric).flatMap { $0.assessment.verdict.isDifference ? $0.difference : nil }
+        }
+        let metrics = run.content.metrics
+        guard let motion = metrics.filter(\.measuresMotion).lazy.compactMap(difference).first else {
+            return nil
+        }
+        let flattered = metrics.filter {
+            $0.favoursStaticVideos && $0.sign * (difference(in: $0) ?? 0) * motion < 0
+        }
+        guard !flattered.isEmpty else { return nil }
+
+        let names = shown(pair)
+        let name = motion < 0 ? names.system : names.baseline
+        let place =
+            names.system == names.baseline ? " in the \(motion < 0 ? "first" : "second") experiment" : ""
+        return "“\(name)” moves less\(place), which flatters \(Phrase.names(flattered))."
     }
 }

@@ -45,7 +45,8 @@ package struct SelectedResults {
         self.suites = suites
         allSystems = parts.flatMap(\.context.withAllVariants.content.systems).uniqued(by: \.id)
         wholeDesign = Design(suites.flatMap(\.report.content.systems).uniqued(by: \.id)).showing(
-            selection.withAllVariants)
+            selection.withAllVariants
+        ).withShownNames(of: allSystems)
     }
 
     private var style: TableStyle { parts[0].context.report.style }

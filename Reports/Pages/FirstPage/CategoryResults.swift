@@ -454,7 +454,7 @@ extension CategoryResults {
                 ? "Means by category, sorted by \(suite.name(leading.metric))." : "\(name) by category."
         }
         guard let base else { return "Differences in \(suite.name(leading.metric))." }
-        var others = "each other variant's difference from it"
+        var others = "the differences from it"
         if leading.change?.step?.component != nil, suite.design.fullModelAmongRivals == nil {
             others = "its change when one component is removed"
         }

@@ -20,7 +20,7 @@ struct LargeLosses {
 
     /// nil if there are none, if as many samples gain as much, or if the mean has a verdict of its own.
     init?(_ contrast: VariantContrast, in metric: MetricInfo, of suite: PageSuite) {
-        guard contrast.isPair, metric.measuresQuality, metric.isRate != true,
+        guard contrast.isPair, metric.isRate != true,
             let test = suite.test(contrast, metric), test.isTested, !test.verdict.isDifference
         else { return nil }
         let changes = suite.pairedScores(contrast, metric).map {
@@ -44,9 +44,9 @@ struct LargeLosses {
 }
 
 extension PageSuite {
-    /// The largest in any metric.
+    /// The largest in any metric of quality.
     func largeLosses(along factor: Factor) -> LargeLosses? {
-        let ofVideos = metrics.filter(context.videoMetrics.contains).usualFirst
+        let ofVideos = metrics.filter { context.videoMetrics.contains($0) && $0.measuresQuality }.usualFirst
         return ofVideos.flatMap { largeLosses(along: factor, in: $0) }.max { $0.size < $1.size }
     }
 

@@ -47,6 +47,9 @@ extension MainTable {
         suites.caveats(except: isStated)
     }
 
+    /// Those whose videos a finding counts.
+    package var defectsInFindings: Set<ModelDefect> { Set(suites.flatMap(\.defectsNamedInDoubts)) }
+
     func boldLegend(of table: Table, except unranked: [Measure] = []) -> [String] {
         guard table.rows.joined().contains(where: { $0.emphasis == .best }) else { return [] }
         let meaning =
@@ -111,7 +114,12 @@ extension MainTable {
                 .uniqued { [isNoise($0), !markedSuites[$0.source].confounds(in: $0.metric).isEmpty] }.map {
                     markedSuites[$0.source].reasonForNoTest(in: $0.metric)
                 }.uniqued()
-            let isStated = reasons.allSatisfy { statedTexts.contains($0.withCapital + ".") }
+            let areConfounded = untested.allSatisfy {
+                !markedSuites[$0.source].confounds(in: $0.metric).isEmpty
+            }
+            let isStated =
+                areConfounded && isBesideDoubts
+                || reasons.allSatisfy { statedTexts.contains($0.withCapital + ".") }
             sentences.append(
                 "°\u{A0}Not tested" + (isStated ? "." : ": \(reasons.joined(separator: ". Also, "))."))
         }

@@ -43,6 +43,8 @@ package struct MainTable {
     private var untestedMeasures: Set<Measure> = []
     /// Sentences that stand above it, and that its legend does not repeat.
     var statedTexts: Set<String> = []
+    /// Whether a finding or a caveat near it says which confounds have cost verdicts.
+    package var isBesideDoubts = true
     /// False below a heading that names its only suite.
     private var namesSuites = true
 
@@ -288,8 +290,10 @@ extension MainTable {
             return content.addedDefaults.isEmpty || MetricInfo.usualIDs.contains(measure.metric.id) || differs
         }
         guard !main.isEmpty, main != measures else { return self }
-        return MainTable(
+        var table = MainTable(
             suites.map { Source(name: $0.name, context: $0.context) }, main, systems, labels, layout)
+        table.isBesideDoubts = isBesideDoubts
+        return table
     }
 
     /// The levels of a system, one for each key. One without any has its name in place of the first.

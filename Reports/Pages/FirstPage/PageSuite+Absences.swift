@@ -173,7 +173,11 @@ extension PageSuite {
     private func estimate(for questions: [OpenQuestion], along factor: Factor) -> String {
         // Beside large losses, only their metric matters.
         let candidates = largeLosses(along: factor).map { [$0.metric] } ?? context.videoMetrics
-        let ofVideos = questions.filter { candidates.contains($0.metric) }
+        // The amount of motion cannot say which is better.
+        let isOfQuality = questions.contains(where: \.metric.measuresQuality)
+        let ofVideos = questions.filter {
+            candidates.contains($0.metric) && $0.metric.measuresQuality == isOfQuality
+        }
         let confirmable = ofVideos.compactMap { question in
             question.samplesToConfirm.map { (samples: $0, metric: question.metric) }
         }

@@ -93,9 +93,19 @@ extension PageSuite {
         return problem(.defect, "Some scores mislead.", sentences)
     }
 
+    /// The doubts that a finding states.
+    private var statedDoubts: [Caveat] {
+        invalidating.filter { $0.doubt != nil && isCompared($0.variants + $0.others) }
+    }
+
+    /// Those whose videos only the finding about doubts has to count. A severe one has a finding of its own.
+    var defectsNamedInDoubts: Set<ModelDefect> {
+        let doubts = statedDoubts
+        return Set(context.aggregates.defects.filter { !$0.isSevere && doubts.contains(where: $0.explains) })
+    }
+
     private var unlike: Finding? {
-        let doubts = Doubt.entries(
-            of: invalidating.filter { isCompared($0.variants + $0.others) }, in: content)
+        let doubts = Doubt.entries(of: statedDoubts, in: content, after: invalidating.compactMap(\.defect))
         let ofSets = warnings { if case .unequalSets = $0 { true } else { false } }
         let notes = doubts.notes(withAdvice: true) + ofSets.map(Note.warning)
         var finding = problem(.unlike, "Not like for like.", notes.texts)
@@ -150,12 +160,14 @@ extension [PageSuite] {
         var hasZooms = false
         var examples: [String] = []
         for suite in self {
-            // A model whose videos are nearly all blank or frozen has a line at the top.
-            let defective = suite.context.grid.caveats().flatMap { caveat -> [String] in
-                if case .defect = caveat.kind, caveat.invalidates { caveat.variants } else { [] }
-            }
-            let variants = Set(suite.design.variants.map(\.id)).subtracting(defective)
             guard let events = suite.context.report.events else { continue }
+            // A model has a line at the top if its videos are nearly all blank or frozen, or if that costs it a verdict.
+            let severe = suite.context.grid.caveats().compactMap(\.defect).filter(\.isSevere)
+            let withoutOtherEvents = suite.defectsNamedInDoubts.filter { defect in
+                Set(events.found.filter { $0.video.system == defect.variant }.map(\.kind)).count == 1
+            }
+            let defective = severe + withoutOtherEvents
+            let variants = Set(suite.design.variants.map(\.id)).subtracting(defective.map(\.variant))
             counts += events.counts.filter { variants.contains($0.variant) }
             let found = events.found.filter { variants.contains($0.video.system) }
             kinds += found.map(\.phrase)

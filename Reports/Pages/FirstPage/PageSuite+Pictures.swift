@@ -87,6 +87,9 @@ extension PageSuite {
     }
 
     private func point(of test: Assessment, in metric: MetricInfo) -> IntervalChart.Point {
+        guard test.notTested == nil else {
+            return IntervalChart.Point(metric: metric, value: 0, text: "not tested", hasMarker: false)
+        }
         var point = IntervalChart.Point(
             metric: metric, value: test.difference, text: NumberFormat.signed(test.difference, of: metric),
             verdict: test.verdict)

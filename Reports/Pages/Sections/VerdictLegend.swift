@@ -37,7 +37,8 @@ struct VerdictLegend {
         }
         let meaning = "Undecided: neither a difference nor equivalence was shown."
         guard assessments.contains(where: \.isUndecidedDespiteInterval) else { return meaning }
-        return meaning + " The printed intervals are not corrected, so they may still exclude zero."
+        return meaning
+            + " The printed intervals are not corrected, so they may still exclude zero or lie within the margin."
     }
 
     /// Confounds have caveats of their own.

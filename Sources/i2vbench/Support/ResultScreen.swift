@@ -39,8 +39,12 @@ struct ResultScreen {
                 ($0 == 0 ? "- " : "  ") + $1
             }
         }
+        var main = table ?? page.table
+        main.isBesideDoubts = page.findings.contains {
+            $0.kind == .unlike && $0.brief(after: said) == $0.plain
+        }
         let results =
-            [SummaryTable(table ?? page.table, isDetailed: isDetailed, announced: announced).text]
+            [SummaryTable(main, isDetailed: isDetailed, announced: announced).text]
             + once(tables.map(\.totals))
         let remarks = once(tables.map(newRemarks)).map { $0.fitted(to: STDOUT_FILENO) }
         let paragraphs = [remarks, results, page.mainEffects.map(Self.text(of:)), findings]

@@ -75,13 +75,15 @@ struct SummaryTable {
     }
 
     private var caveats: [String] {
-        main.caveats { caveat in
+        let inFindings = main.defectsInFindings
+        return main.caveats { caveat in
             switch caveat.kind {
             // Commands print these above the table.
             case .status, .failed: true
             // A finding below the table has these, with their remedies.
             case .doubt, .unequalSets: true
             case .found(let kind): isPrintedAsNote(kind)
+            case .defect(let defect) where inFindings.contains(defect): true
             case .defect(let defect) where defect.kind != .blank: defect.fact.map(isPrintedAsNote) ?? false
             // These are left to the report.
             case .ceiling, .smallSet, .inferenceOnly: !isDetailed

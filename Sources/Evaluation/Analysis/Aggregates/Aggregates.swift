@@ -24,7 +24,7 @@ public struct Aggregates: Sendable {
     /// As in ``ReportContent/sampleGroups``.
     let sampleGroups: [String: String]
     let flaws: VideoFlaws
-    let defects: [ModelDefect]
+    package let defects: [ModelDefect]
     /// The values that a confound keeps out of the ranking. They follow from the tests, which need the other fields.
     private var unranked: Set<Place> = []
 

@@ -114,10 +114,10 @@ package struct Assessment: Sendable, Codable, Equatable {
         decide()
     }
 
-    /// Whether its interval, which is not corrected, suggests a difference that the verdict does not confirm.
+    /// Whether its interval, which is not corrected, suggests a difference or an equivalence that the verdict does not confirm.
     package var isUndecidedDespiteInterval: Bool {
         guard isTested, verdict == .notEnoughData, let interval else { return false }
-        return interval.lower > 0 || interval.upper < 0
+        return interval.lower > 0 || interval.upper < 0 || max(-interval.lower, interval.upper) < margin
     }
 
     /// The baseline against the model, with the same margin.

@@ -174,7 +174,7 @@ package final class RunComparison: Sendable {
     }
 
     /// Over all videos.
-    func finding(of pair: Pair, in metric: MetricInfo) -> PairedFinding? {
+    package func finding(of pair: Pair, in metric: MetricInfo) -> PairedFinding? {
         findings.first {
             $0.metric == metric.id && $0.category == nil && $0.system == pair.system
                 && $0.baseline == pair.baseline

@@ -22,6 +22,8 @@ package struct Doubt: Sendable, Hashable {
         var metric: MetricInfo
         var variant: String
         var other: String
+        /// Whether the reader has just been told of the variant's defect.
+        var isExplained = false
 
         init(_ doubt: Doubt, in metric: MetricInfo, variant: String, other: String) {
             self.doubt = doubt
@@ -43,6 +45,12 @@ package struct Doubt: Sendable, Hashable {
 
         let isGenerated = suspect.isGenerated
         let canSetFormat = isGenerated && other.isGenerated
+        // A custom model's script may fix its format, and an option would then have no effect.
+        func generate(_ goal: String, with names: String...) -> String {
+            let settings = [suspect, other].flatMap { $0.settings ?? [] }.map(\.name)
+            guard names.allSatisfy(settings.contains) else { return "make both models generate \(goal)" }
+            return "generate \(goal) with \(Phrase.list(names.map { "--\($0)" }))"
+        }
         let conversion =
             "convert both with `i2vbench import NAME FOLDER --suite TESTSET --protocol consisti2v-256`"
         switch difference.kind {
@@ -54,8 +62,8 @@ package struct Doubt: Sendable, Hashable {
         case .repeats: remedy = "score the files as the model made them"
         case .blank: remedy = isGenerated ? nil : "skip those samples with --exclude PATTERN"
         case .names: remedy = "correct the names or the manifest"
-        case .size: remedy = canSetFormat ? "generate at one size with --width and --height" : conversion
-        case .length where canSetFormat: remedy = "generate equally many frames with --frames"
+        case .size: remedy = canSetFormat ? generate("at one size", with: "width", "height") : conversion
+        case .length where canSetFormat: remedy = generate("equally many frames", with: "frames")
         case .length:
             // The protocol takes the first 16 frames.
             let isLongEnough = (difference.numbers + difference.reversed.numbers).allSatisfy { $0 >= 16 }
@@ -63,7 +71,7 @@ package struct Doubt: Sendable, Hashable {
         case .rate:
             remedy =
                 canSetFormat
-                ? "generate at one rate with --fps"
+                ? generate("at one rate", with: "fps")
                 : "state the true rate with --fps if a file's is arbitrary"
         case .compression:
             // The generated videos can be stored like the others.
@@ -125,14 +133,20 @@ extension Doubt {
 
 extension Doubt {
     /// Those among some caveats.
-    package static func entries(of caveats: [Caveat], in content: ReportContent) -> [Entry] {
+    ///
+    /// - Parameter stated: defects that their sentences need not name again.
+    package static func entries(
+        of caveats: [Caveat], in content: ReportContent, after stated: [ModelDefect] = []
+    ) -> [Entry] {
         caveats.compactMap { caveat in
             guard let doubt = caveat.doubt,
                 let metric = content.metrics.first(where: { $0.id == caveat.metric })
             else { return nil }
-            return Entry(
+            var entry = Entry(
                 doubt, in: metric, variant: content.title(of: caveat.variants[0]),
                 other: content.title(of: caveat.others[0]))
+            entry.isExplained = stated.contains { $0.explains(caveat) }
+            return entry
         }
     }
 }
@@ -155,6 +169,10 @@ extension [Doubt.Entry] {
                 doubt.remedy, kind == .cut ? nil : "accept the difference with --allow \(kind.rawValue)",
             ].compactMap(\.self)
             let advice = withAdvice ? " To get a verdict: \(options.joined(separator: ", or "))." : ""
+            guard !alike.allSatisfy(\.isExplained) else {
+                return .warning(
+                    "Not tested in \(metrics): \(Self.list(alike.map(\.variant).uniqued())).\(advice)")
+            }
             return Note(
                 "\(isForecast ? "May not be" : "Not") tested in \(metrics): \(cause).\(advice)", .warning,
                 about: .text(kind == .cut ? ScoreFact.Kind.differentClips.text() : cause))
@@ -175,28 +193,29 @@ extension [Doubt.Entry] {
         }
     }
 
+    private static func list(_ names: [String]) -> String {
+        Phrase.list(names.map { "“\($0)”" }, atMost: 4, of: "variant")
+    }
+
     /// `“A” has letterbox bars in 12 videos, unlike “B”`, for entries of one kind.
     private var cause: String {
-        func list(_ names: [String]) -> String {
-            Phrase.list(names.map { "“\($0)”" }, atMost: 4, of: "other")
-        }
         let difference = self[0].doubt.difference
         let variants = map(\.variant).uniqued()
         // Among three sizes, the middle one is on both sides.
         let others = filter { !variants.contains($0.other) }.map(\.other).uniqued()
-        let rivals = others.isEmpty ? "each other" : list(others)
+        let rivals = others.isEmpty ? "each other" : Self.list(others)
         let isSingle = variants.count == 1
 
         guard difference.kind.isFlaw else {
             let values = compactMap(\.doubt.difference.valuesText).uniqued()
             let details = values.first.map { ", with \($0)\(values.count > 1 ? " and others" : "")" } ?? ""
             return
-                "\(list(variants)) \(isSingle ? "differs" : "differ") from \(rivals) in \(difference.kind.title)\(details)"
+                "\(Self.list(variants)) \(isSingle ? "differs" : "differ") from \(rivals) in \(difference.kind.title)\(details)"
         }
         let count = isSingle ? compactMap(\.doubt.difference.videos).max() : nil
         let extent = count.map { " (\(CountText.text($0, "video")))" } ?? ""
         return
-            "\(list(variants)) \(isSingle ? "has" : "have") \(self[0].doubt.title)\(extent), unlike \(rivals)"
+            "\(Self.list(variants)) \(isSingle ? "has" : "have") \(self[0].doubt.title)\(extent), unlike \(rivals)"
     }
 }
 

@@ -46,6 +46,7 @@ package struct Caveat: Sendable, Hashable {
         self.metric = metric
     }
 
+    package var defect: ModelDefect? { if case .defect(let defect) = kind { defect } else { nil } }
     package var doubt: Doubt? { if case .doubt(let doubt) = kind { doubt } else { nil } }
 
     /// Whether a reader has to know it before any result.
@@ -60,7 +61,7 @@ package struct Caveat: Sendable, Hashable {
 
     /// Whether it counts videos that the finding about freezes and blank frames counts too.
     package var repeatsEvents: Bool {
-        guard case .defect(let defect) = kind else { return false }
+        guard let defect else { return false }
         return !defect.isSevere && [.blank, .frozen].contains(defect.kind)
     }
 
