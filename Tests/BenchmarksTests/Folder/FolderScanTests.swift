@@ -31,6 +31,13 @@ struct FolderScanTests {
         #expect((set.counts.seen, set.counts.used, set.counts.samples) == (4, 4, 4))
     }
 
+    @Test func aSubjectIsNotTakenForPreviews() throws {
+        for name in ["figures/a", "nature/b", "previews/c"] {
+            try folder.video("\(name).mkv", greys: [1, 2])
+        }
+        #expect(try scanned().samples.map(\.category) == ["figures", "nature"])
+    }
+
     /// Scoring names what is wrong; the others are scored.
     @Test func aDamagedPictureLeavesAFolderOfFramesAVideo() throws {
         let names = (1...4).map { "000\($0).png" }

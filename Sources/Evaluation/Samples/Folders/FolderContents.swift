@@ -270,7 +270,7 @@ enum FolderKind {
         ],
         .preview: [
             "preview", "previews", "thumbnail", "thumbnails", "thumb", "thumbs", "contact_sheets", "sheets",
-            "grid", "grids", "plots", "figures", "@eadir",
+            "grid", "grids", "plots", "@eadir",
         ],
         .real: ["gt", "ground_truth", "groundtruth", "reference", "references"],
     ]
