@@ -44,6 +44,20 @@ import Testing
         #expect(page.files["details.md"]?.contains("assets/cost-quality.svg") == true)
     }
 
+    /// All are equally good. The rival costs most, and the ablation least.
+    @Test func anAblationIsEnoughOnlyForItsOwnModel() throws {
+        let systems =
+            VerdictContent.variants([Ablation(), Ablation(frameInit: false)]) + [System(id: "rival")]
+        var content = PlantedScores.content(systems, samples: 24, noise: 0.05)
+        content.costs = zip(systems, [4.0, 1, 9]).map {
+            ReportContent.Cost(system: $0.id, videos: 24, secondsPerVideo: $1, stages: [])
+        }
+        let saving = try #require(PlantedScores.page(content).findings.first { $0.kind == .saving })
+        #expect(saving.claims.map(\.variants) == [[systems[1].id]])
+        #expect(saving.claims.map(\.baselines) == [[systems[0].id]])
+        #expect(try WrittenPage(content).files["assets/first-page.svg"]?.contains("against cost") == false)
+    }
+
     @Test func noneIsNamedIfAllAreWorse() throws {
         let page = try page { $0 < 50 ? 0.1 : 0 }
         #expect(

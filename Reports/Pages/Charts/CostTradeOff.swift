@@ -23,7 +23,7 @@ struct CostTradeOff {
     private let entries: [Entry]
     private let measure: Measure
     private let report: Report
-    /// A model called “baseline”, or else the most expensive.
+    /// The stated one, or else the ablated model among rivals, or else the most expensive.
     let baseline: Entry
     /// Those with a better direction.
     let metrics: [MetricInfo]
@@ -47,9 +47,14 @@ struct CostTradeOff {
                 measure == .operations ? cost?.operationsPerVideo.map { $0 / 1e12 } : cost?.secondsPerVideo
             return value.map { Entry(system: system, cost: $0) }
         }
-        let id = report.content.baseline(preferring: found.max { $0.cost < $1.cost }?.system.id)
+        let full = report.design.fullModelAmongRivals?.id
+        let id = report.content.baseline(preferring: full ?? found.max { $0.cost < $1.cost }?.system.id)
         guard let baseline = found.first(where: { $0.system.id == id }) else { return nil }
-        entries = found.sorted { $0.cost < $1.cost }
+        // An ablation is compared with its own model, not with a rival.
+        let compared = found.filter {
+            id == full || $0.system.id == id || !report.design.isAblationAmongRivals($0.system.id)
+        }
+        entries = compared.sorted { $0.cost < $1.cost }
         self.measure = measure
         self.report = report
         self.baseline = baseline

@@ -228,7 +228,7 @@ extension PageSuite {
         return problems + effects + doubts(beside: effects) + preference + saving
     }
 
-    private var saving: [Finding] {
+    var saving: [Finding] {
         guard let tradeOff = context.costTradeOff, let cheapest = tradeOff.cheapest,
             tradeOff.isClearlyCheaper(cheapest)
         else { return [] }

@@ -24,8 +24,8 @@ extension PageSuite {
         let hasBlocks = reference == .withinBlock
         let ordered = hasBlocks ? [] : design.variedSettings.filter(\.isOrdered)
         if let tradeOff = context.costTradeOff, tradeOff.hasEveryModel, !hasBlocks,
-            findings.contains(where: { $0.kind == .saving })
-                || ordered.isEmpty && !labels.isAblation && design.fullModelAmongRivals == nil,
+            design.fullModelAmongRivals == nil,
+            findings.contains(where: { $0.kind == .saving }) || ordered.isEmpty && !labels.isAblation,
             let metric = featured.first(where: tradeOff.metrics.contains)
         {
             return tradeOff.chart(of: metric, path: Self.chartPath)

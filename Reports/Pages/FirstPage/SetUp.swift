@@ -135,9 +135,10 @@ struct SetUp {
         return listed(form + (gaps.isEmpty && !hasFailedSets ? ["no computation failed"] : gaps) + unscored)
     }
 
+    /// Only where no finding has said it.
     private var costs: String {
         listed(
-            suites.compactMap { suite in
+            suites.filter(\.saving.isEmpty).compactMap { suite in
                 suite.context.costTradeOff.map { $0.summary { suite.labels[$0.id] } + place(suite) }
             })
     }
