@@ -54,6 +54,26 @@ struct DoubtTests {
         #expect(finding.brief(after: Set(foreseen.map(\.topic))) == nil)
     }
 
+    /// The forecast names “small too” as well, which then loses in spite of its size.
+    @Test func aForeseenFormatIsOneTopicWhicheverVariantsItAffects() throws {
+        let shifts = ["large": 2.0, "small": 4, "small too": 0]
+        let systems = shifts.keys.sorted().map { System(id: $0) }
+        let formats = Dictionary(
+            uniqueKeysWithValues: systems.map {
+                ($0.id, ScoreBasis([.size: $0.id == "large" ? "256×256" : "128×128"]))
+            })
+        var content = PlantedScores.content(systems, metrics: ["temporal_flickering"], samples: 12) {
+            system, _, _ in shifts[system.id]
+        }
+        for index in content.scores.indices {
+            content.scores[index].basis = formats[content.scores[index].video.system] ?? ScoreBasis()
+        }
+        let foreseen = Doubt.foreseen(
+            among: systems, formats: formats, metrics: content.metrics, allowed: Allowances())
+        let finding = try #require(PlantedScores.page(content).findings.first { $0.kind == .unlike })
+        #expect(finding.brief(after: Set(foreseen.map(\.topic))) == nil)
+    }
+
     /// The rival is worse than the full model, so its flaw costs it only the verdict against the ablation.
     @Test func aPairThatIsNotComparedRaisesNoDoubt() throws {
         let own = VerdictContent.variants([Ablation(), Ablation(frameInit: false)])

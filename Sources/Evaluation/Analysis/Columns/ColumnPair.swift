@@ -116,6 +116,11 @@ package struct ProtocolChange {
     var value: String?
     var baselineValue: String?
 
+    /// The setting that each difference in format concerns.
+    static let settings: [BasisDifference.Kind: ReportContent.Setting.Form] = [
+        .length: .frames, .size: .size, .rate: .rate,
+    ]
+
     static func all(_ settings: [ReportContent.Setting], _ baseline: [ReportContent.Setting])
         -> [ProtocolChange]
     {

@@ -140,7 +140,6 @@ package final class RunComparison: Sendable {
                 sequence: $0.columns.sequence)
         }
         gaps = Self.gaps(one, other, columns, allowed)
-        notices = Self.notices(one, other, changes)
         let missing = Set(gaps.map(\.metric))
         let metrics = one.metrics.filter { !missing.contains($0.id) }
         var findings: [PairedFinding] = []
@@ -163,6 +162,8 @@ package final class RunComparison: Sendable {
         }
         self.findings = findings
         self.doubts = doubts.notes(withAdvice: true).texts
+        let doubted = doubts.compactMap { ProtocolChange.settings[$0.doubt.difference.kind]?.rawValue }
+        notices = Self.notices(one, other, changes.filter { !doubted.contains($0.name) })
         let lacking = missing.union(findings.filter { $0.category == nil && $0.isWithheld }.map(\.metric))
         totals =
             columns.contains { $0.sequence != nil }

@@ -175,8 +175,17 @@ extension [Doubt.Entry] {
             }
             return Note(
                 "\(isForecast ? "May not be" : "Not") tested in \(metrics): \(cause).\(advice)", .warning,
-                about: .text(kind == .cut ? ScoreFact.Kind.differentClips.text() : cause))
+                about: .text(alike.topic))
         }
+    }
+
+    /// For entries of one kind. Which variants a difference in format affects is known only from the scores, so its topic has none.
+    private var topic: String {
+        let kind = self[0].doubt.difference.kind
+        if kind == .cut { return ScoreFact.Kind.differentClips.text() }
+        guard !kind.isFlaw else { return cause }
+        let values = flatMap { [$0.doubt.difference.value, $0.doubt.difference.baselineValue] }
+        return ([kind.title] + Set(values).sorted()).joined(separator: " ")
     }
 
     /// A difference without a suspect may be seen from either side. This puts the variants with the same value on one side.
