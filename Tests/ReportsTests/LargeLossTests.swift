@@ -26,6 +26,16 @@ struct LargeLossTests {
         #expect(page.sideBySide?.rows.last?.videos.first??.sample == "s4")
     }
 
+    @Test func equivalenceElsewhereDoesNotHeadThem() throws {
+        let systems = VerdictContent.variants([Ablation(), Ablation(frameInit: false)])
+        let content = PlantedScores.content(systems, metrics: [Self.metric, "clipsim"], samples: 16) {
+            system, metric, sample in system == systems[1] && metric == Self.metric && sample < 3 ? -12 : 0
+        }
+        let finding = try #require(PlantedScores.page(content).findings.first { $0.kind == .undecided })
+        #expect(finding.claims.contains { $0.kind == .equivalent })
+        #expect(finding.plain.contains("3 samples") && !finding.plain.contains("CLIPSIM"))
+    }
+
     @Test func aComparisonListsThemWithItsTies() throws {
         let report = try PlantedScores.report(content)
         let pair = RunComparison.Pair(system: content.systems[2].id, baseline: content.systems[1].id)

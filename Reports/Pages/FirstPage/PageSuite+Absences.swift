@@ -158,7 +158,8 @@ extension PageSuite {
         var title =
             isChoiceOfModel
             ? "Which \(context.noun) is better is undecided." : "\(subject(factor)): undecided."
-        if !equivalent.isEmpty, !questions.isEmpty {
+        // Beside large losses, equivalence in other metrics is not the news.
+        if !equivalent.isEmpty, !questions.isEmpty, largeLosses(along: factor) == nil {
             let open = questions.map(\.metric)
             title =
                 "\(subject(factor)): no practical difference in \(namesOrCount(equivalent))\(samples); "
