@@ -68,16 +68,55 @@ struct ConfoundTests {
             report, with: report, pairs: [.init(system: "new", baseline: "old")], shared: report)
         #expect(comparison.findings.first?.verdict == listed?.verdict)
         let row = try #require(content.systems.firstIndex { $0.id == "new" })
-
-        // A plain table prints the best mean in bold, whatever the tests say.
-        var plain = report
-        plain.style = .plain(hasIntervals: false, hasMarks: false)
-        let table = MainTable(whole: plain)
         return Outputs(
             verdict: listed?.verdict, isWithheld: listed?.notTested?.reason == .confounded,
             mark: FirstPage(report).marks()[row],
-            bold: table.systems.filter { table.cell(table.measures[0], $0).emphasis == .best }.map(\.id),
-            gate: RegressionGate(comparison).outcome)
+            bold: bold(in: report), gate: RegressionGate(comparison).outcome)
+    }
+
+    /// A plain table prints the best mean in bold, whatever the tests say.
+    private func bold(in report: Report) -> [String] {
+        var plain = report
+        plain.style = .plain(hasIntervals: false, hasMarks: false)
+        let table = MainTable(whole: plain)
+        return table.systems.filter { table.cell(table.measures[0], $0).emphasis == .best }.map(\.id)
+    }
+
+    /// Only “large” has large frames. It beats “third” in spite of that, and may lose to the others because of it.
+    @Test func aLoneFormatIsNotBestByDefault() throws {
+        let shifts = ["first": 6.0, "second": 4, "large": 2, "third": 0]
+        let systems = shifts.keys.sorted().map { System(id: $0) }
+        let scores = PlantedScores.content(systems, metrics: [Self.flicker], samples: 12) { system, _, _ in
+            shifts[system.id]
+        }
+        let report = try PlantedScores.report(
+            planting(.size, in: scores) { variant, _ in variant != "large" })
+        #expect(bold(in: report) == [])
+        #expect(bold(in: report.showing(Selection(variants: ["third", "second", "first"]))) == ["first"])
+        #expect(bold(in: report.showing(Selection(variants: ["third", "large"]))) == ["large"])
+    }
+
+    /// The size costs motion its verdict, but not consistency.
+    @Test(arguments: [(-40.0, true), (0, false), (15, false)])
+    func aLeadWithUntestedLessMotionSaysSo(motion: Double, isDoubted: Bool) throws {
+        let scores = PlantedScores.content(
+            metrics: ["subject_consistency", "dynamic_degree@flow"], samples: 12
+        ) {
+            system, metric, _ in system.id == "old" ? 0 : metric == "subject_consistency" ? 2 : motion
+        }
+        let findings = try PlantedScores.page(planting(.size, in: scores)).findings
+        #expect(findings.contains { $0.kind == .effect })
+        #expect(findings.contains { $0.kind == .uncheckedLead } == isDoubted)
+    }
+
+    @Test func aLeadInSpiteOfMostVariantsFormatIsBold() throws {
+        let shifts = ["large": 6.0, "a": 4, "b": 3, "c": 2, "large too": 0]
+        let systems = shifts.keys.sorted().map { System(id: $0) }
+        let scores = PlantedScores.content(systems, metrics: [Self.flicker], samples: 12) { system, _, _ in
+            shifts[system.id]
+        }
+        let content = planting(.size, in: scores) { variant, _ in !variant.hasPrefix("large") }
+        #expect(bold(in: try PlantedScores.report(content)) == ["large"])
     }
 
     @Test(arguments: defects) func aLeadThatADefectExplainsIsNotTestedAnywhere(_ kind: BasisDifference.Kind)

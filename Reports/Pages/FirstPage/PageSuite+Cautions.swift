@@ -349,17 +349,28 @@ extension PageSuite {
             .compactMap(\.self)
     }
 
-    /// Names the leads that static videos could explain, if no metric of the run would reveal that.
+    /// Names the leads that static videos could explain, if no test of the run would reveal that.
     private func unchecked(_ leads: [Lead]) -> Finding? {
-        let favoured = leads.map(\.metric).uniqued().filter(\.favoursStaticVideos)
-        guard measureOfMotion == nil, !favoured.isEmpty else { return nil }
-
-        let wasRequested = content.metrics.contains { $0.measuresMotion && $0.isRate != true }
+        var open = leads.filter(\.metric.favoursStaticVideos)
+        var text = "Add dynamic_degree@flow to --metrics."
+        if measureOfMotion != nil {
+            open = open.filter(mayMoveLess)
+            text = "The leader has less motion, but that is not tested."
+        } else if content.metrics.contains(where: { $0.measuresMotion && $0.isRate != true }) {
+            text = "Flow magnitude would show that, but has no values."
+        }
+        guard !open.isEmpty else { return nil }
+        let favoured = names(open.map(\.metric).uniqued())
         return Finding(
-            kind: .uncheckedLead, title: "\(names(favoured).withCapital) can favour static videos.",
-            text: wasRequested
-                ? "Flow magnitude would show that, but has no values."
-                : "Add dynamic_degree@flow to --metrics.")
+            kind: .uncheckedLead, title: "\(favoured.withCapital) can favour static videos.", text: text)
+    }
+
+    /// Whether the winner's motion is lower by more than the margin, while a confound withholds that verdict.
+    private func mayMoveLess(_ lead: Lead) -> Bool {
+        context.scoredMetrics.filter(\.measuresMotion).contains { metric in
+            guard let motion = test(lead.contrast, metric) else { return false }
+            return motion.isWithheld && motion.difference < 0 && metric.size(of: motion) > 1
+        }
     }
 
     /// Says in which metrics doing nothing scores best.

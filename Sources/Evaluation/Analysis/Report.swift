@@ -6,7 +6,7 @@ public struct Report: Sendable {
         get { boxedContent }
         set { boxedContent = newValue }
     }
-    public var aggregates: Aggregates { analysis.aggregates }
+    public var aggregates: Aggregates { shownAggregates }
     public var comparisons: Comparisons { shownComparisons?.value ?? Comparisons() }
     package var curves: [MeanCurve] { selection.chosen(analysis.curves, by: \.system) }
     /// Makes the intervals.
@@ -44,6 +44,7 @@ public struct Report: Sendable {
     @Boxed private var boxedContent: ReportContent
     /// Before any selection.
     private var wholeContent: ReportContent { analysis.content }
+    @Boxed private var shownAggregates: Aggregates
     @Boxed private var shownDesign: Design
     @Boxed private var shownRanking: Ranking?
     private var shownComparisons: Deferred<Comparisons>?
@@ -76,6 +77,7 @@ public struct Report: Sendable {
     private init(_ analysis: ReportAnalysis) {
         self.analysis = analysis
         boxedContent = analysis.content
+        shownAggregates = analysis.aggregates
         shownDesign = analysis.design
         shownRanking = analysis.ranking
         shownComparisons = analysis.ranking?.comparisons
@@ -89,6 +91,7 @@ public struct Report: Sendable {
         report.content = wholeContent.showing(selection)
         report.shownDesign = analysis.design.showing(selection)
         report.shownRanking = analysis.ranking?.showing(selection)
+        report.shownAggregates = report.shownRanking?.aggregates ?? analysis.aggregates
 
         report.shownComparisons = analysis.ranking.map { ranking in
             Deferred { ranking.comparisons.value.showing(selection) }

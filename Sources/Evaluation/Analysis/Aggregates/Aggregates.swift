@@ -132,6 +132,9 @@ public struct Aggregates: Sendable {
 
     /// Takes the suspects of some confounds out of the ranking.
     mutating func unrank(_ pairs: [ConfoundedPair], in metric: MetricInfo, allowed: Allowances) {
+        for system in pairs.withoutCommonRanking(bestFirst: bestFirst(in: metric).map(\.system)) {
+            unranked.insert(Place(system: system, metric: metric.id))
+        }
         for pair in pairs {
             for confound in pair.confounds where !allowed.contains(confound.kind) {
                 for system in pair.suspects(of: confound) {

@@ -7,9 +7,9 @@ package struct Ranking: Sendable {
     @Boxed private(set) var aggregates: Aggregates
     package let evidence: Evidence
     /// By metric.
-    let confoundedPairs: [String: [ConfoundedPair]]
+    private(set) var confoundedPairs: [String: [ConfoundedPair]] = [:]
     /// Only files and the details need these.
-    let comparisons: Deferred<Comparisons>
+    private(set) var comparisons = Deferred { Comparisons() }
     /// By metric: the best systems, and why there are none.
     package private(set) var leaders: [String: Leaders] = [:]
     /// By metric: why it cannot rank the systems, where that is particular to the metric.
@@ -26,23 +26,13 @@ package struct Ranking: Sendable {
         self.content = content
         self.bootstrap = bootstrap
         systems = RankedSystems(content)
-        var aggregates = Aggregates(
-            content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
-        let evidence = Evidence(content, design, aggregates)
-
-        var confounded: [String: [ConfoundedPair]] = [:]
-        for metric in content.metrics {
-            let pairs = evidence.confoundedPairs(in: metric)
-            confounded[metric.id] = pairs
-            aggregates.unrank(pairs, in: metric, allowed: content.allowed ?? Allowances())
-        }
-        self.aggregates = aggregates
-        confoundedPairs = confounded
-        self.evidence = evidence
-        comparisons = Deferred { [aggregates] in
+        let means = Aggregates(content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
+        evidence = Evidence(content, design, means)
+        aggregates = means
+        rank()
+        comparisons = Deferred { [aggregates, evidence] in
             Comparisons(content, design, aggregates, bootstrap, evidence)
         }
-        findLeaders()
         var few: [MetricInfo] = []
         for metric in content.metrics {
             switch leaders[metric.id]?.undecided {
@@ -64,12 +54,17 @@ package struct Ranking: Sendable {
         guard selection.variants != nil else { return self }
         var ranking = self
         ranking.selection = selection
-        ranking.findLeaders()
+        ranking.rank()
         return ranking
     }
 
-    private mutating func findLeaders() {
+    /// A difference from a variant that is not selected takes none out of the ranking.
+    private mutating func rank() {
+        aggregates = evidence.aggregates
         for metric in content.metrics {
+            let pairs = evidence.confoundedPairs(in: metric, among: selection)
+            confoundedPairs[metric.id] = pairs
+            aggregates.unrank(pairs, in: metric, allowed: content.allowed ?? Allowances())
             leaders[metric.id] = Leaders(metric, in: nil, among: selection, content, aggregates) {
                 [evidence] in
                 evidence.test(of: $0, against: $1, in: metric)

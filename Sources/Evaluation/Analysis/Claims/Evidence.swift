@@ -30,7 +30,8 @@ package final class Evidence: Sendable {
     }
 
     private let content: ReportContent
-    private let aggregates: Aggregates
+    /// Before any confound has taken a value out of the ranking.
+    let aggregates: Aggregates
     private let systems: [System]
     private let positions: [String: Int]
     private let rows: VideoRows
@@ -173,10 +174,12 @@ package final class Evidence: Sendable {
         search.confounds(of: contrast, in: metric)
     }
 
-    /// The pairs of variants that have confounds in a metric.
-    func confoundedPairs(in metric: MetricInfo) -> [ConfoundedPair] {
-        let scored = systems.map(\.id).filter { aggregates.group(system: $0, metric: metric.id) != nil }
-        let best = aggregates.bestFirst(in: metric).first?.system
+    /// The pairs of selected variants that have confounds in a metric.
+    func confoundedPairs(in metric: MetricInfo, among selection: Selection) -> [ConfoundedPair] {
+        let scored = systems.map(\.id).filter {
+            selection.shows($0) && aggregates.group(system: $0, metric: metric.id) != nil
+        }
+        let best = aggregates.bestFirst(in: metric).map(\.system).first(where: selection.shows)
         return search.candidates(among: scored, best: best, in: metric).compactMap { pair in
             let confounds = confounds(of: pair, in: metric)
             guard !confounds.isEmpty, sharesProtocol(pair) else { return nil }

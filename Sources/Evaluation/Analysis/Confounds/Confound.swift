@@ -124,6 +124,26 @@ struct ConfoundedPair: Sendable {
     }
 }
 
+extension [ConfoundedPair] {
+    /// The variants on both sides of a difference in format that has cost a verdict, if its suspects are the majority and have
+    /// the best mean. One of the few others would be the best by default.
+    func withoutCommonRanking(bestFirst order: [String]) -> Set<String> {
+        let formats = Set(flatMap(\.withholding)).filter { !$0.isFlaw }
+        return formats.reduce(into: []) { variants, kind in
+            var suspects: Set<String> = []
+            var involved: Set<String> = []
+            for pair in self {
+                for confound in pair.confounds where confound.kind == kind && confound.suspect != nil {
+                    suspects.formUnion(pair.suspects(of: confound))
+                    involved.formUnion([pair.variant, pair.baseline])
+                }
+            }
+            guard let best = order.first(where: involved.contains), suspects.contains(best) else { return }
+            if 2 * suspects.count > involved.count { variants.formUnion(involved) }
+        }
+    }
+}
+
 // MARK: - The rule
 
 extension Assessment {
