@@ -71,7 +71,9 @@ import Testing
     }
 
     /// The videos of `full` are blank, so its legend has no verdicts.
-    @Test(arguments: [("named", "Against my_baseline"), ("ablated", "“full” has blank frames")])
+    @Test(arguments: [
+        ("named", "Against my_baseline"), ("ablated", "Blank videos: “full” (8 of 8); not ranked"),
+    ])
     func theBaselineOfEarlierReportsIsRecorded(results: String, legend: String) throws {
         let table = try project.run(["report", results, "--table", "main"]).output.replacing("\\", with: "")
         #expect(table.contains(legend))
