@@ -18,9 +18,26 @@ enum GraphDevice {
     }
 }
 
+/// What some versions or providers of ONNX Runtime get wrong, although the one that tests use does not show it.
+@Suite struct PortableGraphTests {
+    private static let cases = KernelTable.all.filter { !$0.isLarge }
+
+    @Test(arguments: cases) func constantsAreFiniteAndSoftmaxTakesTheLastAxis(_ item: KernelCase) throws {
+        let work = item.prepare()
+        guard let graph = try work.recorded(0..<work.batch, isFused: true)?.graph else { return }
+        for case (let name, .reals(let tensor)) in graph.constants {
+            #expect(tensor.values.allSatisfy { $0.isFinite }, "\(name) of \(item.description)")
+        }
+        for node in graph.nodes where node.operation.hasSuffix("Softmax") {
+            let axis = node.attributes.first { $0.name == "axis" }?.value ?? .integer(-1)
+            #expect(axis == .integer(-1), "\(item.description)")
+        }
+    }
+}
+
 /// Every operation in a graph against its definition in double precision.
 @Suite(.enabled(if: GraphDevice.isAvailable, GraphDevice.reason)) struct GraphOperationTests {
-    @Test(arguments: KernelTable.all.filter { !$0.isLarge })
+    @Test(arguments: KernelTable.all.filter { !$0.isLarge && !$0.hasLargeMean })
     func smallCasesMatchTheirDefinition(_ item: KernelCase) throws {
         try GraphDevice.use {
             let (work, runner) = (item.prepare(), try #require(Compute.current.device.runner))

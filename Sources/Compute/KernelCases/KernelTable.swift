@@ -18,7 +18,7 @@ package struct KernelCase: Sendable {
     var graphTolerance: Double?
     /// Whether the inputs lie close together about a large mean. Our CPU kernels stay exact for those, but Float16 cannot hold
     /// them, and GPUs take a variance as E[x²] − mean². No network depends on it.
-    var hasLargeMean = false
+    package var hasLargeMean = false
     /// Makes inputs, the same ones every time.
     package let prepare: @Sendable () -> KernelWork
 
@@ -324,13 +324,18 @@ package enum KernelTable {
             .bilinearResize([2, 1, 3, 2], height: 4, width: 12, factor: 0.25),
             .bilinearResize([2, 9, 7, 20], height: 18, width: 5, alignsCorners: true),
             .bilinearResize([1, 10, 15, 3], height: 4, width: 31, alignsCorners: true),
+            .bilinearResize([1, 5, 1, 3], height: 1, width: 4, alignsCorners: true),
             .pointCorrelations([2, 8, 9, 37], points: 11, levels: 3, radius: 3),
             .pointCorrelations([3, 5, 4, 16], points: 7, levels: 1, radius: 1),
-            .warp([2, 9, 11, 3]), .warp([3, 8, 5, 44]), .warp([1, 1, 7, 2]),
+            .warp([2, 9, 11, 3]), .warp([3, 8, 5, 44]), .warp([1, 1, 7, 2]), .warp([2, 6, 1, 3]),
+            .warp([1, 1, 1, 2]),
             .correlationLookup([2, 8, 9, 12], levels: 3, radius: 4),
             .correlationLookup([1, 16, 20, 20], levels: 4, radius: 3, factor: 2),
             .correlationLookup([3, 5, 4, 7], levels: 1, radius: 7),
             .correlationLookup([1, 4, 6, 33], levels: 2, radius: 1),
+            // The last level has one row, and then one column.
+            .correlationLookup([1, 2, 6, 8], levels: 2, radius: 1),
+            .correlationLookup([1, 7, 3, 8], levels: 2, radius: 2),
             .convexUpsampling([2, 3, 5]), .convexUpsampling([1, 1, 1]), .convexUpsampling([2, 3, 5], by: 2),
             .convexUpsampling([2, 3, 5], by: 5),
         ]

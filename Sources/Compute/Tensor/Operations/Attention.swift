@@ -263,10 +263,17 @@ package struct AttentionBias: Sendable {
         if case .table = form { true } else { false }
     }
 
+    /// Stands for -∞ in graphs. A GPU takes the softmax in blocks of keys, and a block with nothing but -∞ can give NaN. This term
+    /// leaves a key no weight either, and is finite in Float16.
+    private static let hidingTerm: Float = -10_000
+
     /// `[B or 1, heads or 1, T, K]` as a graph's attention takes it.
     func recorded(in graph: Graph, batch: Int, heads: Int, queries: Int) -> Tensor {
         switch form {
-        case .table(let table, let groups):
+        case .table(var table, let groups):
+            if table.graph == nil, table.values.contains(-.infinity) {
+                table = table.mapped { term in term == -.infinity ? Self.hidingTerm : term }
+            }
             let places = (0..<batch).map { groups[$0 % groups.count] }
             let chosen =
                 Set(places).count == 1 && table.shape[0] == 1 ? table : graph.gathered(table, axis: 0, places)

@@ -250,12 +250,15 @@ extension Graph {
     /// Bilinear samples of `[N, C, H, W]` at points `[N, h, w, 2]` in pixels: `[N, C, h, w]`.
     /// - Parameter outside: `border` or `zeros`.
     private func sampled(_ planes: Tensor, at points: Tensor, outside: String) -> Tensor {
-        // The first and the last pixel lie at -1 and 1.
-        let extent = Tensor([1, 1, 1, 2], [2 / Float(planes.shape[3] - 1), 2 / Float(planes.shape[2] - 1)])
-        let grid = combined("Sub", combined("Mul", points, extent), Tensor([1], filledWith: 1))
+        // The image's outer edges lie at -1 and 1. If the centres of its corner pixels did, an image of one row or column would
+        // have no extent, and a point beside it could not be told from one on it.
+        let sides = [Float(planes.shape[3]), Float(planes.shape[2])]
+        let pixelSize = Tensor([1, 1, 1, 2], sides.map { side in 2 / side })
+        let firstCentre = Tensor([1, 1, 1, 2], sides.map { side in 1 / side - 1 })
+        let grid = combined("Add", combined("Mul", points, pixelSize), firstCentre)
         return add(
             "GridSample", [planes, grid], shape: Array(planes.shape[..<2]) + points.shape[1..<3],
-            ["mode": .text("linear"), "padding_mode": .text(outside), "align_corners": .integer(1)])
+            ["mode": .text("linear"), "padding_mode": .text(outside), "align_corners": .integer(0)])
     }
 
     func warped(_ x: Tensor, by flow: Tensor) -> Tensor {
@@ -300,8 +303,10 @@ extension Graph {
     func upsampledConvexly(_ flow: Tensor, by factor: Int, mask: Tensor) -> Tensor {
         let (batch, height, width, cells) = (flow.shape[0], flow.shape[1], flow.shape[2], factor * factor)
         let place = [batch, height, width]
-        let weights = add(
-            "Softmax", [mask.reshaped(place + [9, cells])], shape: place + [9, cells], ["axis": .integer(3)])
+        // For any axis but the last, the CUDA provider frees the softmax's temporary tensors while its kernels are still queued,
+        // so another network could write to them.
+        let byCell = mask.reshaped(place + [9, cells]).transposed([0, 1, 2, 4, 3])
+        let weights = add("Softmax", [byCell], shape: byCell.shape, ["axis": .integer(-1)])
         let padded = add(
             "Pad", [scaled(flow, by: Float(factor)), [0, 1, 1, 0, 0, 1, 1, 0]],
             shape: [batch, height + 2, width + 2, 2])
@@ -310,8 +315,7 @@ extension Graph {
             return sliced(sliced(padded, axis: 1, row..<row + height), axis: 2, column..<column + width)
                 .reshaped(place + [1, 2])
         }
-        let byCell = weights.transposed([0, 1, 2, 4, 3])
-        let mixed = add("MatMul", [byCell, joined(neighbours, axis: 3)], shape: place + [cells, 2])
+        let mixed = add("MatMul", [weights, joined(neighbours, axis: 3)], shape: place + [cells, 2])
         return mixed.reshaped(place + [factor, factor, 2]).transposed([0, 1, 3, 2, 4, 5])
             .reshaped([batch, factor * height, factor * width, 2])
     }
