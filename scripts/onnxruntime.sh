@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fetches ONNX Runtime and prints its folder. Tests run the graphs of GPUs with the one for processors.
-# Usage: scripts/onnxruntime.sh [gpu [VERSION]]
+# Usage: scripts/onnxruntime.sh [gpu|'' [VERSION]]
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
