@@ -3,6 +3,7 @@ import Checkpoints
 import Foundation
 import Generators
 import Harness
+import KernelCases
 import Metrics
 import Reports
 import Store
@@ -166,6 +167,47 @@ final class DeviceCheckerTests {
 
         // The networks of metrics compute in fp32.
         #expect(try run(device, out: "scores", precision: .float16).map(\.arithmetic) == ["fp32"])
+    }
+
+    /// A device that warps an image of one row to NaN. No network has such an image, so only the table of operations shows it.
+    private struct RowlessWarp: GraphRunner {
+        struct Spoiled: PreparedGraph {
+            let graph: any PreparedGraph
+
+            func callAsFunction(_ inputs: [Tensor]) throws -> [Tensor] { try graph(inputs).map { $0 * .nan } }
+        }
+
+        let device: any GraphRunner
+        let details: String? = "rowless"
+        let isFused = false
+        let freeMemory: Int? = nil
+
+        func open() throws { try device.open() }
+
+        func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph {
+            let prepared = try device.prepare(graph, precision: precision)
+            let samples = graph.nodes.contains { $0.operation == "GridSample" }
+            return samples && graph.inputs[0].shape == [1, 1, 7, 2] ? Spoiled(graph: prepared) : prepared
+        }
+    }
+
+    /// RAFT samples between pixels too, but does not warp.
+    @Test(arguments: ["subject_consistency", "dynamic_degree"])
+    func aWrongOperationDoesNotStopANetworkWithoutIt(metric: String) throws {
+        try run(RowlessWarp(device: provider), metrics: [metric])
+        // The generated video and the real clip each have a score.
+        #expect(try count("score WHERE status = 'finished'") == ["2"])
+    }
+
+    @Test func aWrongOperationStopsANetworkWithItAndFailsTheTable() throws {
+        let device = RowlessWarp(device: provider)
+        try run(device, out: "earlier")
+        let error = #expect(throws: (any Error).self) { try self.run(device, metrics: ["motion_smoothness"]) }
+        #expect("\(try #require(error))".contains("“warp”"))
+        #expect(try count("score") == ["0"])
+
+        let failed = OperationCheck(device, precision: .float32).run().filter { !$0.isPassed }
+        #expect(failed.map(\.operation) == ["warp"])
     }
 
     @Test func operationsAreCheckedOnceForADevice() throws {

@@ -8,6 +8,8 @@ package struct OperationCheck: Sendable {
         package var error: Double?
         package var tolerance: Double
         package var reason: String?
+        /// Those of the case's graph; see `Graph.computations`.
+        package var computations: Set<String> = []
 
         package init(operation: String, error: Double? = nil, tolerance: Double, reason: String? = nil) {
             self.operation = operation
@@ -38,15 +40,18 @@ package struct OperationCheck: Sendable {
         return (KernelTable.small + ofMetrics).filter { !$0.hasLargeMean }
     }
 
-    /// The worst case of every operation, in the kernel table's order.
-    package func run() -> [Finding] {
+    /// A finding for every case, in the kernel table's order.
+    package func allCases() -> [Finding] {
         var cpu = Compute.current
         cpu.device = .cpu
         cpu.precision = .float32
-        let findings = Compute.$current.withValue(cpu) { cases.compactMap(compare) }
+        return Compute.$current.withValue(cpu) { cases.compactMap(compare) }
+    }
 
+    /// The worst case of every operation, in the kernel table's order.
+    package func run() -> [Finding] {
         var worst: [Finding] = []
-        for finding in findings {
+        for finding in allCases() {
             guard let index = worst.firstIndex(where: { $0.operation == finding.operation }) else {
                 worst.append(finding)
                 continue
@@ -63,6 +68,7 @@ package struct OperationCheck: Sendable {
         var finding = Finding(operation: item.name, tolerance: max(tolerance, item.toleranceInGraphs))
         do {
             guard let recorded = try work.recorded(all, isFused: runner.isFused) else { return nil }
+            finding.computations = recorded.graph.computations
             recorded.graph.allowsTF32 = usesTF32
             let result = try runner.prepare(recorded.graph, precision: precision)(recorded.inputs)[0]
             finding.error = result.relativeError(to: work.run(all))

@@ -49,6 +49,8 @@ package struct ComparedGraph: Sendable, Hashable {
     package var part: String
     /// `fp32`, `tf32`, `fp16` or, on the CPU, `int16`.
     package var arithmetic: String
+    /// See `Graph.computations`. It is empty on the CPU, where nothing is recorded.
+    package var computations: Set<String> = []
 }
 
 /// Decides which results of a device are compared with the CPU's, and what a difference means.

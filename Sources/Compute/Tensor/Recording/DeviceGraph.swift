@@ -72,13 +72,19 @@ package final class DeviceGraph: Sendable {
         var variant: Int
     }
 
+    private struct Recording {
+        let key: Key
+        let graph: any PreparedGraph
+        let computations: Set<String>
+    }
+
     private let capacity: Int
     private let followsPrecision: Bool
     private let network = LoadedNetwork.current
     /// Tells it from the other graphs of that network.
     private let part = LoadedNetwork.nameNextGraph()
     /// The latest one last.
-    private let prepared = Mutex<[(key: Key, graph: any PreparedGraph)]>([])
+    private let prepared = Mutex<[Recording]>([])
 
     /// Whether the layers have run in int16, so that they have no Float32 weights any more.
     private let isRounded = Atomic(false)
@@ -146,12 +152,12 @@ package final class DeviceGraph: Sendable {
             device: compute.device, precision: followsPrecision ? compute.precision : .float32,
             usesTF32: compute.usesTF32, shapes: inputs.map(\.shape),
             byteInputs: inputs.indices.filter { inputs[$0].holdsBytes }, variant: variant.hashValue)
-        let outputs = try forward(inputs, key, runner, body)
-        try compute.device.checker?.check(compared(key, variant: variant)) {
+        let (outputs, computations) = try forward(inputs, key, runner, body)
+        try compute.device.checker?.check(compared(key, variant: variant, computations: computations)) {
             guard let probe = comparison.probe?(inputs) else {
                 return try comparison.result(of: outputs, for: inputs, body)
             }
-            return try comparison.result(of: forward(probe, key, runner, body), for: probe, body)
+            return try comparison.result(of: forward(probe, key, runner, body).outputs, for: probe, body)
         }
         return outputs
     }
@@ -180,18 +186,18 @@ package final class DeviceGraph: Sendable {
 
     private static let unnamed = LoadedNetwork(name: "a network", weights: nil)
 
-    private func compared(_ key: Key, variant: some Hashable) -> ComparedGraph {
+    private func compared(_ key: Key, variant: some Hashable, computations: Set<String>) -> ComparedGraph {
         ComparedGraph(
             network: network ?? Self.unnamed, part: "\(part) \(variant)",
-            arithmetic: key.usesTF32 ? "tf32" : key.precision.rawValue)
+            arithmetic: key.usesTF32 ? "tf32" : key.precision.rawValue, computations: computations)
     }
 
     private func forward(
         _ inputs: [Tensor], _ key: Key, _ runner: any GraphRunner, _ body: ([Tensor]) throws -> [Tensor]
-    ) throws -> [Tensor] {
-        func run() throws -> [Tensor] {
-            let graph = try preparedGraph(for: key, runner, body)
-            return try graph(inputs)
+    ) throws -> (outputs: [Tensor], computations: Set<String>) {
+        func run() throws -> (outputs: [Tensor], computations: Set<String>) {
+            let recording = try recording(for: key, runner, body)
+            return (try recording.graph(inputs), recording.computations)
         }
         do {
             return try Self.access.shared(run)
@@ -240,9 +246,8 @@ package final class DeviceGraph: Sendable {
         for owner in holders.withLock({ $0.compactMap(\.owner) }) { owner.prepared.withLock { $0 = [] } }
     }
 
-    private func preparedGraph(for key: Key, _ runner: any GraphRunner, _ body: ([Tensor]) throws -> [Tensor])
-        throws
-        -> any PreparedGraph
+    private func recording(for key: Key, _ runner: any GraphRunner, _ body: ([Tensor]) throws -> [Tensor])
+        throws -> Recording
     {
         Self.holders.withLock { holders in
             holders.removeAll { $0.owner == nil || $0.owner === self }
@@ -257,9 +262,10 @@ package final class DeviceGraph: Sendable {
                 let graph = try Graph(
                     inputs: key.shapes, byteInputs: key.byteInputs, isFused: runner.isFused, body)
                 graph.allowsTF32 = key.usesTF32
-                prepared.append((key, try runner.prepare(graph, precision: key.precision)))
+                let ready = try runner.prepare(graph, precision: key.precision)
+                prepared.append(Recording(key: key, graph: ready, computations: graph.computations))
             }
-            return prepared[prepared.count - 1].graph
+            return prepared[prepared.count - 1]
         }
     }
 

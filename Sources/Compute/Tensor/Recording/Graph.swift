@@ -151,6 +151,31 @@ package final class Graph: @unchecked Sendable {
     }
 }
 
+extension Graph {
+    /// The kinds of computation in this graph, such as `Conv kernel_shape=[3, 3] strides=[1, 1]`. A device has other code for each
+    /// kind, so a fault in one says nothing about a graph that lacks it.
+    package var computations: Set<String> { Set(nodes.compactMap(\.computation)) }
+}
+
+extension Graph.Node {
+    private static let rearrangements: Set = [
+        "Concat", "Expand", "Gather", "Identity", "Pad", "Reshape", "Slice", "Transpose",
+    ]
+
+    /// The operation with its modes and its window; nil for one that only moves values.
+    fileprivate var computation: String? {
+        guard !Self.rearrangements.contains(operation) else { return nil }
+        let choices = attributes.compactMap { name, value -> String? in
+            switch value {
+            case .text(let mode): "\(name)=\(mode)"
+            case .integers(let extents) where name != "pads": "\(name)=\(extents)"
+            case .integers, .integer, .real: nil
+            }
+        }
+        return ([operation] + choices).joined(separator: " ")
+    }
+}
+
 private struct TooManyElements: UserFacingError {
     let count: Int
     let exitCode: Int32 = 1

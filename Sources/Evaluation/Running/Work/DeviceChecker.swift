@@ -29,8 +29,8 @@ package enum CheckChoice: String {
     }
 }
 
-/// Compares each network's first results on a device with those of the CPU, and every single operation in the precisions that the
-/// networks use. On the CPU, it compares generators in int16 with fp32. The cache remembers what has passed.
+/// Compares each network's first results on a device with those of the CPU, and the single operations that the networks
+/// use. On the CPU, it compares generators in int16 with fp32. The cache remembers what has passed.
 package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
     /// Lends the observer, which takes calls from one thread at a time.
     package typealias Tell = ((any RunObserver) -> Void) -> Void
@@ -40,8 +40,10 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
         /// Forward passes of the graphs that are not settled.
         var calls: [ComparedGraph: Int] = [:]
         var warned: Set<String> = []
-        /// The precisions in which the single operations have passed.
-        var soundArithmetics: Set<String> = []
+        /// The cases of single operations that have not passed, for each precision that was checked.
+        var failedCases: [String: [OperationCheck.Finding]] = [:]
+        /// The operations that a warning has named, for each precision.
+        var doubtedOperations: [String: Set<String>] = [:]
         var failure: WrongDevice?
     }
 
@@ -110,10 +112,9 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
                 isSettled = result.isConclusive
                 if isSettled { remember(result.difference, of: graph) }
             }
-            if !isSkipped, device != .cpu, !state.soundArithmetics.contains(graph.arithmetic) {
-                state.failure = checkOperations(in: graph.arithmetic)
+            if !isSkipped, device != .cpu {
+                state.failure = checkOperations(of: graph, &state)
                 if let failure = state.failure { throw failure }
-                state.soundArithmetics.insert(graph.arithmetic)
             }
             if comparison.exceedsRounding, state.warned.insert(comparison.network).inserted {
                 let option = device == .cpu ? "--precision fp32" : "--device cpu"
@@ -191,23 +192,21 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
 
 // A network can hide a fault: attention that is wrong by 9 % changes the U-Net's output by about 1 %.
 extension DeviceChecker {
-    /// Warns of operations that exceed their tolerance, and returns the failure if one is wrong.
-    private func checkOperations(in arithmetic: String) -> WrongDevice? {
-        let path = path(of: ["operations", arithmetic])
-        let stored = try? String(contentsOfFile: path, encoding: .utf8)
-        let known = stored.flatMap { try? CanonicalJSON.value([OperationCheck.Finding].self, $0) }
-        let findings = known ?? measureOperations(in: arithmetic)
-
-        for finding in findings {
-            let comparison = DeviceComparison(
-                network: "the operation “\(finding.operation)”", weights: nil, device: device.kind,
-                arithmetic: arithmetic,
-                difference: finding.error)
-            // A single operation must not differ by more than rounding changes a whole network.
-            if comparison.exceedsRounding { return WrongDevice(device: device.name, comparison: comparison) }
+    /// Warns of the graph's operations that exceed their tolerance, and returns the failure if one is wrong.
+    private func checkOperations(of graph: ComparedGraph, _ state: inout State) -> WrongDevice? {
+        let arithmetic = graph.arithmetic
+        let failed = state.failedCases[arithmetic] ?? failedCases(in: arithmetic)
+        state.failedCases[arithmetic] = failed
+        // Any part of a case may be the one at fault, such as the activation after a product. So it counts against a graph that
+        // has all of them.
+        let used = failed.filter { $0.computations.isSubset(of: graph.computations) }
+        if let wrong = used.map({ comparison(of: $0, in: arithmetic) }).first(where: \.exceedsRounding) {
+            return WrongDevice(device: device.name, comparison: wrong)
         }
         // A refusal needs no stop here, because a network that has the operation fails by itself.
-        let doubtful = findings.filter { !$0.isPassed }.map(\.operation)
+        let doubtful = used.map(\.operation).filter { operation in
+            state.doubtedOperations[arithmetic, default: []].insert(operation).inserted
+        }
         if !doubtful.isEmpty {
             note(
                 .warning(
@@ -215,12 +214,32 @@ extension DeviceChecker {
                         + "\(doubtful.joined(separator: ", ")); `i2vbench doctor --device \(device.name)` has the details"
                 ))
         }
-        // A device may refuse only because its memory is full at the moment.
-        let isFinal = findings.allSatisfy { $0.error != nil }
-        if known == nil, isFinal, let text = try? CanonicalJSON.text(findings) {
+        return nil
+    }
+
+    /// A single operation must not differ by more than rounding changes a whole network, so it has a network's limits.
+    private func comparison(of finding: OperationCheck.Finding, in arithmetic: String) -> DeviceComparison {
+        DeviceComparison(
+            network: "the operation “\(finding.operation)”", weights: nil, device: device.kind,
+            arithmetic: arithmetic, difference: finding.error)
+    }
+
+    private func failedCases(in arithmetic: String) -> [OperationCheck.Finding] {
+        let path = path(of: ["failed cases", arithmetic])
+        let stored = try? String(contentsOfFile: path, encoding: .utf8)
+        if let stored, let known = try? CanonicalJSON.value([OperationCheck.Finding].self, stored) {
+            return known
+        }
+
+        let failed = measureOperations(in: arithmetic).filter { !$0.isPassed }
+        // A device may refuse only because its memory is full at the moment, and a fault may be mended without a new version.
+        let isFinal = failed.allSatisfy { finding in
+            finding.error != nil && !comparison(of: finding, in: arithmetic).exceedsRounding
+        }
+        if isFinal, let text = try? CanonicalJSON.text(failed) {
             keep(text, at: path, about: "single operations")
         }
-        return nil
+        return failed
     }
 
     private func measureOperations(in arithmetic: String) -> [OperationCheck.Finding] {
@@ -228,10 +247,11 @@ extension DeviceChecker {
         let check = OperationCheck(
             runner, precision: Precision(rawValue: arithmetic) ?? .float32, usesTF32: arithmetic == "tf32")
         let start = ContinuousClock.now
-        let findings = check.run()
+        let findings = check.allCases()
+        let operations = Set(findings.map(\.operation))
         let seconds = String(format: "%.1f", (ContinuousClock.now - start) / .seconds(1))
         tell {
-            $0.detail("compared \(findings.count) operations (\(arithmetic)) with the CPU in \(seconds) s")
+            $0.detail("compared \(operations.count) operations (\(arithmetic)) with the CPU in \(seconds) s")
         }
         return findings
     }
