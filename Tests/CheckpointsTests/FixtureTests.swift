@@ -44,6 +44,13 @@ struct FixtureTests {
         #expect(parallel.tensors.allSatisfy { $0.path == "module." + $0.name })
     }
 
+    /// Written by `torch.save` after `torch.serialization.set_crc32_options(False)`.
+    @Test func aCheckpointNeedsNoChecksums() throws {
+        let tensors = try readEverything(Fixtures.path("zip_without_crc.pth"))
+        #expect(tensors["layer.weight"]?.floats?.values == [1, 2, 3, 4])
+        #expect(tensors["layer.bias"]?.floats?.values == [5, 6])
+    }
+
     /// A compiled model under a key of its own, beside an enumeration and a range.
     @Test func savedSettingsDoNotHideTheWeights() throws {
         let checkpoint = try Checkpoint.open(Fixtures.path("saved_settings.pth"))

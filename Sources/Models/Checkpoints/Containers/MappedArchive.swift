@@ -6,12 +6,16 @@ final class MappedArchive: Sendable {
     let file: MappedFile
     private let reader: ArchiveReader
     private let byName: [String: ArchiveReader.Entry]
+    /// After `torch.serialization.set_crc32_options(False)`, PyTorch computes no checksums.
+    fileprivate let membersWithoutChecksum: Set<String>
 
     init(_ file: MappedFile) throws {
         self.file = file
-        reader = try Self.translatingDamage(of: file) {
+        let reader = try Self.translatingDamage(of: file) {
             try ArchiveReader(.zip, size: file.count, source: file.read)
         }
+        self.reader = reader
+        membersWithoutChecksum = try Self.translatingDamage(of: file, reader.membersWithoutChecksum)
         byName = Dictionary(uniqueKeysWithValues: reader.entries.map { ($0.name, $0) })
     }
 
@@ -55,7 +59,7 @@ final class MappedArchive: Sendable {
     }
 }
 
-/// The bytes of a member of a zip archive; the first reading compares them with their CRC-32.
+/// The bytes of a member of a zip archive; the first reading compares them with their CRC-32, if they have one.
 final class ZipRegion: ByteRegion {
     private let archive: MappedArchive
     private let entry: ArchiveReader.Entry
@@ -98,7 +102,8 @@ final class ZipRegion: ByteRegion {
 
     /// libarchive does not tell a member's checksum, but compares it when the member is read to its end.
     private func verify() throws {
-        guard !isVerified.load(ordering: .acquiring) else { return }
+        guard !isVerified.load(ordering: .acquiring), !archive.membersWithoutChecksum.contains(entry.name)
+        else { return }
         try archive.withStream(of: entry) { stream in try stream.read { _ in } }
         isVerified.store(true, ordering: .releasing)
     }

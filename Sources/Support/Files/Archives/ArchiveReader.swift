@@ -70,7 +70,7 @@ package final class ArchiveReader: @unchecked Sendable {
         switch format {
         case .zip:
             // libarchive silently skips a member whose directory entry points at another member.
-            let declared = try declaredZipMembers()
+            let declared = try ZipDirectory(size: size, source: source).declaredMembers
             if declared != 0 { try readHeaders() }
             guard declared == .max || declared == UInt16(truncatingIfNeeded: entries.count) else {
                 throw Damage("\(declared) members", "\(entries.count)")
@@ -88,22 +88,6 @@ package final class ArchiveReader: @unchecked Sendable {
             guard count >= 0 else { throw Damage("readable bytes", String(cString: strerror(errno))) }
             return count
         }
-    }
-
-    /// The number of members according to the end record; `.max` if it is too large for that record.
-    private func declaredZipMembers() throws -> UInt16 {
-        // The record has 22 bytes, and is followed by a comment that ends with the file.
-        let recordSize = 22
-        var tail = [UInt8](repeating: 0, count: min(size, recordSize + Int(UInt16.max)))
-        let tailStart = size - tail.count
-        _ = try tail.withUnsafeMutableBytes { try source($0, tailStart) }
-        func number(at offset: Int) -> UInt16 { UInt16(tail[offset]) | UInt16(tail[offset + 1]) << 8 }
-        let record = stride(from: tail.count - recordSize, through: 0, by: -1).first { start in
-            tail[start...].starts(with: "PK\u{5}\u{6}".utf8)
-                && number(at: start + 20) == tail.count - start - recordSize
-        }
-        guard let record else { throw Self.noEnd }
-        return number(at: record + 10)
     }
 
     /// Returns the offset at which the members end.
@@ -127,6 +111,14 @@ package final class ArchiveReader: @unchecked Sendable {
             if !entry.isStored { entries[entry.index].range = entry.range.lowerBound..<end }
             end = entry.range.lowerBound
         }
+    }
+
+    /// The names of the members of a ZIP file whose checksum is given as 0, which a writer does if it computes none.
+    ///
+    /// - Throws: `Damage`; the errors of the source.
+    package func membersWithoutChecksum() throws -> Set<String> {
+        precondition(format == .zip, "only ZIP files have checksums of their members")
+        return try ZipDirectory(size: size, source: source).membersWithoutChecksum()
     }
 
     /// The unpacked bytes of a member. Throws: `Damage`, also for compression other than deflate.
