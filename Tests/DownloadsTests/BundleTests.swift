@@ -114,6 +114,35 @@ struct BundleTests {
         #expect(error?.exitCode == 65 && error?.description.contains("gunzip") == true)
     }
 
+    @Test(arguments: ["exported", "./exported", "for the cluster/exported"])
+    func anArchiveMayHaveTheFolderItself(folder: String) throws {
+        let (machine, files) = try source()
+        _ = try WeightExport(locator: machine.locator).write(files, to: machine.path(folder))
+        let archive = machine.path("packed.tar")
+        try #require(
+            ChildProcess.run(["/bin/tar", "-cf", archive, "-C", machine.folder.path, folder]).status == 0)
+        let target = try Machine()
+        #expect(try importer(target, files).read(archive).map(\.id) == files.map(\.id))
+    }
+
+    @Test func twoFoldersInOneArchiveAreImportedAfterUnpacking() throws {
+        let (machine, files) = try source()
+        let folders = ["first", "second"]
+        for (folder, file) in zip(folders, files) {
+            _ = try WeightExport(locator: machine.locator).write([file], to: machine.path(folder))
+        }
+        let archive = machine.path("packed.tar")
+        try #require(
+            ChildProcess.run(["/bin/tar", "-cf", archive, "-C", machine.folder.path] + folders).status == 0)
+        let target = try Machine()
+        #expect(throws: DownloadError.self) { try importer(target, files).read(archive) }
+
+        try #require(ChildProcess.run(["/bin/tar", "-xf", archive, "-C", target.folder.path]).status == 0)
+        for (folder, file) in zip(folders, files) {
+            #expect(try importer(target, files).read(target.path(folder)).map(\.id) == [file.id])
+        }
+    }
+
     @Test func damagedBundlesLeaveNothingBehind() throws {
         let (machine, files) = try source()
         let bundle = machine.path("bundle.tar")

@@ -105,6 +105,8 @@ struct BundleReader {
     let path: String
     /// Nil for a folder.
     private let archive: ArchiveReader?
+    /// What the names of an archive's members begin with, such as `./` or `exported/`.
+    private let root: String
 
     /// - Throws: `DownloadError.unreadable` when there is nothing, `.bundle` for what is no archive of ours.
     init(_ path: String) throws {
@@ -114,6 +116,20 @@ struct BundleReader {
         case .folder: archive = nil
         case .file: archive = try Self.archive(at: path)
         }
+        root = try Self.root(of: archive?.entries ?? [], in: path)
+    }
+
+    /// The folder with the manifest, because `tar` keeps the path under which it was given an exported folder.
+    private static func root(of members: [ArchiveReader.Entry], in path: String) throws -> String {
+        let manifests = members.map(\.name).filter { name in
+            name == WeightManifest.fileName || name.hasSuffix("/" + WeightManifest.fileName)
+        }
+        guard manifests.count <= 1 else {
+            throw DownloadError.bundle(
+                path: path, expected: "one exported folder", found: manifests.joined(separator: ", "),
+                advice: "Unpack the archive, and import each folder.")
+        }
+        return manifests.first.map { String($0.dropLast(WeightManifest.fileName.count)) } ?? ""
     }
 
     /// Only headers are read.
@@ -158,9 +174,7 @@ struct BundleReader {
             guard FileSystem.size(file) != nil else { throw missing }
             return try Self.open(file).readPieces(body)
         }
-        // `tar -cf bundle.tar .` puts a dot before every name.
-        guard let entry = archive.entries.last(where: { $0.name == member || $0.name == "./" + member })
-        else { throw missing }
+        guard let entry = archive.entries.first(where: { $0.name == root + member }) else { throw missing }
         do {
             try archive.open(entry).read(body)
         } catch let damage as Damage {
