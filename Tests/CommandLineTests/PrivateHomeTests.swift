@@ -15,8 +15,8 @@ struct PrivateHomeTests {
     }
 
     @Test func theProgramUsesCachesInTheTestHome() throws {
-        let status = try Tool.run(["weights", "status", "clip_vit_b32", "amt_s"])
-        #expect(status.output.contains(TestHome.path + "/.cache/i2vbench/weights/ViT-B-32.pt"))
+        let status = try Tool.run(["weights", "status", "raft_things", "amt_s"])
+        #expect(status.output.contains(TestHome.path + "/.cache/i2vbench/weights/raft-things.pth"))
         #expect(status.output.contains(TestHome.path + "/.cache/huggingface/hub/models--lalala125--AMT"))
     }
 

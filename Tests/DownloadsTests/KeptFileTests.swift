@@ -71,6 +71,29 @@ struct KeptFileTests {
         }
     }
 
+    @Test func aLinkToADiskThatIsNotMountedIsKept() throws {
+        let machine = try Machine()
+        let server = try LoopbackServer { .file(Self.bytes, for: $0) }
+        let file = OfficialFile.web(server.address)
+        let target = machine.path("unmounted/weights.safetensors")
+        try FileManager.default.createDirectory(at: machine.locator.cache, withIntermediateDirectories: true)
+        try FileManager.default.createSymbolicLink(
+            atPath: machine.path("weights/\(file.location)"), withDestinationPath: target)
+        let displaced = try #require(try machine.fetch(file).displacedFile)
+        #expect(try FileManager.default.destinationOfSymbolicLink(atPath: displaced) == target)
+    }
+
+    @Test func anUnreadableDownloadKeepsTheFileThatHasItsName() throws {
+        let machine = try Machine()
+        let server = try LoopbackServer { .file(Self.unknownFormat, for: $0) }
+        let file = OfficialFile.web(server.address)
+        let kept = machine.path("weights/\(file.location).unreadable")
+        #expect(throws: DownloadError.self) { try machine.fetch(file) }
+        try Data(Self.bytes).write(to: URL(fileURLWithPath: kept))
+        #expect(throws: DownloadError.self) { try machine.fetch(file) }
+        #expect(contents(kept + ".replaced") == Self.bytes)
+    }
+
     @Test func addingAFileKeepsTheOneThatWasInItsPlace() throws {
         let machine = try Machine()
         let addition = WeightAddition(locator: machine.locator)

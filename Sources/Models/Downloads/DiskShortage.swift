@@ -59,7 +59,7 @@ package struct DiskShortage: Sendable, Equatable {
         var repositories: Set<URL> = []
         for file in files {
             let missing = max(0, (file.downloadSize ?? 0) - WeightStatus(file, locator: locator).size)
-            if case .hub(let published) = file.origin {
+            if case .hub(let published) = file.firstDownload.origin {
                 hubBytes += missing
                 repositories.insert(locator.hub.repository(published))
             } else {

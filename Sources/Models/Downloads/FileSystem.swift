@@ -71,13 +71,14 @@ enum FileSystem {
         }
     }
 
-    /// Renames the file at `path` to `PATH.replaced` (or `PATH.replaced-2` and so on) before another takes its place.
+    /// Renames the file or link at `path` to `PATH.replaced` (or `PATH.replaced-2` and so on) before another takes its place.
     ///
-    /// - Returns: the new path; nil if nothing would be lost because there is no file, only a link, or an equal file.
+    /// - Returns: the new path; nil if nothing would be lost because there is nothing, or the contents are equal.
+    @discardableResult
     static func setAside(_ path: String, unlessEqualTo successor: String) throws -> String? {
         var status = stat()
-        guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
-        if FileManager.default.contentsEqual(atPath: path, andPath: successor) { return nil }
+        guard lstat(path, &status) == 0, status.st_mode & S_IFMT != S_IFDIR else { return nil }
+        if haveEqualContents(path, successor) { return nil }
         var target = path + ".replaced"
         var number = 1
         while lstat(target, &status) == 0 {
@@ -86,6 +87,16 @@ enum FileSystem {
         }
         guard rename(path, target) == 0 else { throw failure(target) }
         return target
+    }
+
+    /// Follows links.
+    private static func haveEqualContents(_ first: String, _ second: String) -> Bool {
+        let paths = [first, second].map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }
+        return paths[0] == paths[1] || FileManager.default.contentsEqual(atPath: paths[0], andPath: paths[1])
+    }
+
+    static func isLink(_ path: String) -> Bool {
+        (try? FileManager.default.destinationOfSymbolicLink(atPath: path)) != nil
     }
 
     /// Puts failures to write into words for people.

@@ -30,8 +30,8 @@ package struct WeightFetcher {
 
     /// Downloads a file unless it is present.
     ///
-    /// Mirrors from the settings are tried first, then the publisher, then other sources of the same weights. Servers that do
-    /// not answer are asked once.
+    /// Mirrors from the settings are tried first, then the sources of `OfficialFile.downloads`. Servers that do not answer are
+    /// asked once.
     /// - Parameter again: whether to download a file that is present, for example because it is damaged.
     package func fetch(_ file: OfficialFile, again: Bool = false) throws -> FetchedFile {
         var fetched = try bring(file, again: again)
@@ -40,6 +40,7 @@ package struct WeightFetcher {
                 "\(file.id): expected SHA-256 \(expected), found \(found). The weights are used, and labelled unverified."
             )
         }
+        if again, let displaced = try uncover(fetched, as: file) { fetched.displacedFile = displaced }
         try complete(file, with: fetched)
         rememberDigest(of: fetched, as: file)
         report(.finished(wasPresent: fetched.wasPresent))
@@ -90,6 +91,20 @@ package struct WeightFetcher {
         return FetchedFile(id: file.id, path: path, wasPresent: true, size: size)
     }
 
+    /// Renames the files in our cache that would be used instead of a new download, which may be another edition or lie in the
+    /// hub's cache.
+    ///
+    /// - Returns: the new path of the one that was in use; nil if there was none.
+    private func uncover(_ fetched: FetchedFile, as file: OfficialFile) throws -> String? {
+        var displaced: [String] = []
+        while let used = locator.officialFile(for: file)?.path, used.hasPrefix(locator.cache.path + "/"),
+            let newPath = try FileSystem.setAside(used, unlessEqualTo: fetched.path)
+        {
+            displaced.append(newPath)
+        }
+        return displaced.first
+    }
+
     /// A model's folder that a person began in our own cache is completed there by links, because a model is opened
     /// from one folder.
     private func complete(_ file: OfficialFile, with fetched: FetchedFile) throws {
@@ -100,6 +115,8 @@ package struct WeightFetcher {
         guard PathKind(at: place.path) == nil, !fetched.path.hasPrefix(locator.cache.path + "/") else {
             return
         }
+        // A link that leads nowhere may be the user's, to a disk that is not mounted.
+        try FileSystem.setAside(place.path, unlessEqualTo: fetched.path)
         try FileSystem.link(place, to: URL(fileURLWithPath: fetched.path))
     }
 
@@ -145,7 +162,7 @@ extension WeightFetcher {
             )
         }
         return mirrors
-            + (file.variants + file.substitutes).flatMap { variant in
+            + file.downloads.flatMap { variant in
                 [
                     Source(
                         file: variant, origin: variant.origin,
@@ -347,6 +364,7 @@ extension WeightFetcher {
             try parse()
         } catch let damage as Damage {
             let kept = download.destination + ".unreadable"
+            try FileSystem.setAside(kept, unlessEqualTo: download.path)
             guard rename(download.path, kept) == 0 else { throw FileSystem.failure(kept) }
             download.clear()
             let found = damage.found.replacing(download.path + ": ", with: "")

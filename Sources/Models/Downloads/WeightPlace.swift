@@ -23,15 +23,21 @@ struct WeightPlace {
         return try DownloadLock(place.path, isCancelled: isCancelled, onWait: onWait)
     }
 
-    /// Puts complete bytes in place. A different file under the published name may be the user's own, so it is renamed.
+    /// Puts complete bytes in place. A different file or link under the published name may be the user's own, so it is renamed.
     ///
     /// - Returns: the new path of that file; nil if there was none.
     func commit(_ partial: PartialFile) throws -> String? {
+        let displaced = try vacateName(for: partial.path)
         // A blob is named by its hash, so other contents under that name are damage and can be overwritten.
-        let named = hub.map { locator.hub.snapshot($0.file, commit: $0.commit).path } ?? path
-        let displaced = try FileSystem.setAside(named, unlessEqualTo: partial.path)
         try FileSystem.writing { try partial.commit(isDurable: true) }
         return displaced
+    }
+
+    private func vacateName(for successor: String) throws -> String? {
+        guard let hub else { return try FileSystem.setAside(path, unlessEqualTo: successor) }
+        // The links in a snapshot are the cache's own record of its blobs.
+        let snapshot = locator.hub.snapshot(hub.file, commit: hub.commit).path
+        return FileSystem.isLink(snapshot) ? nil : try FileSystem.setAside(snapshot, unlessEqualTo: successor)
     }
 
     /// Makes bytes that are in place known under the file's name, and returns the path that they have there.
@@ -43,6 +49,8 @@ struct WeightPlace {
             return path
         }
         let snapshot = locator.hub.snapshot(hub.file, commit: hub.commit)
+        // A blob that was there already has not passed `commit`.
+        _ = try vacateName(for: path)
         try FileSystem.link(snapshot, to: locator.hub.blob(hub.file, etag: hub.etag))
         if hub.file.revision != hub.commit {
             try FileSystem.write(hub.commit, to: locator.hub.reference(hub.file).path)

@@ -100,7 +100,7 @@ package struct WeightStatus: Sendable, Equatable {
             .compactMap(FileSystem.size).max() ?? 0
         state = begun > 0 ? .incomplete : .absent
         size = begun
-        switch file.origin {
+        switch file.firstDownload.origin {
         case .web: path = own
         case .hub(let published): path = locator.hub.repository(published).path
         }

@@ -69,8 +69,20 @@ public struct OfficialFile: Sendable, Hashable {
 
     package var url: String { origin.url }
 
-    /// Bytes that a download takes: `size` if it is known, otherwise an estimate.
-    package var downloadSize: Int? { size ?? approximateSize }
+    /// Bytes that a download takes: the size if it is known, otherwise an estimate.
+    package var downloadSize: Int? { firstDownload.size ?? approximateSize }
+
+    /// The files that a download tries, in order.
+    ///
+    /// Editions come before the publisher's file, because they are the files that tests load. A model's component comes from its
+    /// publisher first, because a model is opened from one folder.
+    package var downloads: [OfficialFile] {
+        let editionsFirst = Array(variants.dropFirst()) + [self]
+        return (isComponent ? variants : editionsFirst) + substitutes
+    }
+
+    /// The file that arrives if its server answers.
+    package var firstDownload: OfficialFile { downloads[0] }
 
     /// Whether a file can be shown to be this one or not. If not, it is reported as unverified.
     ///
