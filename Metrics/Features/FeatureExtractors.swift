@@ -80,13 +80,21 @@ package enum ExtractorSize: String, Sendable, Hashable, CaseIterable {
 
 /// The size and the weights that were chosen for the networks of one extractor.
 package struct ExtractorWeights: Sendable {
+    /// Gets a function that loads the networks, and calls it unless their files are known to load.
+    package typealias Trial = @Sendable (_ load: () throws -> Void) throws -> Void
+
     let size: ExtractorSize
     /// Opens the weights of a network by its id; may throw that they are unavailable.
     let open: @Sendable (_ network: String) throws -> any WeightSource
+    let trial: Trial
 
-    package init(_ size: ExtractorSize, open: @escaping @Sendable (String) throws -> any WeightSource) {
+    package init(
+        _ size: ExtractorSize, open: @escaping @Sendable (String) throws -> any WeightSource,
+        trial: @escaping Trial = { _ in }
+    ) {
         self.size = size
         self.open = open
+        self.trial = trial
     }
 }
 
@@ -213,6 +221,7 @@ package final class FeatureExtractors: Sendable {
         let registration: ExtractorRegistration
         /// Chosen once, so that a file which arrives during a run does not change its numbers halfway.
         let weights = Shared<ExtractorWeights>()
+        let trial = Shared<Result<Void, any Error>>()
         let loaded = Shared<any FeatureExtractor>()
     }
 
@@ -264,6 +273,25 @@ package final class FeatureExtractors: Sendable {
         let entry = try network(of: key)
         let weights = try weights(of: entry)
         return try entry.registration.identity(weights.size, weights.open)
+    }
+
+    /// Finds out whether the network behind `key` loads, which checks the name, shape and checksum of each tensor.
+    ///
+    /// The network is not kept, because a generator may need the memory first. One that does not fit into memory is not tried;
+    /// it fails by itself later.
+    package func tryLoading(_ key: FeatureKey) throws {
+        let entry = try network(of: key)
+        let weights = try weights(of: entry)
+        let outcome = entry.trial.value {
+            guard memory(of: [key]) <= ProcessMemory.available else { return .success(()) }
+            return Result {
+                try weights.trial {
+                    defer { MemoryPool.shared.trim() }
+                    _ = try entry.registration.load(weights.size, weights.open) { _ in }
+                }
+            }
+        }
+        try outcome.get()
     }
 
     /// Bytes that the networks behind some features take.

@@ -5,7 +5,7 @@ import Foundation
 extension Note {
     /// The one line about metrics whose weights are not on this machine; nil if there are none.
     package init?(missingWeightsOf metrics: [MetricInfo]) {
-        let ids = metrics.filter { $0.unavailable != nil && $0.unavailable?.cause != .otherWeights }.map(\.id)
+        let ids = metrics.filter { $0.unavailable?.needsAnotherFile == false }.map(\.id)
         guard !ids.isEmpty else { return nil }
         let offline = DownloadSettings.offlineVariable(in: ProcessInfo.processInfo.environment)
         let verb = offline.map { "Unset \($0) and download" } ?? "Download"

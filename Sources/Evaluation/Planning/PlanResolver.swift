@@ -32,8 +32,8 @@ public struct PlanResolver: Sendable {
     }
 
     /// - Throws: `RunnerError.unknown` with the nearest names, `SuiteError`, `GeneratorError` and
-    ///   `CheckpointError` for files that are there and cannot be used. A metric without weights is no error: the
-    ///   plan says why it is unavailable.
+    ///   `CheckpointError` for files of the user's that cannot be used. A metric whose official weights are missing or do not
+    ///   load is no error: the plan says why it is unavailable.
     package func resolve(_ configuration: RunConfiguration) throws -> ResolvedPlan {
         try Limits.check(configuration)
         var sources = try sources(configuration)

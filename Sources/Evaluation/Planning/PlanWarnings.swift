@@ -83,7 +83,7 @@ package struct PlanWarnings {
     private var missingWeights: [Note] {
         let absent = metrics.filter(lacksWeights)
         let misfits = absent.compactMap { metric -> Problem? in
-            guard let gap = metric.unavailable, gap.cause == .otherWeights else { return nil }
+            guard let gap = metric.unavailable, gap.needsAnotherFile else { return nil }
             let cause = "\(gap.reason) \(gap.remedy)"
             return Problem(metric: metric.id, text: "will not be computed: \(cause)", topic: .text(cause))
         }

@@ -1,47 +1,133 @@
+import Analysis
 import Benchmarks
 import Checkpoints
+import Files
+import Foundation
+import Hashing
 import Metrics
 import Synchronization
+import Tensor
 
 extension FeatureExtractors {
     /// The metrics' networks with the weights that somebody chose.
     package convenience init(_ given: WeightChoice, locator: WeightLocator) {
-        let choice = given.forMetrics()
         self.init(registrations: ExtractorRegistry.all) { networks in
-            let sources = try locator.sources(of: networks, in: choice)
-            let sourceByNetwork = Dictionary(uniqueKeysWithValues: zip(networks, sources))
-            let planned = PlannedWeights()
-            return ExtractorWeights((sources.first ?? choice) == .demo ? .demo : .published) { network in
-                let weights = try locator.weights(
-                    for: network, sourceByNetwork[network] ?? choice, isPublishedSize: true)
-                try planned.require(weights.identity, for: network)
-                return weights
-            }
+            let planned = try PlannedWeights(of: networks, in: given.forMetrics(), locator: locator)
+            return ExtractorWeights(planned.size, open: planned.open, trial: planned.trial)
         }
     }
 
     /// The networks and weights that a metric needs; none for metrics of pixels alone.
+    ///
+    /// - Throws: also the error of a file that does not load, so that nobody learns of it after the first videos.
     package func weights(of metric: MetricDescriptor) throws -> [NetworkWeights] {
         try metric.allFeatures.reduce(into: []) { found, key in
             guard let weights = try weightIdentity(for: key) else { return }
+            try tryLoading(key)
             let network = NetworkWeights(extractor: key.extractor, version: Self.version, weights: weights)
             if !found.contains(network) { found.append(network) }
         }
     }
 }
 
-/// The weights that each network had when the plan was made. Its file is opened again for every load, and may have been replaced.
+/// The weights of the networks of one extractor.
 private final class PlannedWeights: Sendable {
+    private struct File {
+        let network: String
+        let path: String
+        let identity: WeightIdentity
+    }
+
+    let size: ExtractorSize
+    private let networks: [String]
+    private let sources: [String: WeightChoice]
+    private let locator: WeightLocator
+    /// What each network had when the plan was made. Its file is opened again for every load, and may have been replaced.
     private let hashes = Mutex<[String: String]>([:])
 
-    /// - Throws: `CheckpointError.unreadable` for other weights than the first time.
-    func require(_ weights: WeightIdentity, for network: String) throws {
+    init(of networks: [String], in choice: WeightChoice, locator: WeightLocator) throws {
+        let sources = try locator.sources(of: networks, in: choice)
+        size = (sources.first ?? choice) == .demo ? .demo : .published
+        self.networks = networks
+        self.sources = Dictionary(uniqueKeysWithValues: zip(networks, sources))
+        self.locator = locator
+    }
+
+    /// - Throws: `CheckpointError.unreadable` for other weights than the first time, and `.unloadable` for a file in the cache
+    ///   that cannot be opened.
+    func open(_ network: String) throws -> any WeightSource {
+        guard let source = sources[network] else {
+            preconditionFailure("\(network) is not among \(networks)")
+        }
+        let weights: any WeightSource
+        do {
+            weights = try locator.weights(for: network, source, isPublishedSize: true)
+        } catch let error as CheckpointError where source == .official {
+            throw try failure(error, ofCached: [network])
+        }
+        let identity = weights.identity
         let planned = hashes.withLock { hashes in
-            hashes[network] = hashes[network] ?? weights.sha256
+            hashes[network] = hashes[network] ?? identity.sha256
             return hashes[network]
         }
-        guard planned != weights.sha256 else { return }
-        throw CheckpointError.changed(file: weights.name)
+        guard planned == identity.sha256 else { throw CheckpointError.changed(file: identity.name) }
+        return weights
+    }
+
+    /// Calls `load` once for each state of the files and each version of `i2vbench`, so that a repeated command starts quickly.
+    ///
+    /// - Throws: `CheckpointError.unloadable` if a file in the cache is at fault, and the error of `load` for a file of the user's.
+    func trial(_ load: () throws -> Void) throws {
+        guard size == .published else { return }
+        let files = try networks.compactMap(file)
+        guard let first = files.first else { return }
+        let contents = files.map { file in "\(file.network) \(file.identity.sha256)" }.joined(separator: " ")
+        do {
+            _ = try FileDigests.current.fact("\(I2VBenchVersion.text) loads \(contents)", about: first.path) {
+                try load()
+                return true
+            }
+        } catch let error as any UserFacingError {
+            let suspects = Self.suspects(of: error, among: files)
+            guard suspects.allSatisfy(isInCache) else { throw error }
+            throw try failure(error, ofCached: suspects.map(\.network))
+        }
+    }
+
+    /// The file of the network that the error names. Otherwise a file with the official hash is blamed only if there is no other.
+    private static func suspects(of error: any Error, among files: [File]) -> [File] {
+        if case CheckpointError.mismatch(let network, _, _, _, _) = error,
+            let named = files.first(where: { $0.network == network })
+        {
+            return [named]
+        }
+        let unverified = files.filter { $0.identity.provenance != .official }
+        return unverified.isEmpty ? files : unverified
+    }
+
+    /// Returns nil for weights that are computed.
+    private func file(of network: String) throws -> File? {
+        let weights = try open(network)
+        if let stored = weights as? CheckpointWeights {
+            return File(network: network, path: stored.checkpoint.path, identity: stored.identity)
+        }
+        guard let table = weights as? DataFile, table.text != nil else { return nil }
+        return File(network: network, path: table.path, identity: table.identity)
+    }
+
+    private func isInCache(_ file: File) -> Bool {
+        (try? OfficialFile.file(for: file.network)).flatMap(locator.officialFile)?.path == file.path
+    }
+
+    /// The user has not chosen the files in the cache, so their faults cost only their metrics, as missing files do.
+    private func failure(_ error: any UserFacingError, ofCached networks: [String]) throws -> any Error {
+        let files = try networks.map(OfficialFile.file)
+        let paths = files.compactMap { locator.officialFile(for: $0)?.path }
+        let checkpointError = error as? CheckpointError
+        guard checkpointError?.absence == nil, !paths.isEmpty else { return error }
+        return CheckpointError.unloadable(
+            paths: paths.uniqued(), names: files.map(\.fetchName).uniqued(),
+            fault: checkpointError?.fault ?? error.description.withoutFullStop)
     }
 }
 

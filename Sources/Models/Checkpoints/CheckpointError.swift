@@ -17,13 +17,15 @@ package enum CheckpointError: UserFacingError, Sendable, Equatable {
     case unsupportedType(file: String, name: String, expected: String, found: String)
     /// A published file is not on this machine; `name` is its name for `i2vbench weights fetch`.
     case unavailable(network: String, searched: [String], name: String, source: String, licence: String)
+    /// A file in the cache cannot be used. `names` are for `i2vbench weights fetch`, and `fault` says what is wrong.
+    case unloadable(paths: [String], names: [String], fault: String)
     case unpublished(network: String)
     case unknownNetwork(id: String, known: [String])
 
     package var endsRun: Bool { true }
 
-    /// Weights that are not there, so that a run can go on without the network: what is the matter, and what to do. nil for other
-    /// errors.
+    /// Weights that are not there or do not load, so that a run can go on without the network: what is the matter, and what to do.
+    /// nil for other errors.
     package var absence: Unavailability? {
         switch self {
         case .otherWeights(let network, let path, let found):
@@ -42,6 +44,12 @@ package enum CheckpointError: UserFacingError, Sendable, Equatable {
                 remedy: "Looked for " + searched.joined(separator: " and ")
                     + ".\nRun `i2vbench weights fetch \(name)`, or download \(source) (\(licence)) and run "
                     + "`i2vbench weights add FILE`.")
+        case .unloadable(let paths, let names, let fault):
+            return Unavailability(
+                .unloadable, reason: "\(paths.joined(separator: " or ")) does not load: \(fault).",
+                remedy:
+                    "Download it again with `i2vbench weights fetch --again \(names.joined(separator: " "))`, or give "
+                    + "another copy with `--weights FILE,official`. Then repeat the command.")
         default: return nil
         }
     }
@@ -51,7 +59,7 @@ extension CheckpointError {
     package var exitCode: Int32 {
         switch self {
         case .mismatch, .unreadable, .malformed, .refused, .missingTensor, .unsupportedType: 65
-        case .unavailable, .otherWeights, .unpublished, .absent: 69
+        case .unavailable, .unloadable, .otherWeights, .unpublished, .absent: 69
         case .unwritable: 1
         case .unknownNetwork: 64
         }
@@ -60,13 +68,9 @@ extension CheckpointError {
     package var description: String {
         switch self {
         case .mismatch(let network, let source, let missing, let misshapen, let unknown):
-            let parts = [
-                Self.list("missing", missing), Self.list("with a different shape", misshapen),
-                Self.list("not part of the network", unknown),
-            ]
-            return "\(source) does not fit \(network): " + parts.compactMap { $0 }.joined(separator: "; ")
+            return Self.mismatch(network, source, missing: missing, misshapen: misshapen, unknown: unknown)
                 + ".\nCheck that the file belongs to this network and that the configuration matches it."
-        case .otherWeights, .unavailable:
+        case .otherWeights, .unavailable, .unloadable:
             let separator = if case .unavailable = self { " " } else { "\n" }
             return absence.map { $0.reason + separator + $0.remedy } ?? ""
         case .unreadable(let file, let reason):
@@ -95,6 +99,28 @@ extension CheckpointError {
             return "no official weights are known for \"\(id)\"; known: " + known.joined(separator: ", ")
                 + "."
         }
+    }
+
+    /// What is wrong, without a full stop and without the advice for a file that the user has chosen.
+    package var fault: String {
+        switch self {
+        case .mismatch(let network, let source, let missing, let misshapen, let unknown):
+            Self.mismatch(network, source, missing: missing, misshapen: misshapen, unknown: unknown)
+        case .malformed(_, let expected, let found, _): "expected \(expected), found \(found)"
+        case .refused(_, let what, let reason): "rejected because of \(what): \(reason)"
+        case .unreadable(_, let reason): reason.replacing(#/\.$/#, with: "")
+        default: description.replacing(#/\.$/#, with: "")
+        }
+    }
+
+    private static func mismatch(
+        _ network: String, _ source: String, missing: [String], misshapen: [String], unknown: [String]
+    ) -> String {
+        let parts = [
+            list("missing", missing), list("with a different shape", misshapen),
+            list("not part of the network", unknown),
+        ]
+        return "\(source) does not fit \(network): " + parts.compactMap(\.self).joined(separator: "; ")
     }
 
     private static func list(_ label: String, _ names: [String]) -> String? {

@@ -420,7 +420,12 @@ package struct Unavailability: Sendable, Codable, Hashable {
         case notDownloaded = "not_downloaded"
         /// The user's files hold other networks.
         case otherWeights = "other_weights"
+        /// The file in the cache is damaged, or its tensors do not fit the network.
+        case unloadable
     }
+
+    /// Whether a file is there but of no use, so that a plain `i2vbench weights fetch` would change nothing.
+    package var needsAnotherFile: Bool { cause == .otherWeights || cause == .unloadable }
 
     private enum CodingKeys: String, CodingKey { case reason, remedy, cause }
 

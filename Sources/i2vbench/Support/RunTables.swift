@@ -143,8 +143,8 @@ struct RunTables {
         let absent = content.metrics.filter {
             $0.unavailable != nil && !content.leftOutDefaults.contains($0.id)
         }
-        let misfits = absent.filter { $0.unavailable?.cause == .otherWeights }
-        let missing = absent.filter { $0.unavailable?.cause != .otherWeights }
+        let misfits = absent.filter { $0.unavailable?.needsAnotherFile == true }
+        let missing = absent.filter { $0.unavailable?.needsAnotherFile == false }
 
         var lines = misfits.grouped(by: reason).map { alike in
             let cause = reason(alike[0])

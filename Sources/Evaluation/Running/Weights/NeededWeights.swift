@@ -212,7 +212,7 @@ package struct NeededWeights: Sendable {
 
     /// `5 files, 1.2 GB`
     package var summary: String {
-        let size = (files.allSatisfy { $0.size != nil } ? "" : "about ") + ByteText.text(bytes)
+        let size = (files.allSatisfy { $0.firstDownload.size != nil } ? "" : "about ") + ByteText.text(bytes)
         return "\(CountText.text(needs.count, "file")), \(size)"
     }
 
@@ -223,8 +223,8 @@ package struct NeededWeights: Sendable {
         }
     }
 
-    /// Downloads what is missing. A metric's file that cannot be had costs that metric. A generator's ends the run, so those
-    /// come first.
+    /// Downloads what is missing. A metric's file that cannot be had, or arrives with wrong contents, costs that metric. A
+    /// generator's ends the run, so those come first.
     ///
     /// - Parameters:
     ///   - settings: servers and limits; nil for those of the environment, which may disable downloads.
@@ -279,18 +279,34 @@ package struct NeededWeights: Sendable {
                 for warning in fetched.warnings { observer.report(.warning(warning)) }
                 observer.advance(.download, done: index + 1)
             } catch let error as DownloadError {
-                guard case .unavailable(_, let attempts, _) = error else { throw error }
-                if need.isRequired {
-                    guard !attempts.contains(where: \.isOutage) else { throw error }
-                    throw DownloadError.unavailable(
-                        id: need.file.id, attempts: attempts, advice: adviceWithoutGenerator)
-                }
-                explainMissing(need, after: attempts, to: observer)
+                missing += try doWithout(need, after: error, telling: observer)
                 if need.hasFallback { incompleteModels.insert(need.file.fetchName) }
-                missing += attempts
             }
         }
         for refusal in missing.filter(\.isRefusedByProxy).map(\.reason).uniqued() { observer.note(refusal) }
+    }
+
+    /// Returns the attempts that brought no file.
+    ///
+    /// - Throws: `DownloadError` if the command cannot continue without the file, or if the next download would fail too.
+    private func doWithout(_ need: Need, after error: DownloadError, telling observer: any RunObserver) throws
+        -> [DownloadError.Attempt]
+    {
+        switch error {
+        case .unavailable(_, let attempts, _):
+            if need.isRequired {
+                guard !attempts.contains(where: \.isOutage) else { throw error }
+                throw DownloadError.unavailable(
+                    id: need.file.id, attempts: attempts, advice: adviceWithoutGenerator)
+            }
+            explainMissing(need, after: attempts, to: observer)
+            return attempts
+        case .wrongContent, .unreadable:
+            guard !need.isRequired else { throw error }
+            observer.report(.warning("this command continues without \(need.file.id). \(error)"))
+            return []
+        default: throw error
+        }
     }
 
     /// Says what the command does without a file. The metrics that it skips are named later, in one line.
