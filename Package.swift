@@ -156,7 +156,8 @@ let package = Package(
         module("Accelerator", ["Tensor", "CONNXRuntime"]),
         module("Hashing", ["COpenSSL"]),
         module(
-            "Workers", path: "Sources/Models/Generators/External", ["Records", "Files", "Hashing", "Tensor"],
+            "Workers", path: "Sources/Models/Generators/External",
+            ["Records", "Files", "Hashing", "Tensor", "CProcess"],
             resources: [.copy("adapters")]),
         module("Files", ["CArchive", "CLocale"]),
         module("Records", ["Hashing"]),
@@ -296,7 +297,11 @@ let package = Package(
             ["Metrics", "Networks", "Records", "Statistics", "Tensor", "Media", "Checkpoints", "SharedCases"]),
         tests("BenchmarksTests", ["Benchmarks", "DemoClips", "Media", "Files", "Hashing", "Tensor"]),
         tests(
-            "StoreTests", ["Records", "Store", .product(name: "GRDB", package: "GRDB.swift")]),
+            "StoreTests",
+            [
+                "Records", "Store", .product(name: "GRDB", package: "GRDB.swift"),
+                .product(name: "GRDBSQLite", package: "GRDB.swift"),
+            ]),
         testSupport("AnalysisTestSupport", ["Analysis", "Metrics"]),
         tests("AnalysisTests", ["AnalysisTestSupport"]),
         tests("ReportsTests", ["Reports", "AnalysisTestSupport"], resources: [.copy("Fixtures")]),

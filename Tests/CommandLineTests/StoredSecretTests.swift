@@ -37,6 +37,65 @@ struct StoredSecretTests {
         #expect(try filesWithSecret(in: "") == ["model.py"])
     }
 
+    /// Runs a command with the secret in a credential variable.
+    private func runWithKey(_ line: String) throws -> ChildProcess {
+        let start = ["/usr/bin/env", "-C", script.project.path(""), "MY_API_KEY=\(Self.secret)", Tool.path]
+        return try ChildProcess.run(start + line.components(separatedBy: " "))
+    }
+
+    @Test(arguments: [
+        "raise ValueError('refused ' + os.environ['MY_API_KEY'])",
+        "raise ValueError('x' * 1979 + os.environ['MY_API_KEY'] + 'x' * 99)",
+        "os.system('echo $MY_API_KEY >/dev/stderr'); os._exit(1)",
+        "__import__('i2vbench_worker')._answers.write(os.environ['MY_API_KEY'] + chr(10))",
+    ])
+    func aKeyOfTheEnvironmentIsStoredNowhere(failure: String) throws {
+        try script.writeModel(failure, fields: "warnings=['key ' + os.environ['MY_API_KEY']]")
+        let result = try runWithKey("sweep plan.yaml --out out")
+
+        #expect(try script.column("SELECT count(*) FROM failures") == [1])
+        #expect(!(result.output + result.errors).contains(Self.secret.prefix(8)))
+        #expect(try filesWithSecret(in: "out").isEmpty)
+    }
+
+    @Test func aCustomMetricLeaksNoKey() throws {
+        try script.writeJudge("raise ValueError(os.environ['MY_API_KEY'])")
+        try script.plan(metrics: "flicker, judge.py")
+        _ = try runWithKey("sweep plan.yaml --out out")
+        #expect(try script.column("SELECT count(*) FROM failures") == [1])
+        #expect(try filesWithSecret(in: "out").isEmpty)
+    }
+
+    @Test func exportsMaskEarlierReasonsButNoPrompt() throws {
+        try script.project.write("scene 0 \(Self.secret)-style", to: "A/0.txt")
+        try script.writeModel("raise ValueError('refused \(Self.secret) today')")
+        try script.sweep(status: 2)
+        #expect(try runWithKey("report out --bundle --out sent").status == 0)
+
+        let reasons: [String] = try script.column("SELECT reason || reason_parts FROM video", in: "sent")
+        #expect(reasons.map { $0.ranges(of: "refused *** today").count } == [2])
+        #expect(
+            try script.column("SELECT prompt FROM sample", in: "sent") == ["scene 0 \(Self.secret)-style"])
+    }
+
+    @Test(arguments: ["--generator-option level=LINK", "--vary level=LINK,LINK2"])
+    func aSignedLinkReachesTheModelButIsNotShown(option: String) throws {
+        let link = "https://example.invalid/a.pt?sv=1&sig=\(Self.secret)"
+        try script.writeModel(
+            "assert request['options']['level'].split('sig=')[1].startswith('FAKE'); print(request)")
+        let sweep = "sweep plan.yaml --out out " + option.replacing("LINK", with: link)
+        for line in [
+            sweep + " --dry-run", sweep, "runs out", "show out --json", "reproduce out",
+            "report out --bundle --out sent",
+            "reproduce out --execute --out again",
+        ] {
+            let result = try script.project.run(line: line)
+            #expect(!(result.output + result.errors).contains(Self.secret), "\(line)")
+        }
+        #expect(try filesWithSecret(in: "out") == ["store.sqlite"])
+        #expect(try filesWithSecret(in: "sent").isEmpty)
+    }
+
     @Test func noExportShowsOneOfEarlierResults() throws {
         try script.sweep("--generator-option api_kez=\(Self.secret)")
         // Gives the option the name that earlier versions accepted.

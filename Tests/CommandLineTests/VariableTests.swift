@@ -42,6 +42,19 @@ struct VariableTests {
         #expect(database.range(of: Data("level-two".utf8)) == nil)
     }
 
+    @Test func aDeclaredVariableCountsWhateverItsName() throws {
+        try script.writeModel("net.VALUE = os.environ['STYLE_TOKEN']", fields: "variables=['STYLE_TOKEN']")
+        #expect(try calls("STYLE_TOKEN=20") == 2)
+        #expect(try calls("STYLE_TOKEN=20") == 0)
+        #expect(try calls("STYLE_TOKEN=60") == 2)
+
+        // Version 0.8.0 did not record such a variable, so its videos may have had any value.
+        try DatabaseQueue(path: script.project.path("out/store.sqlite")).write {
+            try $0.execute(sql: "DELETE FROM program_file WHERE name LIKE '%STYLE_TOKEN'")
+        }
+        #expect(try calls("STYLE_TOKEN=40") == 2)
+    }
+
     @Test func shardsOfOtherJobsMergeAndResume() throws {
         func job(_ number: Int) -> String {
             let names = [

@@ -75,11 +75,11 @@ public final class LiveView: Sendable {
     private func results(at path: String) throws -> Results? {
         guard path.hasSuffix("/store.sqlite"), let shards = try UnmergedShards(in: path.parentFolder) else {
             guard FileManager.default.fileExists(atPath: path) else { return nil }
-            return Results(store: try Store(path: path, access: .readOnly))
+            return Results(store: try Store(path: path, access: .readOnly).withoutSecrets())
         }
         return try overviews.withLock { overviews in
             if overviews[path]?.shards != shards {
-                overviews[path] = Results(store: try shards.open(), shards: shards)
+                overviews[path] = Results(store: try shards.open().withoutSecrets(), shards: shards)
             }
             return overviews[path]
         }

@@ -1,9 +1,13 @@
+import Foundation
+
 /// Recognises credentials. Options are stored and published with the results, so they must not have any.
 ///
 /// Only what is clearly a credential counts: models also have options such as `max_tokens`, `id_token` or a trigger word in `token`.
 package enum Secrets {
-    /// What results of earlier versions show in place of one.
-    private static let mask = "***"
+    /// What is shown in place of one.
+    package static let mask = "***"
+    /// A shorter one may also be a part of a hash or of a word.
+    static let shortestUnique = 8
 
     private static let passwordWords: Set = [
         "password", "passwd", "passphrase", "secret", "apikey", "credential", "credentials", "authorization",
@@ -33,62 +37,146 @@ package enum Secrets {
 
     /// The passwords of URLs, values after names such as `api_key=` or after `Bearer`, and keys in the formats of well-known services.
     package static func found(inText text: String) -> [String] {
-        var secrets: [String] = []
-        if text.contains("://"), text.contains("@") {
-            secrets += text.matches(of: #/://[^\s/:@]{0,200}:([^\s/]{1,500})@/#).map { String($0.1) }
+        var passwords: [String] = []
+        if mentions(["://"], in: text), mentions(["@"], in: text) {
+            passwords = text.matches(of: #/://[^\s/:@]{0,200}:([^\s/]{1,500})@/#).map { String($0.1) }
         }
-        if keyPrefixes.contains(where: text.contains) {
+
+        var keys: [String] = []
+        if mentions(keyPrefixes, in: text) {
             let key =
                 #/\b(?:sk-(?:proj-|ant-)[\w-]{20,}|(?:sk-|hf_|ghp_|r8_)[A-Za-z0-9]{30,}|github_pat_\w{30,}|AKIA[A-Z0-9]{16}\b|AIza[\w-]{35})/#
-            secrets += text.matches(of: key.wordBoundaryKind(.simple)).map { String($0.0) }
+            keys += text.matches(of: key.wordBoundaryKind(.simple)).map { String($0.0) }
         }
-        let lowercase = text.lowercased()
-        if lowercase.contains("bearer ") {
-            secrets += text.matches(of: #/(?i)\bbearer ((?=[\w.~+\/-]{0,500}\d)[\w.~+\/=-]{16,})/#).map {
+        if mentions(["bearer "], in: text) {
+            keys += text.matches(of: #/(?i)\bbearer ((?=[\w.~+\/-]{0,500}\d)[\w.~+\/=-]{16,})/#).map {
                 String($0.1)
             }
         }
-        if keyWords.union(passwordWords).contains(where: lowercase.contains) {
-            let pair =
-                #/(?i)([a-z0-9_-]{0,40}(?:key|token|secret|passw(?:or)?d|authorization))["']?\s?([=:])\s?["']?(?:bearer |basic )?([^\s"',&;}\]]+)/#
-            for match in text.matches(of: pair) {
-                let isProse = match.2 == ":" && match.1.lowercased() == "secret"
-                if !isProse, isCredential(String(match.1), value: String(match.3)) {
-                    secrets.append(String(match.3))
-                }
-            }
+
+        let assigned = assignments(in: text).filter { isCredential($0.name, value: $0.value) }
+        return (passwords.filter(isPassword) + keys.filter(isKey) + assigned.map(\.value)).uniqued()
+    }
+
+    /// What a message should not show. A needless mask costs less than a needless refusal, so any long value of a credential counts.
+    static func suspected(inMessage text: String) -> [String] {
+        let assigned = assignments(in: text).filter { assignment in
+            namesCredential(words(of: assignment.name)) && assignment.value.count >= shortestUnique
+                && !isReference(assignment.value)
         }
-        return secrets.filter { !isPlaceholder($0) }.uniqued()
+        return (linkQueries(in: text) + found(inText: text) + assigned.map(\.value)).uniqued()
+    }
+
+    /// The queries of the links that may be signed, without their question marks. Signatures have many names, so every query with a
+    /// long value counts: `sv=2020&sig=Zm9vYmFy` does, and `download=true` does not.
+    package static func linkQueries(in text: String) -> [String] {
+        guard text.utf8.contains(UInt8(ascii: "?")) else { return [] }
+        let queries = text.matches(of: #//[^\s/?"']*+\?([\w.-]++=[^\s"'`,<>()\[\]{}\\“”]*+)/#).map {
+            String($0.1)
+        }
+        return queries.uniqued().filter { query in
+            let values = query.split(separator: "&").map { $0.drop { $0 != "=" }.dropFirst() }
+            return values.contains { $0.count >= shortestUnique }
+        }
     }
 
     /// Whether an environment variable holds a credential. Its value may change, so the name alone decides.
     package static func isCredential(variable name: String) -> Bool {
         let words = words(of: name)
         if words.contains(where: passwordWords.contains) || words.suffix(2) == ["key", "id"] { return true }
+        // Further keys have names such as `API_KEY_2` and `API_KEYS`.
+        let singulars = words.map { $0.hasSuffix("s") ? String($0.dropLast()) : $0 }
+        let hasAccessKey = zip(words, singulars.dropFirst()).contains { word, next in
+            accessWords.contains(word) && next == "key"
+        }
+        if hasAccessKey { return true }
         guard let last = words.last, keyWords.contains(last) else { return false }
         return words.dropLast().last.map(modelWords.contains) != true
     }
 
+    /// Whether a text has any of these words, in any letter case. Most texts have none, and regular expressions are slow.
+    private static func mentions(_ words: some Sequence<String>, in text: String) -> Bool {
+        let lowercase = text.lowercased()
+        return words.contains { strstr(lowercase, $0.lowercased()) != nil }
+    }
+
+    private struct Assignment {
+        var name: String
+        var value: String
+    }
+
+    /// The values after the names that may be those of credentials: `api_key=…`, `"token": "…"`, `--api-key …` and `'--api-key', '…'`.
+    private static func assignments(in text: String) -> [Assignment] {
+        guard mentions(keyWords.union(passwordWords), in: text) else { return [] }
+
+        let ending = #/(?i)key|token|secret|passw(?:or)?d|authorization/#
+        let rest = #/(?i)(["']?\s?[=:]\s?|["'],\s?|\s)["']?(?:bearer |basic )?([^\s"',&;}\]]+)( [a-z])?/#
+        return text.ranges(of: ending).compactMap { end in
+            guard let (_, separator, value, nextWord) = text[end.upperBound...].prefixMatch(of: rest)?.output
+            else { return nil }
+            let name = String(
+                text[..<end.upperBound].reversed().prefix { $0.isLetter || $0.isNumber || "_-".contains($0) }
+                    .reversed())
+            let isFlag = name.hasPrefix("--") && !value.hasPrefix("-")
+            let isSentence = separator.contains(":") && nextWord != nil && value.allSatisfy(\.isLetter)
+            guard isFlag || separator.contains(where: "=:".contains), !isSentence else { return nil }
+            return Assignment(name: name, value: String(value))
+        }
+    }
+
+    /// Whether the words of a name leave no doubt, as those of `api_key` and `password` do.
+    private static func namesCredential(_ words: [String]) -> Bool {
+        guard let last = words.last else { return false }
+        let isForAccess = words.dropLast().last.map(accessWords.contains) == true
+        return passwordWords.contains(last) || keyWords.contains(last) && isForAccess
+    }
+
     private static func isCredential(_ name: String, value: String) -> Bool {
         let words = words(of: name)
-        guard let last = words.last, !isPlaceholder(value) else { return false }
-        if passwordWords.contains(last) { return true }
-        guard keyWords.contains(last) else { return false }
-        if words.dropLast().last.map(accessWords.contains) == true { return true }
+        guard let last = words.last else { return false }
+        if namesCredential(words) { return last.hasPrefix("pass") ? isPassword(value) : isKey(value) }
+        guard keyWords.contains(last), isKey(value) else { return false }
 
         if keyPrefixes.contains(where: value.hasPrefix), value.count >= 8, !value.contains(" ") {
             return true
         }
-        let longestWord = value.split { !$0.isLetter && !$0.isNumber }.max { $0.count < $1.count } ?? ""
-        return longestWord.count >= 20 && longestWord.contains(where: \.isNumber)
+        let isOfModel = words.dropLast().last.map(modelWords.contains) == true
+        let longestRun = runs(of: value).max { $0.count < $1.count } ?? ""
+        return !isOfModel && longestRun.count >= 20 && longestRun.contains(where: \.isNumber)
     }
 
-    /// Whether a value stands for no credential, or only says where one is.
-    private static func isPlaceholder(_ value: String) -> Bool {
-        ["", "none", "null", "empty", "true", "false"].contains(value.lowercased())
-            || value.hasPrefix(mask) || value.wholeMatch(of: #/\$\{?[A-Z_][A-Z0-9_]*\}?/#) != nil
-            || ["./", "../", "~/"].contains(where: value.hasPrefix) || value.hasSuffix(".json")
+    /// A service makes its keys of random characters. So a number is none, and neither are words such as `not-needed`.
+    private static func isKey(_ value: String) -> Bool {
+        let isNumber = value.wholeMatch(of: #/[+-]?[0-9]*\.?[0-9]+(e[+-]?[0-9]{1,2})?/#) != nil
+        return !isReference(value) && !isNumber && !runs(of: value).allSatisfy { isWord($0) || isFiller($0) }
     }
+
+    /// People choose passwords, so any text may be one unless it only describes one, as `your-password` does.
+    private static func isPassword(_ value: String) -> Bool {
+        let runs = runs(of: value)
+        let describes =
+            runs.allSatisfy(isWord)
+            && runs.contains { $0.lowercased().hasPrefix("pass") || keyWords.contains($0.lowercased()) }
+        return !isReference(value) && !describes && !runs.allSatisfy(isFiller)
+    }
+
+    /// Whether a value stands for no credential, or only says where one is or what belongs there.
+    private static func isReference(_ value: String) -> Bool {
+        ["", "none", "null", "empty", "true", "false"].contains(value.lowercased())
+            || [mask, "<", "[", "{", "${", "$(", "./", "../", "~/"].contains(where: value.hasPrefix)
+            || ["...", "…"].contains(where: value.contains) || value.hasSuffix(".json")
+            || value.wholeMatch(of: #/\$[A-Z_][A-Z0-9_]*/#) != nil
+    }
+
+    /// The runs of letters and digits.
+    private static func runs(of value: String) -> [Substring] { value.split { !$0.isLetter && !$0.isNumber } }
+
+    private static func isWord(_ run: Substring) -> Bool {
+        let hasOneCase = run.allSatisfy(\.isUppercase) || run.dropFirst().allSatisfy(\.isLowercase)
+        return run.count < 16 && run.allSatisfy(\.isLetter) && hasOneCase
+    }
+
+    private static func isFiller(_ run: Substring) -> Bool { run.lowercased().allSatisfy { $0 == "x" } }
 
     /// `api` and `key` for `api_key`, `API-KEY` and `apiKey`.
     private static func words(of name: String) -> [String] {
@@ -98,41 +186,5 @@ package enum Secrets {
             spaced.append(character)
         }
         return spaced.lowercased().split { !$0.isLetter && !$0.isNumber }.map(String.init)
-    }
-}
-
-extension Secrets {
-    /// A shorter one may also be a part of a hash or of a word.
-    private static let shortestUnique = 8
-
-    /// The text without these secrets. Each has its own mask, so that variants which differ in one keep different names.
-    package static func masking(_ secrets: [String], in text: String) -> String {
-        var result = text
-        // One secret may contain another.
-        for (number, secret) in secrets.enumerated().sorted(by: { $0.element.count > $1.element.count }) {
-            let replacement = number == 0 ? mask : "\(mask)\(number + 1)"
-            for spelling in spellings(of: secret) {
-                for range in result.ranges(of: spelling).reversed()
-                where secret.count >= shortestUnique || isWholeValue(range, in: result) {
-                    result.replaceSubrange(range, with: replacement)
-                }
-            }
-        }
-        return result
-    }
-
-    /// As it is, in JSON, and in a quoted command in JSON.
-    package static func spellings(of secret: String) -> [String] {
-        let inShell = secret.replacing("'", with: #"'\''"#)
-        let inJSON = [secret, inShell].map { $0.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") }
-        return (inJSON + [inShell, secret]).uniqued()
-    }
-
-    private static func isWholeValue(_ range: Range<String.Index>, in text: String) -> Bool {
-        let before = text[..<range.lowerBound].last ?? " "
-        let after = text[range.upperBound...].first ?? " "
-        // After a colon, a number may be one of JSON.
-        if before == ":" { return after == "@" }
-        return "\"'= ".contains(before) && !after.isLetter && !after.isNumber && after != "_"
     }
 }

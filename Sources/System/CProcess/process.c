@@ -27,6 +27,13 @@ int cprocess_unlock(int file, int64_t offset, int64_t length) {
     return fcntl(file, F_OFD_SETLK, &lock) == 0 ? 0 : errno;
 }
 
+int cprocess_is_locked(int file, int64_t offset, int64_t length) {
+    struct flock lock = range(offset, length, F_WRLCK);
+    return fcntl(file, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+}
+
+int cprocess_pipe(int *ends) { return pipe2(ends, O_CLOEXEC); }
+
 int cprocess_check_locks(int file, int64_t offset) {
     struct flock lock = range(offset, 1, F_WRLCK);
     if (fcntl(file, F_SETLK, &lock) != 0) return errno == EAGAIN || errno == EACCES ? 0 : errno;

@@ -52,10 +52,12 @@ struct ReproduceCommand: ExampleCommand {
         guard let reference = cell?.run ?? RunReference(argument: target) else {
             throw ValidationError("expected an experiment or RUN:TABLE:CELL, found “\(target)”.")
         }
-        let runs =
-            try cell == nil
-            ? reference.experiments.flatMap { try $0.openAll(store: store).runs }
-            : [reference.open(store: store)]
+        let references = (cell == nil ? reference.experiments : [reference]).map {
+            execute ? $0.unmasked : $0
+        }
+        let runs = try references.flatMap {
+            try cell == nil ? $0.openAll(store: store).runs : [$0.open(store: store)]
+        }
         let jobs = try runs.map { run in
             var reproduction = try Reproduction(store: run.store, run: run.id)
             if let cell { try Self.select(cell, in: &reproduction) } else { run.noteStatus() }
@@ -194,7 +196,7 @@ private struct Job {
         let status = try Self.launch(repetition, in: reproduction.directory)
         guard status == 0 || status == ExitStatus.partial.rawValue else { throw ExitCode(status) }
 
-        let again = try RunReference(folder: folder).openAll(store: nil).leadingRun
+        let again = try RunReference(folder: folder).unmasked.openAll(store: nil).leadingRun
         return try ReproductionCheck(
             of: reproduction.run, in: reproduction.store, against: again.id,
             in: again.store,
@@ -219,7 +221,7 @@ private struct Job {
 
 extension RunReference {
     func checkInputs(of driver: EvaluationDriver, _ messages: OutputOptions) throws {
-        let run = try openAll(store: nil).leadingRun
+        let run = try unmasked.openAll(store: nil).leadingRun
         try driver.checkInputs(against: run.id, in: run.store, observer: ConsoleObserver(messages))
     }
 }

@@ -41,7 +41,7 @@ extension StudyCommand {
                 let home = URL(fileURLWithPath: source.home, isDirectory: true, relativeTo: folder)
                 return (
                     report: try StoredRun(
-                        store: Store(path: store.path, access: .readOnly), run: source.run),
+                        store: Store(path: store.path, access: .readOnly).withoutSecrets(), run: source.run),
                     home: home.standardizedFileURL
                 )
             }

@@ -94,7 +94,7 @@ struct PlanText {
             Fact("disk", [disk]),
             Fact("slowest", [slowest]),
         ]
-        return Self.table(facts + problems.map { Fact("warning", [$0]) })
+        return Secrets.maskingLinks(in: Self.table(facts + problems.map { Fact("warning", [$0]) }))
     }
 
     private var disk: String {

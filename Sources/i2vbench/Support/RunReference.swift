@@ -14,6 +14,14 @@ struct RunReference: ExpressibleByArgument, Hashable {
     var path: String?
     var number: Int64?
     var experiment: Int64?
+    private var masksSecrets = true
+
+    /// The same results as they are stored. Running their command again needs its signed links.
+    var unmasked: RunReference {
+        var reference = self
+        reference.masksSecrets = false
+        return reference
+    }
 
     init(folder: String) { path = folder }
 
@@ -113,7 +121,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
     }
 
     private func results(in stored: Store, at location: StoreLocation) throws -> ExperimentResults {
-        let store = try stored.withoutSecrets()
+        let store = try masksSecrets ? stored.withoutSecrets() : stored
         // The database of a report may also have the experiments of that report's folder.
         let own = try location.reportFolder.flatMap { try store.lastExperiment(in: $0) }
         let isResultsFolder = own?.suites.contains { $0.run == location.reportedRun } == true

@@ -167,8 +167,8 @@ struct ExplicitNull<Value: Encodable>: Encodable {
 
 /// Writes a line to standard error, where progress, logs and messages go.
 func printToStandardError(_ line: String) {
-    FileHandle.standardError.write(
-        Data((line.withoutControlCharacters.fitted(to: STDERR_FILENO) + "\n").utf8))
+    let shown = Secrets.maskingLinks(in: line).withoutControlCharacters.fitted(to: STDERR_FILENO)
+    FileHandle.standardError.write(Data((shown + "\n").utf8))
 }
 
 func printToStandardError(_ note: Note) { printToStandardError(note.line) }
@@ -185,7 +185,7 @@ extension String {
 }
 
 func printError(_ text: String) {
-    guard let record = MessageRecord.line(["kind": "error", "text": text]) else {
+    guard let record = MessageRecord.line(["kind": "error", "text": Secrets.maskingLinks(in: text)]) else {
         return printToStandardError("error: \(text)")
     }
     // Its separator is a control character, and JSON has escaped all others.

@@ -197,10 +197,18 @@ struct SettingLevels {
         return setting.name == VariantSetting.weights || withSlash.allSatisfy(isPath)
     }
 
+    /// Labels also name variants and their folders. Links that differ only in their queries get numbered masks.
+    private static func maskingLinks(in texts: [String]) -> [String] {
+        let masked = texts.map(Secrets.maskingLinks)
+        guard Set(masked).count < Set(texts).count else { return masked }
+        let queries = texts.flatMap(Secrets.linkQueries).uniqued()
+        return texts.map { Secrets.masking(queries, in: $0) }
+    }
+
     /// Paths are called by the parts that tell them apart: `checkpoint-500` for `/runs/a/checkpoint-500/unet,official`.
     private static func labels(of setting: GivenSetting) -> [String] {
         let texts = setting.values.map { $0.text.isEmpty ? "none" : VariantSetting.text(ofNumber: $0.text) }
-        guard arePaths(texts, of: setting) else { return texts }
+        guard arePaths(texts, of: setting) else { return maskingLinks(in: texts) }
         // Of a list of weights, later sources only fill in what the first lacks.
         let firstSources = texts.map { String($0.prefix { $0 != "," }) }
         let isList = setting.name == VariantSetting.weights && Set(firstSources).count == texts.count

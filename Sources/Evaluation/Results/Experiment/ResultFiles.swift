@@ -77,7 +77,7 @@ package final class ResultFiles {
         if let retiredFor, retiredFor.id == last?.id, retiredFor.suites == last?.suites { return }
         retiredFor = last
 
-        let results = try ExperimentResults(in: store, folder: home)
+        let results = try ExperimentResults(in: store.withoutSecrets(), folder: home)
         let hasSubfolders = results.suites.count > 1
         // These may take their pictures from the places that are cleared next.
         for run in results.runs where hasSubfolders && !pending.contains(run.name) { try renew(run) }

@@ -71,6 +71,8 @@ struct ProgramComparison {
     /// The files that the program is known to read now and the record lacks, as the record would have them.
     func absentFiles(in record: ProgramRecord) -> [SourceFile] {
         var known = record.script == nil ? [] : tree.listed
+        // Nothing tells which value a declared variable had if the record lacks it.
+        if record.has(.variablesSeen) { known += tree.variables.entries(read: []) }
         if !tree.remote.areAccepted(by: record) { known += tree.remote.files ?? [] }
         let names = Set(record.files.map(\.name))
         let new = known.filter { file in

@@ -33,7 +33,7 @@ struct Variables: Sendable {
 
     /// Those that count among the ones that a process has read, and the declared ones.
     func entries(read names: [String]) -> [SourceFile] {
-        (names.filter(counts) + declared.filter { !Secrets.isCredential(variable: $0) }).uniqued().map(entry)
+        (names.filter(counts) + declared).uniqued().map(entry)
     }
 
     /// What results are taken to have read that were stored before variables were recorded.

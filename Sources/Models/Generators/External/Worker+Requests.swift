@@ -232,7 +232,7 @@ private struct Exchange {
             throw WorkerError.tooSlow(worker: name, seconds: worker.timeLimit)
         }
         guard let message = Self.decode(line) else {
-            throw WorkerError.garbled(worker: name, found: "“\(line.prefix(80))”")
+            throw WorkerError.garbled(worker: name, found: "“\(WorkerError.excerpt(of: line, length: 80))”")
         }
         return message
     }
@@ -268,7 +268,8 @@ private struct Exchange {
         }
         if let error = message.error {
             return takeError(
-                reason(for: WorkerError.cut(error), at: message.location), of: position, from: session)
+                reason(for: WorkerError.excerpt(of: error), at: message.location), of: position, from: session
+            )
         }
 
         reply.working += lap()

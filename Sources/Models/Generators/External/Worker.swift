@@ -120,6 +120,8 @@ package final class Worker: @unchecked Sendable {
         do {
             return try description(of: process, program, within: seconds) {}
         } catch let failure as WorkerError {
+            // The log is complete only when the process has ended.
+            process.stop(patience: 0)
             if case .unusable = failure, let exception = errors.exception {
                 throw WorkerError.rejected(path: program.path, reason: exception)
             }
@@ -235,9 +237,13 @@ package final class Worker: @unchecked Sendable {
             "I2VBENCH_OPTIONS": options, "PYTHONUNBUFFERED": "1",
             "PYTHONPATH": modules.compactMap { $0?.isEmpty == false ? $0 : nil }.joined(separator: ":"),
         ]
+        let secrets =
+            program.given.values.flatMap { Secrets.linkQueries(in: $0.text) }
+            + KnownSecrets.ofProcess.spellings
         do {
             return try WorkerProcess(
-                program.command, environment: variables.merging(environment) { $1 }, log: log)
+                program.command, environment: variables.merging(environment) { $1 }, log: log,
+                masking: secrets)
         } catch let error as POSIXError {
             throw WorkerError.unusable(
                 path: program.path, expected: "a program that starts", found: error.localizedDescription,
@@ -264,11 +270,11 @@ package final class Worker: @unchecked Sendable {
         } catch WorkerProcess.Silence.timedOut {
             throw unusable("no output after \(Int(seconds)) s")
         }
-        guard let found = try? decoder.decode(WorkerDescription.self, from: Data(line.utf8)) else {
+        guard var found = try? decoder.decode(WorkerDescription.self, from: Data(line.utf8)) else {
             if let reason = (try? decoder.decode(Message.self, from: Data(line.utf8)))?.error {
-                throw WorkerError.rejected(path: program.path, reason: WorkerError.cut(reason))
+                throw WorkerError.rejected(path: program.path, reason: WorkerError.excerpt(of: reason))
             }
-            throw unusable("“\(line.prefix(80))”")
+            throw unusable("“\(WorkerError.excerpt(of: line, length: 80))”")
         }
         guard found.protocol == WorkerDescription.current else {
             throw unusable("protocol \(found.protocol), but i2vbench supports \(WorkerDescription.current)")
@@ -282,6 +288,7 @@ package final class Worker: @unchecked Sendable {
                 path: program.path, expected: "names of at most \(Limits.nameBytes) bytes",
                 found: "“\(long.prefix(30))…” with \(long.utf8.count)", advice: "Shorten it.")
         }
+        found.warnings = found.warnings?.map(KnownSecrets.ofProcess.masking)
         return found
     }
 
@@ -314,6 +321,7 @@ private struct Scratch: ~Copyable {
         else { return nil }
         let frames = lines[...lastFrame].compactMap { $0.prefixMatch(of: #/  File "(/.+)", line (\d+)/#) }
         let own = frames.last { !$0.1.contains("/lib/python") && !$0.1.contains("-packages/") }
-        return WorkerError.cut(message) + (own.map { " (\(String($0.1).fileName), line \($0.2))" } ?? "")
+        return WorkerError.excerpt(of: message)
+            + (own.map { " (\(String($0.1).fileName), line \($0.2))" } ?? "")
     }
 }

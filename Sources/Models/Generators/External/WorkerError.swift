@@ -33,10 +33,13 @@ package enum WorkerError: Error, Sendable, Equatable {
         }
     }
 
-    /// A script's words, which may hold a whole tensor, in the length that is stored for each sample.
-    static func cut(_ text: String) -> String {
-        let start = text.prefix(Limits.reasonLength)
-        return start.endIndex == text.endIndex ? text : start + "…"
+    /// A script's words as they are stored and shown. They may hold a secret or a whole tensor.
+    package static func excerpt(of text: String, length: Int = Limits.reasonLength) -> String {
+        // Searching a megabyte would take long. The margin lets a secret that begins within the excerpt end.
+        let searched = text.prefix(length + Limits.reasonLength)
+        let masked = KnownSecrets.ofProcess.masking(
+            searched.endIndex == text.endIndex ? text : searched + "…")
+        return masked.count > length ? masked.prefix(length) + "…" : masked
     }
 
     /// - Throws: `WorkerError.secret`, which does not repeat the value.
@@ -52,7 +55,8 @@ package enum WorkerError: Error, Sendable, Equatable {
             return self
         }
         return .unusable(
-            path: path, expected: expected, found: "\(found), after “\(line.prefix(200))”", advice: advice)
+            path: path, expected: expected, found: "\(found), after “\(Self.excerpt(of: line, length: 200))”",
+            advice: advice)
     }
 }
 
@@ -84,9 +88,9 @@ extension WorkerError: UserFacingError {
             "\(worker): expected an answer as one line of JSON, found \(found)."
         case .wrongVideo(let worker, let expected, let found),
             .wrongValue(let worker, let expected, let found):
-            "\(worker): expected \(expected), found \(found)."
+            "\(worker): expected \(expected), found \(Self.excerpt(of: found))."
         case .unreadableVideo(let worker, let reason):
-            "\(worker) did not return a complete video: \(reason). Return a video file, a folder of frames, "
+            "\(worker) did not return a complete video: \(Self.excerpt(of: reason)). Return a video file, a folder of frames, "
                 + "or an array such as T×H×W×3."
         case .sharedOutput(let worker, let path):
             "\(worker) answered several requests at the same time with \(path), so their videos cannot be told "

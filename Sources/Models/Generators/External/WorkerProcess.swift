@@ -12,6 +12,7 @@ final class WorkerProcess {
     private let life: Int32
     /// A file without a name, in which its Python processes note what they read.
     private let journal = Journal()
+    private let log: WorkerLog
     private var unread: [UInt8] = []
     private var hasEnded = false
 
@@ -49,8 +50,11 @@ final class WorkerProcess {
     ///   - command: the program and its arguments.
     ///   - environment: variables besides those of this process.
     ///   - log: file to which standard error is appended.
+    ///   - secrets: are masked in that file.
     /// - Throws: `POSIXError`.
-    init(_ command: [String], environment: [String: String], log: String) throws {
+    init(_ command: [String], environment: [String: String], log: String, masking secrets: [String]) throws {
+        let log = try WorkerLog(path: log, masking: secrets)
+        defer { close(log.input) }
         // Writing to a pipe without a reader would end this process; writing to a socket need not.
         var ends = [Int32](repeating: -1, count: 6)
         defer { for index in [1, 3, 5] where ends[index] >= 0 { close(ends[index]) } }
@@ -64,10 +68,10 @@ final class WorkerProcess {
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
+        posix_spawn_file_actions_adddup2(&actions, log.input, 2)
         for (from, to) in [(1, 0), (3, 1), (5, 3)] {
             posix_spawn_file_actions_adddup2(&actions, ends[from], Int32(to))
         }
-        posix_spawn_file_actions_addopen(&actions, 2, log, O_WRONLY | O_CREAT | O_APPEND, 0o666)
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
@@ -94,6 +98,7 @@ final class WorkerProcess {
             throw POSIXError(POSIXErrorCode(rawValue: failure) ?? .EINVAL)
         }
         (self.pid, requests, answers, self.life) = (pid, ends[0], ends[2], ends[4])
+        self.log = log
     }
 
     deinit { stop(patience: 0) }
@@ -184,6 +189,7 @@ final class WorkerProcess {
         endDescendants()
         var status: Int32 = 0
         waitpid(pid, &status, 0)
+        log.finish()
         while unread.count <= Self.longestLine, receive() > 0 {}
         for descriptor in [requests, answers, life] { close(descriptor) }
         let signal = status & 0x7f

@@ -11,6 +11,12 @@ int cprocess_lock(int file, int64_t offset, int64_t length);
 
 int cprocess_unlock(int file, int64_t offset, int64_t length);
 
+// Whether another opening of the file has a lock on any of these bytes. Asking takes no lock.
+int cprocess_is_locked(int file, int64_t offset, int64_t length);
+
+// Makes a pipe that the children of other threads do not inherit. Swift's Glibc lacks pipe2. Returns 0, or -1 with errno.
+int cprocess_pipe(int *ends);
+
 // Whether the file's disk has the locks that SQLite uses: 0, or an error number.
 int cprocess_check_locks(int file, int64_t offset);
 
