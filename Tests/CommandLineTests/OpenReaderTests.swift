@@ -23,6 +23,9 @@ struct OpenReaderTests {
             usleep(50_000)
         }
 
+        // Other processes can still read. Connections of this one would share the lock of the open query.
+        try project.run(line: "runs out")
+
         if isInterrupted {
             try child.send(SIGINT)
             #expect(try child.wait() == 130)

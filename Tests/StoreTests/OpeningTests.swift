@@ -3,6 +3,7 @@ import Foundation
 import GRDB
 import Store
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite("Opening a store")
@@ -23,10 +24,28 @@ struct OpeningTests {
         let before = try Data(contentsOf: URL(fileURLWithPath: scratch.store))
         let error: StoreError =
             number > 17
-            ? .newerVersion(path: scratch.store, supported: 22, found: number)
+            ? .newerVersion(path: scratch.store, supported: 23, found: number)
             : .notAStore(path: scratch.store, found: "a database from before version 0.1.0")
         #expect(throws: error) { _ = try Store(path: scratch.store) }
         #expect(try Data(contentsOf: URL(fileURLWithPath: scratch.store)) == before)
+    }
+
+    @Test(
+        "Only our own, unchanged copy of an upgraded store is deleted",
+        arguments: ["ours", "theirs", "changed"])
+    func copyBeforeUpgrade(owner: String) throws {
+        let copy = scratch.folder + "/store-before-upgrade.sqlite"
+        try Store(path: scratch.store).close()
+        try DatabaseQueue(path: scratch.store).write { try $0.execute(sql: FormerFormat.runs) }
+        if owner == "theirs" { try FileManager.default.copyItem(atPath: scratch.store, toPath: copy) }
+
+        let store = try Store(path: scratch.store)
+        if owner == "changed" {
+            try DatabaseQueue(path: copy).write { try $0.execute(sql: "CREATE TABLE mine (a)") }
+        }
+        #expect(FileManager.default.fileExists(atPath: copy))
+        store.discardCopyBeforeUpgrade()
+        #expect(FileManager.default.fileExists(atPath: copy) == (owner != "ours"))
     }
 
     @Test("The run of a process that is gone is interrupted")
@@ -197,7 +216,7 @@ struct OpeningTests {
             for _ in 0..<6 { group.addTask { try Store(path: path).rows("PRAGMA user_version") } }
             return try await group.reduce(into: [[String]]()) { $0.append($1) }
         }
-        #expect(versions == Array(repeating: ["22"], count: 6))
+        #expect(versions == Array(repeating: ["23"], count: 6))
     }
 
     @Test("Many who make one store at once get the same one")

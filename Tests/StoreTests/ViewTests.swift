@@ -1,3 +1,5 @@
+import GRDB
+import GRDBSQLite
 import Store
 import Testing
 
@@ -43,6 +45,35 @@ struct ViewTests {
             try store.rows("SELECT variant, sample, seed, metric, reason FROM failures") == [
                 #""bare" | "a" | 0 | NULL | "broken""#
             ])
+    }
+
+    @Test("The current summary does not read the scores of earlier experiments")
+    func currentSummary() throws {
+        func steps(afterEarlierSamples count: Int) throws -> Int32 {
+            let scratch = try Scratch()
+            let store = try Store(path: scratch.store)
+            var earlier = exampleRequest(planHash: "earlier")
+            earlier.samples = (0..<count).map {
+                SampleRecord(
+                    position: $0, sample: Sample(id: "\($0)", category: "other"), hash: "\($0)",
+                    imageHash: nil)
+            }
+            for request in [earlier, exampleRequest()] {
+                for unit in try store.units(run: store.register(request)) {
+                    try store.finish(video: unit.video, file: exampleFile, timings: [])
+                    let score = ScoreRecord(
+                        metric: "flicker", version: 1, weights: "", provenance: "", status: .finished,
+                        value: 0.5)
+                    try store.finish(scoring: unit.video, ScoredVideo(scores: [score]))
+                }
+            }
+            return try DatabaseQueue(path: scratch.store).read { database in
+                let query = try database.makeStatement(sql: "SELECT value FROM current_summary")
+                #expect(try Double.fetchAll(query) == [0.5, 0.5])
+                return sqlite3_stmt_status(query.sqliteStatement, SQLITE_STMTSTATUS_VM_STEP, 0)
+            }
+        }
+        #expect(try steps(afterEarlierSamples: 40) == steps(afterEarlierSamples: 4))
     }
 
     @Test("A run of one metric does not show another run's scores")

@@ -1,6 +1,14 @@
 /// SQL that takes a new database back to an earlier format.
 package enum FormerFormat {
+    package static let runs = """
+        DROP INDEX failed_video;
+        DROP INDEX failed_score;
+        UPDATE grdb_migrations SET identifier = '21-runs';
+        PRAGMA user_version = 22;
+        """
+
     package static let plans = """
+        \(runs)
         DROP INDEX owner_of_run;
         ALTER TABLE recorded_suite ADD COLUMN run_plan TEXT;
         UPDATE recorded_suite SET run_plan = (SELECT plan FROM run WHERE run.id = recorded_suite.run);

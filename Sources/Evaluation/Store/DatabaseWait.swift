@@ -1,4 +1,5 @@
 internal import Foundation
+internal import GRDB
 internal import Synchronization
 
 /// While this lives, the connections to one database wait for other programs without a time limit.
@@ -43,10 +44,55 @@ package final class DatabaseWait {
 
     deinit { Self.rules.withLock { [rule] in $0.removeAll { $0 === rule } } }
 
-    /// Whether a connection that has waited so long goes on.
+    /// Whether SQLite's busy handler goes on after a further pause.
     ///
-    /// - Parameter limit: applies unless a command works on this database.
-    static func continues(at path: String, after seconds: Double, limit: Double) -> Bool {
+    /// - Parameters:
+    ///   - seconds: how long it has waited for this lock.
+    ///   - limit: applies unless a command works on this database.
+    static func continuesInHandler(at path: String, after seconds: Double, limit: Double) -> Bool {
+        guard let deadline = attemptDeadline else { return continues(at: path, after: seconds, limit: limit) }
+        return ContinuousClock.now < deadline
+    }
+
+    /// When the present attempt to write stops waiting; nil while reading.
+    @TaskLocal private static var attemptDeadline: ContinuousClock.Instant?
+    /// This is long enough for the queries of other commands, and far less than readers wait.
+    private static let attemptSeconds = 1.0
+
+    /// Runs `write`, and runs it again if another program has kept it from committing.
+    ///
+    /// A writer that waits inside SQLite keeps all new readers out. So it soon gives up, which rolls its transaction back, and waits here.
+    static func writing<Result>(
+        to database: DatabaseQueue, at path: String, limit: Double, _ write: () throws -> Result
+    ) throws -> Result {
+        let start = ContinuousClock.now
+        while true {
+            do {
+                return try $attemptDeadline.withValue(
+                    .now + .seconds(min(attemptSeconds, limit)), operation: write)
+            } catch let busy as DatabaseError where busy.resultCode == .SQLITE_BUSY {
+                repeat {
+                    guard continues(at: path, after: (.now - start) / .seconds(1), limit: limit) else {
+                        throw busy
+                    }
+                    Thread.sleep(forTimeInterval: 0.2)
+                } while try !isFree(database)
+            }
+        }
+    }
+
+    private static func isFree(_ database: DatabaseQueue) throws -> Bool {
+        do {
+            try $attemptDeadline.withValue(.now) {
+                try database.unsafeReentrantWrite { try $0.inTransaction(.exclusive) { .rollback } }
+            }
+            return true
+        } catch let busy as DatabaseError where busy.resultCode == .SQLITE_BUSY {
+            return false
+        }
+    }
+
+    private static func continues(at path: String, after seconds: Double, limit: Double) -> Bool {
         guard seconds >= min(usualSeconds, limit) else { return true }
         let database = URL(fileURLWithPath: path).standardizedFileURL.path
         let all = rules.withLock { $0 }

@@ -14,7 +14,7 @@ enum Migrations {
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
         ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
         ("16-factors", factors), ("17-sources", sources), ("18-analysis", analysis), ("19-origins", origins),
-        ("20-plans", plans), ("21-runs", runs),
+        ("20-plans", plans), ("21-runs", runs), ("22-summary", summary),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -31,14 +31,16 @@ enum Migrations {
         migrator.registerMigration(earlier[earlier.count - 1], merging: Set(earlier)) { database, _ in
             let version = try Int.fetchOne(database, sql: "PRAGMA user_version") ?? 0
             guard version < currentVersion else { throw AppliedMeanwhile() }
-            for view in Schema.viewNames(inVersion: version) {
-                try database.execute(sql: "DROP VIEW IF EXISTS \(view)")
+            // A table of the user's may have the name of a view.
+            for view in Schema.viewNames(inVersion: version) where try database.viewExists(view) {
+                try database.drop(view: view)
             }
             // A view of the user's own may name tables that are made anew.
             try database.execute(sql: "PRAGMA legacy_alter_table = ON")
             let tables =
                 version == 0
-                ? [Schema.tables, Schema.programTables] : steps.dropFirst(version - firstVersion).map(\.1)
+                ? [Schema.tables, Schema.programTables, Schema.failureIndexes]
+                : steps.dropFirst(version - firstVersion).map(\.1)
             for change in tables { try database.execute(sql: change) }
             if (firstVersion..<analysisVersion).contains(version) { try completeAnalysis(in: database) }
             if (firstVersion..<plansVersion).contains(version) {
@@ -72,6 +74,9 @@ extension Migrations {
 
     /// `separateSharedRuns(in:)` changes the tables, and `recordCommandsAsValues(in:)` rewrites the plans.
     static let runs = ""
+
+    /// The view `current_summary` is made anew, so that it reads only the current runs.
+    static let summary = Schema.failureIndexes
 
     /// What made a number, what files were like, and results of ended runs that stay as they are.
     static let history = """

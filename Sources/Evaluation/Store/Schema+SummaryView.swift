@@ -1,19 +1,27 @@
 extension Schema {
     /// The means of a report, also while a run is going on. They follow `CommonSamples` of `Analysis`.
-    static let summaryView = """
+    ///
+    /// SQLite applies no outer condition to these steps, so a view of some runs has to select them here.
+    ///
+    /// - Parameter runs: a condition on the view `runs`.
+    static func summaryView(named name: String, where runs: String) -> String {
+        """
         -- One row for each variant and metric that has a value: the mean over videos, or the value of a distribution metric.
         -- Ranked variants are averaged over the samples that they all have.
-        CREATE VIEW IF NOT EXISTS summary_values AS
-        WITH shown AS MATERIALIZED (
-            SELECT * FROM runs JOIN variants USING (run) JOIN metrics USING (run)
+        CREATE VIEW IF NOT EXISTS \(name) AS
+        WITH chosen AS MATERIALIZED (
+            SELECT * FROM runs WHERE \(runs)
+        ), shown AS MATERIALIZED (
+            SELECT * FROM chosen JOIN variants USING (run) JOIN metrics USING (run)
         ), competing AS MATERIALIZED (
             SELECT variant.run, label AS variant FROM run, json_each(plan, '$.variants') AS entry
             JOIN variant ON (variant.run, variant.position) = (run.id, entry.key)
-            WHERE json_extract(plan, '$.stopping') IS NULL AND NOT coalesce(json_extract(entry.value, '$.isControl'), 0)
+            WHERE run.id IN (SELECT run FROM chosen) AND json_extract(plan, '$.stopping') IS NULL
+                AND NOT coalesce(json_extract(entry.value, '$.isControl'), 0)
                 AND NOT coalesce(json_extract(entry.value, '$.isReal'), 0)
         ), scored AS MATERIALIZED (
             SELECT run, metric, variant, sample, count(value) AS count, sum(value) AS total FROM video_scores
-            WHERE status = 'finished' GROUP BY run, metric, variant, sample
+            WHERE run IN (SELECT run FROM chosen) AND status = 'finished' GROUP BY run, metric, variant, sample
         ), candidates AS MATERIALIZED (
             SELECT run, metric, variant, sample FROM scored JOIN competing USING (run, variant)
         ), \(withoutShortVariants("candidates", as: "remaining")), \(withoutShortVariants("remaining", as: "ranked")),
@@ -41,6 +49,7 @@ extension Schema {
             is_distribution, metric_weights, generator_weights, carried_from
         FROM found JOIN shown USING (run, variant, metric);
         """
+    }
 
     /// Keeps the rows of the variants that have nine tenths of the expected samples, which are those of at least half of the variants.
     /// Without the others, more samples may be expected, so it is applied twice.

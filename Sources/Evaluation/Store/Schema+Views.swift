@@ -168,12 +168,11 @@ extension Schema {
         LEFT JOIN run_score ON run_score.video = video.id AND run_score.run = shown.run AND run_score.metric = shown.metric
         LEFT JOIN score ON score.id = run_score.score;
 
-        \(summaryView)
+        \(summaryView(named: "summary_values", where: "true"))
 
         CREATE VIEW IF NOT EXISTS current_scores AS
         SELECT * FROM video_scores WHERE run IN (SELECT run FROM runs WHERE is_current);
 
-        CREATE VIEW IF NOT EXISTS current_summary AS
-        SELECT * FROM summary_values WHERE run IN (SELECT run FROM runs WHERE is_current);
+        \(summaryView(named: "current_summary", where: "is_current"))
         """
 }

@@ -78,6 +78,46 @@ extension Store {
         return found.grouped(by: \.run).map { rows in (rows[0].run, rows.map(\.metric)) }
     }
 
+    /// How many videos a run has.
+    package struct VideoCounts: Sendable {
+        package var all: Int
+        package var finished: Int
+        package var failed: Int
+        package var variants: Int
+    }
+
+    package func videoCounts(run: Int64) throws -> VideoCounts {
+        try fetch(
+            """
+            SELECT count(*), count(*) FILTER (WHERE status = 'finished'), count(*) FILTER (WHERE status = 'failed'),
+                count(DISTINCT variant)
+            FROM run_video JOIN video ON video.id = run_video.video WHERE run = ?
+            """, arguments: [run]
+        ) { VideoCounts(all: $0[0], finished: $0[1], failed: $0[2], variants: $0[3]) }[0]
+    }
+
+    package func haveSameSamples(_ run: Int64, _ other: Int64) throws -> Bool {
+        try fetch(
+            """
+            SELECT NOT EXISTS (
+                SELECT 1 FROM run_sample WHERE run IN (?, ?) GROUP BY sample HAVING count(DISTINCT run) = 1)
+            """, arguments: [run, other]
+        ) { $0[0] }[0]
+    }
+
+    /// The names of the variants that have other contents in two runs for some sample and seed. Unfinished videos do not count.
+    package func variantsWithOtherBytes(in run: Int64, than other: Int64) throws -> [String] {
+        try fetch(
+            """
+            SELECT DISTINCT label FROM (
+                SELECT label FROM variant
+                JOIN run_video ON run_video.run = variant.run AND run_video.variant = variant.position
+                JOIN video ON video.id = run_video.video
+                WHERE variant.run IN (?, ?) GROUP BY label, sample, seed HAVING min(sha256) <> max(sha256))
+            """, arguments: [run, other]
+        ) { $0[0] }
+    }
+
     /// Numbers of scores of some videos of a run, for its metrics that can be computed.
     package func countScores(run: Int64, videos: [Int64]) throws -> [ScoreRecord.Status: Int] {
         try fetch(

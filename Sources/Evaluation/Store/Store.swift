@@ -63,13 +63,10 @@ public final class Store: Sendable {
             self.claims = claims
             deaths = try claims.join(store: path)
             database = try StoreFile(path, busySeconds: busySeconds, maximumPages: maximumPages)
-                .open(keepingCopyAt: Self.copyBeforeUpgrade(of: path))
+                .open(keeping: CopyBeforeUpgrade(of: path))
         }
         formerFolders = try StoreError.translating(path, busySeconds) { [database, folder] in
-            try database.unsafeRead {
-                try String.fetchAll(
-                    $0, sql: "SELECT folder FROM location WHERE folder <> ?", arguments: [folder])
-            }
+            try Self.folders(otherThan: folder, in: database)
         }
         try record(deaths)
     }
@@ -80,12 +77,20 @@ public final class Store: Sendable {
     package init(neighbourAt path: String) throws {
         self.path = path
         folder = URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path
-        formerFolders = []
         claims = nil
         busySeconds = 0.25
         clock = { Date() }
         usedSubsets = UsedSubsets()
         database = try StoreFile(path, busySeconds: busySeconds).openWithoutTraces()
+        formerFolders = try StoreError.translating(path, busySeconds) { [database, folder] in
+            try Self.folders(otherThan: folder, in: database)
+        }
+    }
+
+    private static func folders(otherThan folder: String, in database: DatabaseQueue) throws -> [String] {
+        try database.unsafeRead {
+            try String.fetchAll($0, sql: "SELECT folder FROM location WHERE folder <> ?", arguments: [folder])
+        }
     }
 
     /// A copy of a store that stands in for it, and can only be read.
@@ -109,29 +114,29 @@ public final class Store: Sendable {
     /// Runs `body` on one state of the store. GRDB's own `read` switches `query_only` on and off, after which SQLite compiles
     /// every cached statement again.
     func read<Result>(_ body: (Database) throws -> Result) throws -> Result {
-        try transaction(.deferred, body)
+        try transaction(body) { try $0.transaction(.deferred, body) }
     }
 
-    /// Runs `body` in one immediate transaction.
+    /// Runs `body` in one immediate transaction. It runs again if a reader has kept that from committing.
     func write<Result>(_ body: (Database) throws -> Result) throws -> Result {
-        try transaction(.immediate, body)
+        try transaction(body) { connection in
+            try waitingForReaders { try connection.transaction(.immediate, body) }
+        }
     }
 
-    private func transaction<Result>(_ kind: Database.TransactionKind, _ body: (Database) throws -> Result)
+    /// Runs `body` as a part of the open transaction, or else has `begin` run it in a new one.
+    private func transaction<Result>(
+        _ body: (Database) throws -> Result, otherwise begin: (Database) throws -> Result
+    )
         throws -> Result
     {
         try StoreError.translating(path, busySeconds) {
-            try database.unsafeReentrantWrite { connection in
-                if connection.isInsideTransaction { return try body(connection) }
-                var result: Result?
-                try connection.inTransaction(kind) {
-                    result = try body(connection)
-                    return .commit
-                }
-                guard let result else { preconditionFailure("a committed transaction has a result") }
-                return result
-            }
+            try database.unsafeReentrantWrite { try $0.isInsideTransaction ? body($0) : begin($0) }
         }
+    }
+
+    private func waitingForReaders<Result>(_ write: () throws -> Result) throws -> Result {
+        try DatabaseWait.writing(to: database, at: path, limit: busySeconds, write)
     }
 
     /// Stores all that `body` does in one transaction: everything or, if it throws, nothing.
@@ -155,7 +160,11 @@ public final class Store: Sendable {
 
     /// Runs `body` on the connection that writes, for what SQLite does outside of transactions only.
     func outsideTransaction(_ body: (Database) throws -> Void) throws {
-        try StoreError.translating(path, busySeconds) { try database.writeWithoutTransaction(body) }
+        try StoreError.translating(path, busySeconds) {
+            try database.writeWithoutTransaction { connection in
+                try waitingForReaders { try body(connection) }
+            }
+        }
     }
 
     /// Closes the file and releases all claims.
@@ -167,6 +176,18 @@ public final class Store: Sendable {
 
 extension Database {
     typealias Columns = KeyValuePairs<String, (any DatabaseValueConvertible)?>
+
+    fileprivate func transaction<Result>(_ kind: TransactionKind, _ body: (Database) throws -> Result) throws
+        -> Result
+    {
+        var result: Result?
+        try inTransaction(kind) {
+            result = try body(self)
+            return .commit
+        }
+        guard let result else { preconditionFailure("a committed transaction has a result") }
+        return result
+    }
 
     /// Runs a statement that is compiled once, for what is done with every video.
     func run(_ sql: String, _ arguments: StatementArguments) throws {
@@ -206,30 +227,6 @@ extension Database {
 }
 
 extension Store {
-    private static func copyBeforeUpgrade(of path: String) -> String {
-        (path.hasSuffix(".sqlite") ? String(path.dropLast(7)) : path) + "-before-upgrade.sqlite"
-    }
-
-    /// The copy of a store that an earlier version left; nil where there is none, or none any more.
-    package var copyBeforeUpgrade: String? {
-        let copy = Self.copyBeforeUpgrade(of: path)
-        return FileManager.default.fileExists(atPath: copy) ? copy : nil
-    }
-
-    /// Tells people that this version has upgraded the store; nil where it has not, or has finished a run since.
-    package var upgradeNote: Note? {
-        copyBeforeUpgrade.map {
-            .routine(
-                "\(path) was upgraded from an earlier version; the old file is kept as \($0) until a run has finished"
-            )
-        }
-    }
-
-    /// Deletes that copy: this version has finished a run with the store.
-    package func discardCopyBeforeUpgrade() {
-        if let copyBeforeUpgrade { try? FileManager.default.removeItem(atPath: copyBeforeUpgrade) }
-    }
-
     /// Returns the paths of the stores in a results folder and in the folders in it.
     package static func paths(in folder: String) -> [String] {
         let names = FolderAlias.otherNames(in: folder)
@@ -280,7 +277,7 @@ struct StoreFile {
             Thread.sleep(forTimeInterval: pause)
             // No wait helps on a disk without locks.
             if tries == 100, lacksLocks { return false }
-            return DatabaseWait.continues(at: path, after: Double(tries) * pause, limit: busySeconds)
+            return DatabaseWait.continuesInHandler(at: path, after: Double(tries) * pause, limit: busySeconds)
         }
         configuration.label = "store"
         configuration.readonly = isReadOnly
@@ -308,7 +305,7 @@ struct StoreFile {
     /// was done last, and could not be read from folders without write permission.
     ///
     /// - Parameter copy: where a store of an earlier version is copied to before it changes; nil for nowhere.
-    func open(keepingCopyAt copy: String? = nil) throws -> DatabaseQueue {
+    func open(keeping copy: CopyBeforeUpgrade? = nil) throws -> DatabaseQueue {
         try StoreError.translating(path, busySeconds) {
             let deadline = Date().addingTimeInterval(busySeconds)
             while true {
@@ -317,8 +314,10 @@ struct StoreFile {
                     let version = try checkedVersion(queue)
                     try queue.writeWithoutTransaction { try $0.execute(sql: "PRAGMA journal_mode = DELETE") }
                     if version < Migrations.currentVersion {
-                        if version > 0, let copy { try keep(queue, at: copy) }
-                        try Migrations.migrator.migrate(queue)
+                        if version > 0 { try copy?.make(from: queue) }
+                        try DatabaseWait.writing(to: queue, at: path, limit: busySeconds) {
+                            try Migrations.migrator.migrate(queue)
+                        }
                     }
                     return queue
                 } catch is Migrations.AppliedMeanwhile {
@@ -330,17 +329,6 @@ struct StoreFile {
                 }
             }
         }
-    }
-
-    /// Copies a store. A copy that is there already was made before another process began to change the file.
-    private func keep(_ queue: DatabaseQueue, at path: String) throws {
-        do {
-            let copy = try PartialFile(for: path)
-            try queue.writeWithoutTransaction { try $0.execute(sql: "VACUUM INTO ?", arguments: [copy.path]) }
-            try copy.commit(isDurable: true, replacing: false)
-        } catch let failure as PartialFile.Failure where failure.number != EEXIST {
-            throw StoreError.notWritable(path: path, found: failure.reason)
-        } catch is PartialFile.Failure {}
     }
 
     /// Opens the file and leaves it as it is. What cannot be read like that, because a killed process or an older

@@ -33,7 +33,7 @@ struct RunsCommand: ExampleCommand {
         var experiments: [String] = []
         for location in try stores().map({ try StoreLocation(of: $0) }) {
             let path = location.file
-            let store = try Store(path: path, access: .readOnly)
+            let store = try Store(path: path, access: .readOnly).withoutSecrets()
             let folder = path.hasSuffix("/store.sqlite") ? String(path.dropLast("/store.sqlite".count)) : path
             var history = try ExperimentHistory(of: store, folder: location.reportFolder)
             if let last = history.steps.indices.last, let shards = try UnmergedShards(in: folder) {
@@ -68,11 +68,9 @@ struct RunsCommand: ExampleCommand {
 
         init(_ run: RunRecord, in store: Store, folder: String, _ history: ExperimentHistory) throws {
             let reference = "\(folder):\(run.id)"
-            let units = try store.units(run: run.id)
-            let finished = units.count { $0.status == .finished }
-            let failed = units.count { $0.status == .failed }
-            let systems = Set(units.map(\.system)).count
-            let plan = try run.decodedPlan()
+            let videos = try store.videoCounts(run: run.id)
+            let step = history.step(of: run.id)
+            let plan = try step?.results.runs.first { $0.id == run.id }?.plan ?? run.decodedPlan()
 
             let last = history.steps.last(where: \.results.isLastExperiment)?.results
             let status = last?.runs.first { $0.id == run.id }?.status
@@ -81,14 +79,13 @@ struct RunsCommand: ExampleCommand {
                 last?.suites.map(\.name).firstIndex(of: $0)
             }
             let statuses = status == nil ? nil : last?.statusRecords
-            let step = history.step(of: run.id)
             let isFlat = step?.results.suites.count == 1
             let changes = (step?.suiteChanges ?? []) + (step?.changes[run.id] ?? [])
             record = [
                 "run": run.id, "reference": reference, "suite": run.suite.name,
                 "suite_version": run.suite.version, "state": run.state.rawValue, "started": run.started,
-                "finished": run.finished, "videos": units.count, "finished_videos": finished,
-                "failed_videos": failed, "variants": systems, "metrics": plan.metrics.count,
+                "finished": run.finished, "videos": videos.all, "finished_videos": videos.finished,
+                "failed_videos": videos.failed, "variants": videos.variants, "metrics": plan.metrics.count,
                 "plan_hash": run.planHash,
                 "report_folder": plan.invocation.reportFolder.map {
                     isFlat ? "." : SweepDocument.folder(ofSuite: $0)
@@ -106,7 +103,7 @@ struct RunsCommand: ExampleCommand {
             let minute = started.prefix(16).replacing("T", with: " ")
             row = [
                 step.map { "\(folder)@\($0.number)" } ?? reference, name, String(minute),
-                "\(finished)/\(units.count)", "\(systems)", "\(plan.metrics.count)",
+                "\(videos.finished)/\(videos.all)", "\(videos.variants)", "\(plan.metrics.count)",
                 run.state.rawValue + standing,
             ]
         }

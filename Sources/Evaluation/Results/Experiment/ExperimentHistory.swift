@@ -1,5 +1,6 @@
 import Analysis
 import Foundation
+import Planning
 import Store
 
 /// The experiments of a results folder, and what has changed from each to the next.
@@ -54,11 +55,17 @@ extension ExperimentResults.Run {
     /// What was measured differently, then what is judged differently.
     package func changes(since old: Self) throws -> [PlanChange] {
         guard id != old.id || store.path != old.store.path else { return [] }
-        var changes = try RunInputs(run: id, in: store).changes(since: RunInputs(run: old.id, in: old.store))
+        var inputs = try RunInputs(plan, in: store)
+        var oldInputs = try RunInputs(old.plan, in: old.store)
+        if try !hasSameSamplesAndVideos(as: old) {
+            try inputs.readSamplesAndVideos(of: id, in: store)
+            try oldInputs.readSamplesAndVideos(of: old.id, in: old.store)
+        }
+        var changes = inputs.changes(since: oldInputs)
 
         let hasSamePlan =
             changes.isEmpty && store.path == old.store.path && record.planHash == old.record.planHash
-        if hasSamePlan, try hasOtherBytes(than: old) {
+        if hasSamePlan, try !store.variantsWithOtherBytes(in: id, than: old.id).isEmpty {
             changes.append(PlanChange(.videos, "deleted videos were generated again with other bytes"))
         }
 
@@ -76,10 +83,13 @@ extension ExperimentResults.Run {
         return changes
     }
 
-    /// - Precondition: both runs have one plan, and so list the same videos.
-    private func hasOtherBytes(than old: Self) throws -> Bool {
-        try zip(store.units(run: id), store.units(run: old.id)).contains { unit, earlier in
-            unit.file != nil && earlier.file != nil && unit.file?.sha256 != earlier.file?.sha256
-        }
+    /// Whether two runs were given the same samples and finished videos. The database tells that much faster than they can be read.
+    private func hasSameSamplesAndVideos(as old: Self) throws -> Bool {
+        guard store.path == old.store.path, plan.realClips == old.plan.realClips,
+            try store.haveSameSamples(id, old.id)
+        else { return false }
+        let imported = plan.systems.filter { $0.kind == .imported }.map(\.id)
+        return try imported.isEmpty
+            || !store.variantsWithOtherBytes(in: id, than: old.id).contains(where: imported.contains)
     }
 }

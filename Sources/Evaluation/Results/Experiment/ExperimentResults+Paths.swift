@@ -15,7 +15,7 @@ extension ShortPaths {
         var usersTexts: [String] = []
         var neighbours: [(name: String, path: String)] = []
         for run in runs {
-            let plan = try run.record.decodedPlan()
+            let plan = run.plan
             projects += plan.projectFolders(in: run.store)
             commands += [plan.command, try run.store.experiment(with: run.id)?.command ?? ""]
 

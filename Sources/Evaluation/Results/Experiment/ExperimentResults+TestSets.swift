@@ -64,7 +64,7 @@ extension [ExperimentResults] {
 
     /// The commands of the experiments, a line for each.
     package func commands() throws -> String {
-        let commands = try map { try $0.experiment?.command ?? $0.runs[0].record.decodedPlan().command }
+        let commands = map { $0.experiment?.command ?? $0.runs[0].plan.command }
         return commands.uniqued().joined(separator: "\n")
     }
 }
@@ -83,7 +83,7 @@ extension ExperimentResults.Run {
     package var hasCustomTestSet: Bool {
         get throws {
             guard record.suite.name == "folder" else { return false }
-            return try isOfSweep || record.decodedPlan().systems.contains { $0.kind == .generated }
+            return isOfSweep || plan.systems.contains { $0.kind == .generated }
         }
     }
 }

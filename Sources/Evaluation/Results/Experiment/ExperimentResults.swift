@@ -11,6 +11,7 @@ package struct ExperimentResults: Sendable {
         package let store: Store
         package let id: Int64
         let record: RunRecord
+        @Boxed package var plan: RunPlan
         /// What its suite is called.
         package var name: String
         /// Whether it is a suite of a sweep.
@@ -131,7 +132,7 @@ package struct ExperimentResults: Sendable {
         let usual = Self.folder(ofSuite: name, among: last?.suites.count ?? 1, in: folder)
         let hasEnded = [.finished, .partial].contains(record.state)
         return Run(
-            store: store, id: id, record: record, name: plan.suiteName,
+            store: store, id: id, record: record, plan: plan, name: plan.suiteName,
             isOfSweep: plan.invocation.reportFolder != nil,
             status: status ?? (hasEnded ? .current : .unfinished), statusToday: statusToday,
             home: Self.home(ofSuite: name, in: folder),

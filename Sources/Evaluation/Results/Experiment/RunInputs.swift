@@ -24,11 +24,21 @@ package struct RunInputs {
     private var sources: [String: [SourceFile]] = [:]
 
     package init(run: Int64, in store: Store) throws {
-        plan = try store.run(run).decodedPlan()
-        samples = try store.samples(run: run)
+        try self.init(store.run(run).decodedPlan(), in: store)
+        try readSamplesAndVideos(of: run, in: store)
+    }
+
+    /// This leaves out the samples and videos, for a comparison with a run that has the same ones.
+    init(_ plan: RunPlan, in store: Store) throws {
+        self.plan = plan
+        samples = []
         for program in plan.inputs.programs ?? [] {
             sources[program.user] = try store.program(program.key).map(\.inputs)
         }
+    }
+
+    mutating func readSamplesAndVideos(of run: Int64, in store: Store) throws {
+        samples = try store.samples(run: run)
         guard plan.systems.contains(where: { $0.kind == .imported }) else { return }
         for unit in try store.units(run: run) where plan.systems[unit.system].kind == .imported {
             videos[Video(system: plan.systems[unit.system].id, sample: unit.sample, number: unit.seed)] =
@@ -109,7 +119,8 @@ package struct RunInputs {
     static func change(_ kind: PlanChange.Kind, _ name: String, _ old: String?, _ new: String?)
         -> [PlanChange]
     {
-        old == new ? [] : [PlanChange(kind, "\(name) \(old ?? "none") → \(new ?? "none")")]
+        guard old != new else { return [] }
+        return [PlanChange(kind, Secrets.maskingLinks(in: "\(name) \(old ?? "none") → \(new ?? "none")"))]
     }
 
     /// The source files of a custom model or metric that have no version in common; nil if one side has not recorded them.
