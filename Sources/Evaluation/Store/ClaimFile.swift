@@ -33,6 +33,8 @@ final class ClaimFile: Sendable {
     /// A record begins with the number of the signal that its process crashed with, in two digits.
     private static let empty = "00"
     private static let firstVideo: Int64 = 1 << 40
+    /// From here on, each process that works on the last experiment locks the byte of its record's index.
+    private static let firstParticipant: Int64 = 1 << 59
     /// A byte that nobody locks for long.
     private static let trial: Int64 = 1 << 60
 
@@ -98,6 +100,18 @@ final class ClaimFile: Sendable {
         return cprocess_lock(descriptor, 0, firstVideo) != 0
     }
 
+    /// Whether a process works on the store's last experiment.
+    static func hasRunningExperiment(store: String) -> Bool {
+        let descriptor = open(store + "-claims", O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return false }
+        defer { close(descriptor) }
+        return hasOtherParticipants(descriptor)
+    }
+
+    private static func hasOtherParticipants(_ descriptor: Int32) -> Bool {
+        cprocess_is_locked(descriptor, firstParticipant, trial - firstParticipant) != 0
+    }
+
     private static func withoutLocks(_ store: String, _ number: Int32) -> StoreError {
         .withoutLocks(path: store, found: String(cString: strerror(number)))
     }
@@ -137,6 +151,14 @@ extension ClaimFile {
             return deaths
         }
     }
+
+    /// Tells other processes that this one works on the last experiment, until it leaves.
+    func joinExperiment() {
+        place.withLock { _ = cprocess_lock($0.descriptor, Self.firstParticipant + $0.index, 1) }
+    }
+
+    /// Whether another process works on the last experiment.
+    var hasOtherParticipants: Bool { place.withLock { Self.hasOtherParticipants($0.descriptor) } }
 
     func claim(_ video: Int64) -> Bool {
         place.withLock { place in

@@ -7,6 +7,8 @@ internal import Synchronization
 ///
 /// A request continues the last experiment if it has the same results folder, and the same suites with the same plans and
 /// `AnalysisSettings`. Earlier experiments and their runs are never written to.
+///
+/// No experiment starts while another process works on the last one. So the last experiment is a command's own until it closes the store.
 struct ExperimentRecorder {
     /// A row of `recorded_suite`.
     private struct Entry: Equatable {
@@ -34,12 +36,15 @@ struct ExperimentRecorder {
 
     /// - Parameter run: a new run, or the one that the request goes on from.
     /// - Returns: the run that the experiment has in its place.
+    /// - Throws: `StoreError.otherExperiment`.
     func record(_ run: Int64, of request: RunRequest) throws -> Int64 {
         switch request.role {
         case .worker: return run
         case .suite(let experiment, let hasAllVariants):
-            return try record(
+            let recorded = try record(
                 experiment, run: run, plan: request.plan, coverage: hasAllVariants ? .all : .some)
+            store.claims?.joinExperiment()
+            return recorded
         case .alone:
             let columns = request.availableColumns
             let key = SHA256.hex(of: ([request.planHash] + columns).joined(separator: "\n").utf8)
@@ -64,7 +69,14 @@ struct ExperimentRecorder {
         let name = try text(Schema.suiteOfRun, of: run)
         if try hasRecorded(experiment, suite: name, run: run, plan: plan, coverage) { return run }
 
+        let last = try lastEntries()
         var entries = try experiment.suites.map(entry)
+        if try isLast(experiment) {
+            // Another command may since have run a test set that this one has not resolved.
+            for index in entries.indices where experiment.suites[index].versions.isEmpty {
+                entries[index] = last[index]
+            }
+        }
         for index in entries.indices where entries[index].name == name {
             // A run of some variants never takes the place of one that has all.
             guard coverage == .all || entries[index].coverage != .all else { continue }
@@ -72,12 +84,14 @@ struct ExperimentRecorder {
             entries[index].coverage = coverage
         }
 
-        let last = try lastEntries()
         let lastFolder = try String.fetchOne(
             database, sql: "SELECT folder FROM recorded_experiment WHERE id = \(Schema.lastExperiment)")
         let continuesLast =
             try lastFolder == experiment.folder && last.count == entries.count
             && zip(last, entries).allSatisfy(continues)
+        if !continuesLast, store.claims?.hasOtherParticipants == true {
+            throw StoreError.otherExperiment(path: store.path)
+        }
         try describe(experiment, isNew: !continuesLast)
 
         let own = try database.takeRun(run, plan: plan)
@@ -94,20 +108,27 @@ struct ExperimentRecorder {
         return own
     }
 
+    /// Whether an earlier suite of the command has recorded this request as the last experiment.
+    private func isLast(_ experiment: ExperimentRequest) throws -> Bool {
+        guard let recorded = store.recordedRequest.withLock({ $0 }), recorded.request == experiment else {
+            return false
+        }
+        return try recorded.experiment == database.number("SELECT \(Schema.lastExperiment)", [])
+    }
+
     /// Whether an earlier suite of the command has recorded this one as it is. Reading all suites for each would take quadratic time.
     private func hasRecorded(
         _ experiment: ExperimentRequest, suite name: String?, run: Int64, plan: String, _ coverage: Coverage
     ) throws -> Bool {
-        guard let recorded = store.recordedRequest.withLock({ $0 }), recorded.request == experiment,
-            let position = experiment.suites.firstIndex(where: { $0.name == name })
+        guard try isLast(experiment), let position = experiment.suites.firstIndex(where: { $0.name == name })
         else { return false }
 
         let row = try Row.fetchOne(
             database,
             sql: """
                 SELECT run, coverage, plan FROM recorded_suite JOIN run ON run.id = recorded_suite.run
-                WHERE experiment = ? AND experiment = \(Schema.lastExperiment) AND position = ?
-                """, arguments: [recorded.experiment, position])
+                WHERE experiment = \(Schema.lastExperiment) AND position = ?
+                """, arguments: [position])
         guard let row else { return false }
         return row["run"] as Int64? == run && row["coverage"] as String == coverage.rawValue
             && row["plan"] as String == plan

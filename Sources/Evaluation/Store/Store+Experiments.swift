@@ -74,6 +74,11 @@ extension Store {
         return Dictionary(runs) { _, later in later }
     }
 
+    /// Whether a process works on the last experiment of a store.
+    package static func hasRunningExperiment(at path: String) -> Bool {
+        ClaimFile.hasRunningExperiment(store: path)
+    }
+
     /// Records that a command works with this store now, and so after the commands in other stores of the same results.
     package func renewExperiment() throws {
         try write { database in

@@ -1,5 +1,6 @@
 internal import Foundation
 internal import GRDB
+internal import Synchronization
 
 extension Store {
     /// Records a plan, its experiment and all videos that it needs, in one transaction. The same plan of a suite goes on
@@ -7,8 +8,15 @@ extension Store {
     ///
     /// Videos that another run has already generated are shared. A finished run keeps its videos, scores, state and times.
     /// - Returns: the id of the experiment's own run.
+    /// - Throws: `StoreError.otherExperiment` if another process works on a different experiment.
     package func register(_ request: RunRequest) throws -> Int64 {
-        try write { database in
+        let earlierRequest = recordedRequest.withLock { $0 }
+        let earlierExperiment = startedExperiment.withLock { $0 }
+        return try write { database in
+            // An attempt that was rolled back has recorded nothing.
+            recordedRequest.withLock { $0 = earlierRequest }
+            startedExperiment.withLock { $0 = earlierExperiment }
+
             try Self.correctWeightLabels(for: request, in: database)
             try database.insert(or: .ignore, into: "location", ["folder": self.folder])
             let known = try self.run(of: request, in: database)

@@ -12,6 +12,8 @@ package enum StoreError: Error, Sendable, Equatable {
     case longPath(path: String, limit: Int)
     /// A process on another machine is using the store.
     case usedElsewhere(path: String, by: WorkingProcess)
+    /// Another process works on a different experiment.
+    case otherExperiment(path: String)
     case withoutLocks(path: String, found: String)
     /// Another process locked the store for too long.
     case locked(path: String, seconds: Double)
@@ -46,6 +48,9 @@ extension StoreError: CustomStringConvertible {
             "\(path): \(process) is using this database, and machines cannot share a database. Run one shard "
                 + "per machine, `i2vbench sweep PLAN --shard 1/2 --out FOLDER`, and join them with `i2vbench "
                 + "merge`."
+        case .otherExperiment(let path):
+            "\(path): another experiment is running in this database. Wait until it has ended, or name another "
+                + "folder with --out."
         case .withoutLocks(let path, let found):
             "\(path): a database needs file locks, which this file system does not support (\(found)). Name "
                 + "a folder on a local disk with --out."

@@ -138,8 +138,9 @@ public struct SweepEvaluation: Sendable {
             root: root, folder: folder, part: part, backup: backup,
             interruption: interruption)
         driver.storage = storage
-        let results = try driver.run(observer: storage.saving(during: observer), interruption: interruption)
-        return try report(results, of: driver, observer)
+        return try driver.run(observer: storage.saving(during: observer), interruption: interruption) {
+            try report($0, of: driver, observer)
+        }
     }
 
     /// Merges finished shards into the results folder and writes the reports.
@@ -154,7 +155,9 @@ public struct SweepEvaluation: Sendable {
         driver.storage = MergedStorage(
             planFile: plan.run.request?.operands.first ?? plan.file, shards: shards, target: folder,
             context: driver.context)
-        return try report(driver.run(observer: observer, interruption: interruption), of: driver, observer)
+        return try driver.run(observer: observer, interruption: interruption) {
+            try report($0, of: driver, observer)
+        }
     }
 
     private func report(

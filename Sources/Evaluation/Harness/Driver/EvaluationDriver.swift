@@ -1,10 +1,12 @@
 import Checkpoints
+import Files
 import Foundation
 import Hashing
 import Planning
 import Reports
 import Results
 import Running
+import Samples
 import Store
 import StoredWork
 import Tensor
@@ -79,6 +81,13 @@ package struct EvaluationDriver: Sendable {
     /// - Throws: `CancellationError` for an interrupted download, and the errors of the modules when the work cannot go on. An
     ///   interruption of the work itself is part of the results, and a failed video is part of its report.
     package func run(observer: any RunObserver, interruption: Interruption) throws -> Results {
+        try run(observer: observer, interruption: interruption) { $0 }
+    }
+
+    /// The same with a last step, which `conclude` takes before another experiment can start in the folder.
+    package func run<Conclusion>(
+        observer: any RunObserver, interruption: Interruption, conclude: (Results) throws -> Conclusion
+    ) throws -> Conclusion {
         let wait = DatabaseWait(for: { context.storePath }) {
             observer.note(
                 "waiting: another program is reading or writing \(context.storePath). Close its query or connection; "
@@ -87,16 +96,41 @@ package struct EvaluationDriver: Sendable {
             interruption.isRequested
         }
         defer { withExtendedLifetime(wait) {} }
-        do {
-            return try perform(observer, interruption)
-        } catch StoreError.locked where interruption.isRequested {
-            throw CancellationError()
+
+        var driver = self
+        while true {
+            do {
+                return try driver.perform(observer, interruption, conclude)
+            } catch StoreError.otherExperiment {
+                try waitForOtherExperiment(observer, interruption)
+                // The plans depend on what the database has, so they are resolved again.
+                driver.context = context.withNewPrograms
+            } catch StoreError.locked where interruption.isRequested {
+                throw CancellationError()
+            }
         }
     }
 
-    private func perform(_ observer: any RunObserver, _ interruption: Interruption) throws -> Results {
+    private func waitForOtherExperiment(_ observer: any RunObserver, _ interruption: Interruption) throws {
+        let place = RelativePath.text(
+            to: (context.store ?? context.folder.path).standardizedPath,
+            from: FileManager.default.currentDirectoryPath)
+        let advice = context.store == nil ? "folder with --out" : "database"
+        observer.report(
+            .warning(
+                "waiting for another experiment in \(place) to end. "
+                    + "To run both at once, stop this command and name another \(advice)."))
+        while Store.hasRunningExperiment(at: context.storePath) {
+            try interruption.check()
+            Thread.sleep(forTimeInterval: 0.1)
+        }
+    }
+
+    private func perform<Conclusion>(
+        _ observer: any RunObserver, _ interruption: Interruption, _ conclude: (Results) throws -> Conclusion
+    ) throws -> Conclusion {
         if case .worker(let plan, let shard) = context.role {
-            return try work(on: shard, ofPlan: plan, observer, interruption)
+            return try conclude(work(on: shard, ofPlan: plan, observer, interruption))
         }
         if part != .whole { try requests[0].checkSharding() }
         try SQLiteLibrary.require(for: context.storePath)
@@ -139,7 +173,7 @@ package struct EvaluationDriver: Sendable {
                 throw error
             }
             try storage?.finish(store)
-            return results
+            return try conclude(results)
         }
     }
 
@@ -254,7 +288,7 @@ package struct EvaluationDriver: Sendable {
         if part.isShard {
             try store.finishShard()
         } else if plan.origin != .configuration,
-            case let last = try ExperimentResults(in: store, folder: home), last.isSweep
+            case let last = try ExperimentResults(in: store.withoutSecrets(), folder: home), last.isSweep
         {
             results.reportsBySuite = try files.writeOverview(of: last)
             results.experiment = last
@@ -295,18 +329,10 @@ package struct EvaluationDriver: Sendable {
         _ observer: any RunObserver
     ) throws -> EvaluationReport {
         let plan = assigned.resolved
-        let results = try ExperimentResults(in: store, folder: home, run: outcome.run)
+        let results = try ExperimentResults(in: store.withoutSecrets(), folder: home, run: outcome.run)
         let run = try StoredRun(
             store: results.runs[0].store, run: outcome.run, status: results.runs[0].statusToday)
         let folder = results.runs[0].destination
-        // A run of some variants is no part of an experiment that has one of all.
-        if run.status == nil, case .suite(_, hasAllVariants: true) = assigned.assignment.role {
-            observer.report(
-                .warning(
-                    "another command has started a newer experiment in \(home.relativePath) meanwhile. These results are "
-                        + "\(try ExperimentName.of(run: outcome.run, in: store)), and their report is in \(folder.relativePath)."
-                ))
-        }
 
         let unchanged = try files.unchangedReport(run, in: folder)
         if plan.plan.invocation.reportFolder != nil {

@@ -64,11 +64,7 @@ package struct PlannedPaper: Sendable {
             return true
         }
 
-        // The sweep has closed its database.
-        let store = try Store(path: experiment.store.path)
-        defer { try? store.close() }
-        let results = try ExperimentResults(in: store, folder: experiment.folder)
-        let suites = try results.runs.map(driver.plannedResults)
+        let suites = try experiment.runs.map(driver.plannedResults)
         let contents = suites.map(\.report.content)
 
         let path = RelativePath.text(to: identifyingPath(name: name), from: folder.standardizedPath)
@@ -98,7 +94,7 @@ package struct PlannedPaper: Sendable {
             }
         }
 
-        if let page { files += try firstPage(named: page, of: suites, in: results) }
+        if let page { files += try firstPage(named: page, of: suites, in: experiment) }
 
         let written = try ReportFolder.write(files, to: url, origin: origin, sparing: failed, note: note)
         let changed = ReportFolder.WrittenExcerpts.list(written.changed)

@@ -39,7 +39,9 @@ extension StoreError: UserFacingError {
 
     package var exitCode: Int32 {
         switch self {
-        case .notWritable, .notReadable, .longPath, .usedElsewhere, .withoutLocks, .locked, .full, .failed: 1
+        case .notWritable, .notReadable, .longPath, .usedElsewhere, .otherExperiment, .withoutLocks, .locked,
+            .full, .failed:
+            1
         case .absent, .notAStore, .newerVersion, .damaged, .noSuchRun, .differs: 65
         }
     }
