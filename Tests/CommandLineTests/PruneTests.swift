@@ -1,4 +1,5 @@
 import Foundation
+import GRDB
 import TestSupport
 import Testing
 
@@ -52,6 +53,61 @@ struct PruneTests {
 
         try sweep.remove("runs/plan/videos")
         try expectWork(4)
+    }
+
+    @Test(arguments: ["moved", "copied", "older"])
+    func videosThatOtherResultsHaveScoredStay(project change: String) throws {
+        try sweep.run("sweep plan.yaml")
+        let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores")
+        try sweep.run("score \(old[0]) --metrics flicker --out runs/scored")
+        try sweep.retrain()
+        try sweep.run("sweep plan.yaml")
+
+        var place = ""
+        if change == "moved" {
+            try sweep.project.relocate()
+        } else if change == "copied" {
+            place = "copy/"
+            try sweep.project.write("", to: "copy/empty")
+            try FileManager.default.copyItem(
+                atPath: sweep.project.path("runs"), toPath: sweep.project.path("copy/runs"))
+        } else {
+            try DatabaseQueue(path: sweep.project.path("runs/scored/store.sqlite")).write {
+                try $0.execute(sql: FormerFormat.runs)
+            }
+        }
+        try sweep.project.run(["prune", place + "runs/plan", "--delete"])
+        #expect(old.filter { sweep.exists(place + $0) } == [old[0]])
+    }
+
+    @Test func nothingIsDeletedBesideResultsThatCannotBeRead() throws {
+        try sweep.run("sweep plan.yaml")
+        let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores")
+        try sweep.run("score \(old[0]) --metrics flicker --out runs/scored")
+        try sweep.retrain()
+        try sweep.run("sweep plan.yaml")
+        try DatabaseQueue(path: sweep.project.path("runs/scored/store.sqlite")).write {
+            try $0.execute(sql: "PRAGMA user_version = 99")
+        }
+        try sweep.run("prune runs/plan --delete")
+        #expect(old.allSatisfy(sweep.exists))
+    }
+
+    @Test func anExperimentWithoutVideosReplacesNothing() throws {
+        try sweep.run("sweep plan.yaml")
+        let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores")
+        for checkpoint in ["missing", "absent"] {
+            let plan = try sweep.project.text("plan.yaml").replacing("last.ckpt", with: checkpoint)
+            try sweep.project.write(plan, to: "failing.yaml")
+            try sweep.run("sweep failing.yaml --out runs/plan", status: 2)
+            try sweep.run("prune runs/plan --delete")
+            #expect(old.allSatisfy(sweep.exists))
+        }
+
+        try sweep.retrain()
+        try sweep.run("sweep plan.yaml")
+        try sweep.run("prune runs/plan --delete")
+        #expect(!old.contains(where: sweep.exists))
     }
 
     @Test func referencesOfPairedMetricsStay() throws {

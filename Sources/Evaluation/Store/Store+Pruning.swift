@@ -76,15 +76,21 @@ extension Store {
         ) { $0[0] }
     }
 
-    /// The full paths of the finished videos and reference videos that commands were given.
-    package func givenVideos() throws -> [String] {
-        try fetch(
+    /// The full paths of the finished videos, references, clips and images that commands were given. In a moved or copied project,
+    /// a file is listed at its former and at its present place.
+    package func givenFiles() throws -> [String] {
+        let recorded: [String] = try fetch(
             """
-            SELECT path FROM video JOIN generator ON generator.id = video.generator
-            WHERE generator.name = 'external' AND path IS NOT NULL
-            UNION SELECT path FROM run_reference
+            SELECT path FROM (
+                SELECT path FROM video JOIN generator ON generator.id = video.generator WHERE generator.name = 'external'
+                UNION SELECT path FROM run_reference
+                UNION SELECT source FROM run_video
+                UNION SELECT image_path FROM run_video
+                UNION SELECT clip_path FROM run_video)
+            WHERE path IS NOT NULL
             """
-        ) { absolute($0["path"]) }
+        ) { $0[0] }
+        return recorded.flatMap { $0.hasPrefix("/") ? [$0] + placesAfterMove(of: $0) : [absolute($0)] }
     }
 
     /// A text for every finished video and score, which is the same in each store that has it.

@@ -64,9 +64,9 @@ struct PruneCommand: ExampleCommand {
         print(table.text)
         if !unused.experiments.isEmpty {
             let names = unused.experiments.map { "@\($0)" }.joined(separator: ", ")
+            print("experiments that lose videos: \(names)")
             print(
-                "experiments that lose videos: \(names). Other results folders that use them are not checked."
-            )
+                "Videos that other results use are kept if those results are in runs/ or beside this folder.")
         }
         print(
             delete

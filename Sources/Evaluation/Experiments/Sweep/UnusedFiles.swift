@@ -59,32 +59,55 @@ package struct UnusedFiles {
                 "\(root.videos) is kept: it is a link to \(target), which other results folders may use; "
                     + "add --follow-link if none does")
         } else {
-            try addVideos(withoutScoredElsewhere(videos.filter { !$0.isUsed }), of: store)
+            try addVideos(withoutInputs(videos.filter { !$0.isUsed }, of: store), of: store)
             try addDeliveries(of: store)
         }
         if results == nil { try addShards(mergedInto: store, used: videos.filter(\.isUsed)) }
         measure()
     }
 
-    /// Other results may have scored these videos, and need them for their pages and for further metrics.
-    private mutating func withoutScoredElsewhere(_ videos: [Store.OwnVideo]) -> [Store.OwnVideo] {
-        func resolved(_ path: String) -> String { URL(fileURLWithPath: path).resolvingSymlinksInPath().path }
-        let home = resolved(root.path)
-        let stores = [home.parentFolder, resolved(ResultFolder.root)].uniqued().flatMap(Store.paths(in:))
-
-        var unused = videos
-        for path in stores where path.parentFolder != home && !unused.isEmpty {
-            guard let other = try? Store(neighbourAt: path),
-                let given = try? Set(other.givenVideos().map(resolved))
-            else { continue }
+    /// Commands may have been given these videos, here or in other results folders. They need them for their pages and for further metrics.
+    private mutating func withoutInputs(_ videos: [Store.OwnVideo], of store: Store) throws -> [Store
+        .OwnVideo]
+    {
+        var unused = try self.videos(videos, notGivenTo: store)
+        for path in otherStores where !unused.isEmpty {
             let before = unused.count
-            unused.removeAll { given.contains(resolved("\(home)/\($0.path)")) }
+            var reason = "for the results in \(path.parentFolder)"
+            do {
+                // The second way also waits for a writer, and reads older formats.
+                let other = try (try? Store(neighbourAt: path)) ?? Store(path: path, access: .readOnly)
+                unused = try self.videos(unused, notGivenTo: other)
+            } catch StoreError.notAStore {
+                continue
+            } catch let error as StoreError {
+                unused = []
+                reason = "because results that cannot be read may need them. \(error)"
+            }
             guard unused.count < before else { continue }
-            notes.append(
-                "\(CountText.text(before - unused.count, "video is", "videos are")) kept for the results in \(path.parentFolder)"
-            )
+            notes.append("\(CountText.text(before - unused.count, "video is", "videos are")) kept \(reason)")
         }
         return unused
+    }
+
+    /// The databases in `runs/` and beside the results folder, with those of their shards.
+    private var otherStores: [String] {
+        let home = Self.resolved(root.path)
+        let places = [home.parentFolder, Self.resolved(ResultFolder.root)].uniqued()
+        let folders = places.flatMap { place in FolderAlias.otherNames(in: place).map { "\(place)/\($0)" } }
+        let shards = folders.filter { $0 != home }.map { $0 + "/shards" }
+        return (places + shards).flatMap(Store.paths(in:)).filter { $0.parentFolder != home }
+    }
+
+    private func videos(_ videos: [Store.OwnVideo], notGivenTo store: Store) throws -> [Store.OwnVideo] {
+        let files = try store.givenFiles().map { Self.resolved(MediaPath($0).file) }
+        // An input image may be a frame of a video that is a folder.
+        let given = Set(files + files.map(\.parentFolder))
+        return videos.filter { !given.contains(Self.resolved("\(root.path)/\($0.path)")) }
+    }
+
+    private static func resolved(_ path: String) -> String {
+        URL(fileURLWithPath: path).resolvingSymlinksInPath().path
     }
 
     private mutating func addVideos(_ videos: [Store.OwnVideo], of store: Store) throws {
