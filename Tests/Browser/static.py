@@ -24,9 +24,11 @@ def i2vbench(*arguments):
 
 i2vbench("study", "create", run, "--systems", "amber,jade", "--form", "pairs", "--samples", str(pages), "--raters", "1",
          "--ratings", "1", "--checks", "0", "--out", "mail")
-own, stale = pathlib.Path("site/media/holiday.mp4"), pathlib.Path("site/media", "0" * 26 + ".mp4")
-own.parent.mkdir(parents=True)
-for file in own, stale, own.with_name("index.html"):
+i2vbench("study", "create", run, "--systems", "amber,jade", "--form", "pairs", "--samples", "1", "--raters", "1",
+         "--ratings", "1", "--checks", "0", "--out", "earlier")
+i2vbench("study", "export", "earlier", "--out", "site")
+own, stale = pathlib.Path("site/media", "0" * 26 + ".mp4"), next(pathlib.Path("site/media").iterdir())
+for file in own, own.with_name("index.html"):
     file.write_text("mine")
 refused = subprocess.run(["i2vbench", "study", "export", "mail", "--out", own.parent], capture_output=True)
 assert refused.returncode == 64 and own.with_name("index.html").read_text() == "mine", refused

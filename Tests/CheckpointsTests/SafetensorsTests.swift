@@ -73,7 +73,7 @@ struct SafetensorsTests {
         let folder = try ScratchFolder()
         // The partial file's name leads to a device that is always full.
         try FileManager.default.createSymbolicLink(
-            atPath: folder.path(".out.safetensors.partial"), withDestinationPath: "/dev/full")
+            atPath: folder.path(".out.safetensors.i2vbench-partial"), withDestinationPath: "/dev/full")
         do {
             try SafetensorsWriter.write(Self.entries, to: folder.path("out.safetensors"))
             Issue.record("writing to a full device succeeded")

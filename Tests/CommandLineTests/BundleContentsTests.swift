@@ -50,6 +50,66 @@ struct BundleContentsTests {
         #expect(files.filter { $0.hasSuffix(".sqlite") } == ["store.sqlite"])
     }
 
+    @Test(arguments: [true, false])
+    func theUsersFilesStayAndTheCopiesAreNoSamples(isListed: Bool) throws {
+        let project = sender.project
+        try project.put("assets/videos/mine/0.npy", 9)
+        try project.write("scene", to: "assets/videos/mine/0.txt")
+        let theirs = [
+            "assets/inputs/teaser.txt", "assets/previews/0123456789abcdef.mp4",
+            "assets/logo-0123456789ab.png",
+        ]
+        for path in theirs { try project.write(path, to: path) }
+        try sender.run("sweep assets/videos \(published) --metrics flicker")
+        try sender.run("sweep clips \(published) --metrics flicker")
+        try sender.run("report runs/clips --bundle --out other")
+
+        try sender.run("report runs/videos --bundle --out .")
+        try sender.run("sweep assets/videos \(published) --metrics flicker")
+        #expect(try sender.column("SELECT sample FROM current_scores", in: "runs/videos") == ["mine/0"])
+        let copies = try media(in: "").filter { $0.contains(#/^assets/videos/[0-9a-f]{16}/#) }
+        #expect(copies.count == 1)
+        if !isListed {
+            // This is the record of version 0.8.0.
+            let lines = try project.text(".i2vbench-files").split(separator: "\n").filter {
+                !$0.contains("\"copies\"")
+            }
+            try project.write(lines.joined(separator: "\n"), to: ".i2vbench-files")
+        }
+        try sender.run("report runs/clips --bundle --out .")
+
+        #expect(try theirs.map(project.text) == theirs)
+        #expect(try project.text("assets/videos/mine/0.txt") == "scene")
+        #expect(try media(in: "").isSuperset(of: copies) == !isListed)
+        #expect(FileManager.default.fileExists(atPath: project.path("other/report.md")))
+    }
+
+    @Test func aDatabaseWithLaterResultsIsNotReplaced() throws {
+        try sender.run("sweep clips \(published) --metrics flicker")
+        try sender.run("report runs/clips --bundle --out sent")
+        try sender.run("score clips --metrics flicker --out sent")
+        let scores = try sender.scores(in: "sent")
+        let page = try sender.project.text("sent/report.md")
+
+        try sender.run("report runs/clips --bundle --out sent", status: 1)
+        #expect(try sender.scores(in: "sent") == scores)
+        #expect(try sender.project.text("sent/report.md") == page)
+    }
+
+    @Test func aReportWithoutARecordIsNeverLost() throws {
+        try sender.run("sweep clips \(published) --metrics flicker")
+        try sender.run("report runs/clips --out exported")
+        for folder in ["runs/clips", "exported"] {
+            try FileManager.default.removeItem(atPath: sender.project.path("\(folder)/.i2vbench-files"))
+            try sender.project.write("# My notes", to: "\(folder)/report.md")
+        }
+        try sender.run("report runs/clips")
+        try sender.run("report runs/clips --out exported", status: 1)
+
+        #expect(try sender.project.text("runs/clips/replaced/report.md") == "# My notes")
+        #expect(try sender.project.text("exported/report.md") == "# My notes")
+    }
+
     @Test func inputsBesideTheProjectKeepTheirFolders() throws {
         try sender.project.write("", to: "inner/empty.txt")
         for arguments in [

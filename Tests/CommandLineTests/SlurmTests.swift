@@ -109,6 +109,11 @@ struct SlurmTests {
                 toFile: fixture.path("out/slurm/report.exit"), atomically: true, encoding: .utf8)
             #expect(try slurm(["status"]).status == 0)
         }
+
+        let script = fixture.path("out/slurm/array.sh")
+        try "mine".write(toFile: script, atomically: true, encoding: .utf8)
+        #expect(try slurm(["submit", "--array", "1"]).status == 64)
+        #expect(try String(contentsOfFile: script, encoding: .utf8) == "mine")
     }
 
     @Test("Bad values and plans are refused before anything is handed in")

@@ -160,7 +160,8 @@ struct RefusalTests {
             atPath: machine.path("weights"), withIntermediateDirectories: true)
         // What is being written has a hidden name, which here leads to a device that is always full.
         try FileManager.default.createSymbolicLink(
-            atPath: machine.path("weights/.probe.safetensors.partial"), withDestinationPath: "/dev/full")
+            atPath: machine.path("weights/.probe.safetensors.i2vbench-partial"),
+            withDestinationPath: "/dev/full")
         let error = #expect(throws: DownloadError.self) { try machine.fetch(file) }
         #expect(error?.exitCode == 1 && error?.description.contains("not enough disk space") == true)
         #expect(WeightStatus(file, locator: machine.locator).size == archive.count)

@@ -6,8 +6,8 @@ import Testing
 struct UsersFilesTests {
     @Test func onlyOurOwnHalfWrittenFilesAreRemoved() throws {
         let folder = try PlanFolder()
-        let theirs = [".notes.partial.txt", ".partial", ".results.partially-done", "video.partial"]
-        for name in theirs + [".report.md.partial", ".report.md.partial-2"] {
+        let theirs = [".notes.partial", ".partial", ".results.partially-done", "video.partial"]
+        for name in theirs + [".report.md.i2vbench-partial", ".report.md.i2vbench-partial-2"] {
             try "text".write(toFile: "\(folder.folder)/\(name)", atomically: false, encoding: .utf8)
         }
         PartialFile.removeAbandoned(in: folder.folder)

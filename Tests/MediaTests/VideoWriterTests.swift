@@ -105,7 +105,7 @@ import Testing
     func aFullDiskIsReportedAndLeavesNothing(_ name: String) throws {
         let folder = try TemporaryFolder()
         // The partial file's name leads to a device that is always full.
-        let partial = folder.file(".\(name).partial")
+        let partial = folder.file(".\(name).i2vbench-partial")
         try FileManager.default.createSymbolicLink(atPath: partial, withDestinationPath: "/dev/full")
         let error = #expect(throws: MediaError.self) {
             let frames = (0..<40).map { patterned(width: 128, height: 128, seed: $0) }

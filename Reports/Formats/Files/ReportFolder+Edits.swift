@@ -11,6 +11,7 @@ extension ReportFolder {
 
     /// Renames an edited file to `NAME.edited`. A page or a figure keeps the pictures that it shows.
     func setAsideIfEdited(_ path: String) throws {
+        if entries[path]?.isUnproven == true, exists(path) { return try setAsideUnproven(path) }
         guard let entry = entries[path], let written = entry.sha256.map({ [$0] }) ?? entry.pending,
             exists(path), !written.contains(hash(of: path) ?? ""),
             !written.contains(where: hashesWithOtherLineEndings(of: path).contains)
@@ -21,6 +22,24 @@ extension ReportFolder {
         if [".md", ".tex", ".html"].contains(where: path.hasSuffix) { try keepPictures(shownBy: copy) }
         recordAsKept(copy)
         note?(.routine("\(file(path).relativePath) was edited; that version is kept as \(copy)"))
+    }
+
+    /// Without a hash, nothing tells whether the user has edited a file, or even written it.
+    private func setAsideUnproven(_ path: String) throws {
+        let folder = "replaced"
+        if !exists(folder) {
+            note?(
+                .routine(
+                    "\(url.relativePath) has no record of its earlier report, so that is kept in \(folder)/"))
+        }
+        let plain = "\(folder)/\(path)"
+        let copy = exists(plain) ? freeName { "\(plain).\($0)" } : plain
+        try Self.translating(file(copy)) {
+            try FileManager.default.createDirectory(
+                at: file(copy).deletingLastPathComponent(), withIntermediateDirectories: true)
+            try FileManager.default.moveItem(at: file(path), to: file(copy))
+        }
+        recordAsKept(copy)
     }
 
     /// Git can change the line endings of a text, which is no edit.
@@ -52,11 +71,12 @@ extension ReportFolder {
 
         var text = original
         for picture in entries.keys.sorted() + picturesOfSubfolders(in: original)
-        where Self.isPicture(picture) && exists(picture) {
+        where (Self.isPicture(picture) || entries[picture]?.group == .copies) && exists(picture) {
             guard isInside(picture), Self.references(to: picture).contains(where: text.contains) else {
                 continue
             }
-            if hash(of: picture).map({ StandalonePage.isName(picture, ofContents: $0) }) == true {
+            let isCopy = entries[picture]?.group == .copies
+            if isCopy || hash(of: picture).map({ StandalonePage.isName(picture, ofContents: $0) }) == true {
                 entries[picture]?.isKept = true
                 continue
             }

@@ -14,6 +14,8 @@ package final class ReportFolder {
         case markdownTables, charts, contactSheets, worstFrames, animation, paperTables, plan, videoTable
         /// Single tables and figures, which have a record of their own.
         case excerpts
+        /// Copies of input images and videos. They outlast the report, because their originals may be gone.
+        case copies
         /// The links of version 0.7.0 to the report in a subfolder. Every update removes them.
         case links
 
@@ -40,6 +42,8 @@ package final class ReportFolder {
         var isKept: Bool?
         /// True if `report` has exported it from a trial, so that another trial may replace it.
         var isTrial: Bool?
+        /// True if only its name and contents suggest that an earlier version has written it.
+        var isUnproven: Bool?
     }
 
     /// What has asked for an excerpt. Several plans and commands can share a folder, and each removes only its own files.
@@ -63,13 +67,15 @@ package final class ReportFolder {
     }
 
     /// The first line of the record. Each further line is an entry, and later ones replace earlier ones.
-    private struct Header: Codable {
+    struct Header: Codable {
         var subject: String?
         var source: String?
         /// The exports that were removed with a superseded report.
         var removedExports: [Group] = []
         /// True once the folder has had a subject. Scans skip it even while its report is being replaced.
         var isResults: Bool?
+        /// The subfolders with the reports of a bundle's test sets.
+        var subfolders: [String]?
     }
 
     package static let recordName = ExportRecord.reportName
@@ -81,7 +87,8 @@ package final class ReportFolder {
     private static let exportGroups: [Group] = [.tables, .vbench, .npz, .frames]
 
     package let url: URL
-    private var header = Header()
+    var header = Header()
+    private var journal: ReportJournal?
     var entries: [String: Entry] = [:]
     /// The paths that the update in progress has written or kept.
     var renewed: Set<String> = []
@@ -126,8 +133,8 @@ package final class ReportFolder {
         set { newSource = newValue }
     }
 
-    /// The files of the report or the excerpts, without those that are only kept.
-    var current: [Entry] { entries.values.filter { $0.isKept != true } }
+    /// The files of the report or the excerpts, without copies and those that are only kept.
+    var current: [Entry] { entries.values.filter { $0.isKept != true && $0.group != .copies } }
 
     /// Whether every recorded file is as it was written.
     package var isIntact: Bool {
@@ -222,9 +229,14 @@ extension ReportFolder {
             try translating(target) {
                 try FileManager.default.createDirectory(at: target, withIntermediateDirectories: true)
             }
-            // They are named after their contents, so a file of the same name is the same.
-            for name in names where name.wholeMatch(of: #/[0-9a-f]{12}.*/#) != nil {
-                rename("\(source.path)/\(name)", "\(target.path)/\(name)")
+            for name in names where ExportRecord.isNameOfCopy(name) {
+                let file = "\(source.path)/\(name)"
+                let moved = "\(target.path)/\(name)"
+                if PathKind(at: moved) == nil
+                    || FileManager.default.contentsEqual(atPath: file, andPath: moved)
+                {
+                    rename(file, moved)
+                }
             }
             rmdir(source.path)
         }
@@ -274,13 +286,6 @@ extension ReportFolder {
         note?(.warning("\(file(path).relativePath) is not updated, because i2vbench did not write it"))
     }
 
-    /// Has `body` create or replace a file that no later update removes.
-    package func makeLasting(_ path: String, _ body: (URL) throws -> Void) throws {
-        try requireFree([path])
-        try make(path, in: .excerpts, body)
-        entries[path]?.isKept = true
-    }
-
     /// The link is relative, so that it survives a move of the project.
     package func link(_ path: String, to target: String, in group: Group) throws {
         if isForeign(path), FileManager.default.contentsEqual(atPath: file(path).path, andPath: target) {
@@ -327,13 +332,14 @@ extension ReportFolder {
         entries = entries.filter { path, entry in entry.isKept != true || exists(path) }
         header.subject = subject
         if subject != nil { header.isResults = true }
+        recordCopies(announced: journal?.copies ?? [])
         // Files such as the papers' tables are added to a report that is complete without them.
         if !groups.isEmpty { header.source = newSource }
         guard entries.isEmpty else { return try save() }
         unlink(file(recordName).path)
     }
 
-    private func remove(_ path: String) throws {
+    func remove(_ path: String) throws {
         defer { entries[path] = nil }
         guard isInside(path) else { return }
         try setAsideIfEdited(path)
@@ -357,7 +363,9 @@ extension ReportFolder {
             header.subject = nil
             try save()
         }
-        return ReportJournal(record: file(recordName))
+        let opened = journal ?? ReportJournal(record: file(recordName))
+        journal = opened
+        return opened
     }
 
     private func save() throws {

@@ -1,19 +1,28 @@
 import Analysis
 import Foundation
 
-/// Recognises the files of a report in a folder without a record: one of an earlier version, or a copy without hidden files.
+/// Recognises the files of a report in a results folder without a record: one of an earlier version, or a copy without hidden files.
+///
+/// They must make way for the next report, but they are only set aside. In any other folder, an unrecorded file is the user's.
 struct UnrecordedReport {
     private typealias Entry = ReportFolder.Entry
 
     let folder: URL
 
     var entries: [ReportFolder.Entry] {
+        guard isOfResults else { return [] }
         let pages = pages
         let pictures = pages.isEmpty ? [] : pictures
-        return (pages + pictures + tables + exports).filter {
-            (try? FileManager.default.attributesOfItem(atPath: folder.appendingPathComponent($0.path).path))
-                != nil
+        return (pages + pictures + tables + exports).compactMap { entry in
+            let file = folder.appendingPathComponent(entry.path).path
+            guard (try? FileManager.default.attributesOfItem(atPath: file)) != nil else { return nil }
+            return Entry(path: entry.path, group: entry.group, isUnproven: true)
         }
+    }
+
+    /// The report of a test set may be in a subfolder of the one with the database.
+    private var isOfResults: Bool {
+        ["", ".."].contains { names(in: $0).contains { $0.hasSuffix(".sqlite") } }
     }
 
     private var pages: [Entry] {

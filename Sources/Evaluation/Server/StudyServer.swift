@@ -77,44 +77,18 @@ package struct StudyServer: Sendable {
     ///
     /// - Throws: `RunnerError.unwritable`; `RunnerError.option` for a folder with somebody else's page.
     package func export(to folder: URL) throws {
-        func has(_ name: String) -> Bool { FileManager.default.fileExists(atPath: "\(folder.path)/\(name)") }
-        guard !has("index.html") || has("study.js") else {
-            throw RunnerError.option(
-                "--out", expected: "a folder without another index.html", found: folder.path,
-                advice: "Choose a new folder, such as a subfolder of this one.")
+        var texts: [String: String] = [:]
+        for (name, target) in [
+            ("study.html", "index.html"), ("study.js", "study.js"), ("study.css", "study.css"),
+        ] {
+            texts[target] = Bundle.module.text("Pages/\(name)")
         }
+        for (rater, token) in tokens.enumerated() {
+            texts["raters/\(token).json"] = try CanonicalJSON.text(pages(of: rater, isServed: false))
+        }
+        let videos = files.map { media.appendingPathComponent($0) }
         do {
-            for name in ["raters", "media"] {
-                try FileManager.default.createDirectory(
-                    at: folder.appendingPathComponent(name), withIntermediateDirectories: true)
-            }
-            for (name, target) in [
-                ("study.html", "index.html"), ("study.js", "study.js"), ("study.css", "study.css"),
-            ] {
-                let page = Bundle.module.text("Pages/\(name)")
-                try Data(page.utf8).write(to: folder.appendingPathComponent(target))
-            }
-            // Of a study that was here before, nothing stays.
-            for (name, ending, own) in [
-                ("raters", "json", Set(tokens.map { $0 + ".json" })), ("media", "mp4", files),
-            ] {
-                let place = folder.appendingPathComponent(name)
-                for file in try FileManager.default.contentsOfDirectory(atPath: place.path)
-                where file.hasSuffix("." + ending) && !own.contains(file)
-                    && StudyMaker.isSecret(file.dropLast(ending.count + 1))
-                {
-                    try FileManager.default.removeItem(at: place.appendingPathComponent(file))
-                }
-            }
-            for (rater, token) in tokens.enumerated() {
-                let pages = try CanonicalJSON.text(pages(of: rater, isServed: false))
-                try Data(pages.utf8).write(to: folder.appendingPathComponent("raters/\(token).json"))
-            }
-            for file in files {
-                let target = folder.appendingPathComponent("media/\(file)")
-                guard !FileManager.default.fileExists(atPath: target.path) else { continue }
-                try FileManager.default.copyItem(at: media.appendingPathComponent(file), to: target)
-            }
+            try StudySite(in: folder).replace(with: texts, videos: videos)
         } catch let error as CocoaError {
             throw RunnerError.unwritable(path: folder.path, found: error.systemReason)
         }

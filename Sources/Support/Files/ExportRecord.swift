@@ -7,8 +7,7 @@ package struct ExportRecord {
     /// The record of single pages, tables and figures.
     package static let excerptsName = ".i2vbench-paper"
 
-    /// A report's copies of images and videos. They are named after their contents and never replaced, so the record
-    /// stands for these folders as a whole.
+    /// The folders with a report's copies of images and videos. The user may have files there too.
     package static let inputsFolder = "assets/inputs"
     package static let previewsFolder = "assets/previews"
     package static let videosFolder = "assets/videos"
@@ -32,6 +31,37 @@ package struct ExportRecord {
             && name.wholeMatch(of: #/[0-9]+-videos(-[0-9a-f]{12})?(\.edited(-[0-9]+)?)?\.gif/#) != nil
     }
 
+    /// Whether a name has the form of a copy's, which begins with a hash of its contents.
+    package static func isNameOfCopy(_ name: String) -> Bool {
+        name.prefixMatch(of: #/([0-9a-f]{12}|[0-9a-f]{16}|[0-9a-f]{64})[.-]/#) != nil
+    }
+
+    /// The copies that a report has put into a folder of the user's own videos or images, as seen from that folder.
+    ///
+    /// This is empty if the folder has nothing else, because whoever names it then means the copies.
+    package static func copies(amongFilesIn folder: String) -> Set<String> {
+        let full = URL(fileURLWithPath: folder).resolvingSymlinksInPath().path
+        let parts = ["assets", inputsFolder, previewsFolder, videosFolder]
+        guard let part = parts.first(where: { full.hasSuffix("/" + $0) }) else { return [] }
+
+        let recorded = ExportRecord(in: String(full.dropLast(part.count + 1))).paths.filter {
+            $0.hasPrefix(part + "/")
+        }
+        let copies = Set(recorded.map { String($0.dropFirst(part.count + 1)) })
+        guard !copies.isEmpty else { return [] }
+        let contents = (try? FileManager.default.subpathsOfDirectory(atPath: full)) ?? []
+        let hasOthers = contents.contains { !copies.contains($0) && PathKind(at: "\(full)/\($0)") == .file }
+        return hasOthers ? copies : []
+    }
+
+    /// The copies in a report's folder that have such names. Version 0.8.0 did not record them.
+    package static func unrecordedCopies(in folder: String) -> [String] {
+        [inputsFolder, previewsFolder, videosFolder].flatMap { part in
+            let names = (try? FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(part)")) ?? []
+            return names.filter(isNameOfCopy).map { "\(part)/\($0)" }
+        }
+    }
+
     /// Empty for a folder without records.
     package init(in folder: String) {
         for name in [Self.reportName, Self.excerptsName] {
@@ -44,7 +74,6 @@ package struct ExportRecord {
             guard name == Self.reportName else { continue }
             hasReport = true
             isOfResults = lines.first?.isResults ?? (lines.first?.subject != nil)
-            paths.formUnion([Self.inputsFolder, Self.previewsFolder, Self.videosFolder])
         }
     }
 }

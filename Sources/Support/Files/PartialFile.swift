@@ -32,7 +32,8 @@ package final class PartialFile {
     /// Whether the file stays where it is at the end.
     private var isKept = false
 
-    private static let mark = ".partial"
+    /// Abandoned files are removed by their names, so no other program may use this ending.
+    private static let mark = ".i2vbench-partial"
 
     /// Creates the file or folder under its temporary name. Throws: `Failure`.
     package init(for destination: String, isFolder: Bool = false) throws {
@@ -166,7 +167,7 @@ extension PartialFile {
         do { return try body() } catch let failure as Failure { throw translate(failure) }
     }
 
-    /// Whether this type gives such a name: `.NAME.partial` or `.NAME.partial-2`. A user's `.notes.partial.txt` is none.
+    /// Whether this type gives such a name: `.NAME.i2vbench-partial` or `.NAME.i2vbench-partial-2`.
     private static func isTemporaryName(_ name: Substring) -> Bool {
         guard name.hasPrefix("."), let found = name.range(of: mark, options: .backwards) else { return false }
         let rest = name[found.upperBound...]

@@ -104,6 +104,7 @@ package enum SlurmCluster {
         let earlier = try previous.map(activeJobs) ?? []
         let arrayScript = "\(folder.jobs)/array.sh"
         let reportScript = "\(folder.jobs)/report.sh"
+        for script in [arrayScript, reportScript] { try requireOwn(script) }
         try write(request.planText, copy(ofPlan: request.planText, in: folder))
         try write(request.arrayScript.text, arrayScript)
         try write(request.reportScript.text, reportScript)
@@ -251,6 +252,16 @@ package enum SlurmCluster {
     }
 
     private static func record(of folder: SweepFolder) -> String { folder.jobs + "/jobs.json" }
+
+    /// A script of ours begins with the name of its job, which no other script has.
+    private static func requireOwn(_ script: String) throws {
+        guard let text = FileManager.default.contents(atPath: script) else { return }
+        guard !String(decoding: text, as: UTF8.self).contains(#/(?m)^#SBATCH --job-name=["']?i2vbench-/#)
+        else { return }
+        throw RunnerError.option(
+            "--out", expected: "a folder without scripts of your own in slurm/", found: script,
+            advice: "Move it, or choose another folder.")
+    }
 
     private static func write(_ text: String, _ path: String) throws {
         do {

@@ -84,9 +84,6 @@ package struct StudyMaker {
         }.joined()
     }
 
-    /// Whether a name has the form of ``secret()``.
-    package static func isSecret(_ name: Substring) -> Bool { name.wholeMatch(of: #/[0-9a-z]{26}/#) != nil }
-
     private func chosenSystems(_ content: ReportContent) throws -> [String] {
         let candidates = content.systems.filter { $0.isReal != true }
         let chosen = try systems.map { name in

@@ -46,10 +46,21 @@ package struct BundleWriter {
         }
     }
 
+    /// The paths of the databases, as seen from the folder.
+    private var databases: [String] {
+        places.map { $0 == "." ? Self.databaseName : "\($0)/\(Self.databaseName)" }
+    }
+
     /// - Throws: `ReportError.unwritable` if the folder has the database of other results.
     package func checkFolder() throws {
         guard needsDatabases else { return }
-        try ReportFolder(folder).requireFree([Self.databaseName, ResultsBundle.Contents.fileName])
+        let existing = ReportFolder(folder)
+        let needed = ([Self.databaseName] + databases).uniqued()
+        try existing.requireFree(needed + [ResultsBundle.Contents.fileName])
+        guard let changed = needed.first(where: existing.hasChanged) else { return }
+        throw ReportError.unwritable(
+            path: existing.file(changed).relativePath,
+            reason: "it has changed since it was exported, and may have results of its own")
     }
 
     package func write(shortening paths: ShortPaths, note: @escaping (Note) -> Void) throws {
@@ -57,18 +68,24 @@ package struct BundleWriter {
         let contents = ResultsBundle.Contents(
             databases: places,
             inputs: try results.flatMap(\.runs).flatMap { try inputs(of: $0, paths) }.uniqued())
-        if let earlier = ResultsBundle(at: folder) { try remove(earlier, note: note) }
+        let subfolders =
+            hasSubfolders ? results.flatMap(\.runs).map { home(of: $0).lastPathComponent }.uniqued() : []
+        for name in (ReportFolder(folder).bundledSubfolders + subfolders).uniqued() {
+            try removeEarlierBundle(from: folder.appendingPathComponent(name), note: note)
+        }
 
         try ReportFolder.update(folder, replacing: [], note: note) { files in
-            for (results, place) in zip(results, places) {
+            try removeUnusedCopies(in: files)
+            try files.removeLasting(named: Self.databaseName, except: databases)
+            files.bundledSubfolders = subfolders
+            for (results, (place, database)) in zip(results, zip(places, databases)) {
                 var sent = try sentResults(of: results, at: place)
-                for plan in try results.runs.map({ try $0.record.decodedPlan() }) {
+                for plan in results.runs.map(\.plan) {
                     guard let text = plan.invocation.planText, let file = ProjectFolder.planFile(of: plan)
                     else { continue }
                     sent.planTexts[text] = paths.plan(text, at: file)
                 }
-                let name = place == "." ? Self.databaseName : "\(place)/\(Self.databaseName)"
-                try files.makeLasting(name) { file in
+                try files.makeLasting(database) { file in
                     try results.store.writeCopy(of: sent, to: file.path) { paths.message($0) }
                 }
             }
@@ -77,46 +94,30 @@ package struct BundleWriter {
         }
     }
 
-    /// Removes what an earlier bundle in the same folder has of other experiments. Copies of the present videos stay, because their
-    /// originals may be gone.
-    private func remove(_ earlier: ResultsBundle, note: @escaping (Note) -> Void) throws {
-        for place in earlier.contents.databases where !places.contains(place) && !place.contains("..") {
-            let path = folder.appendingPathComponent(place).path
-            unlink("\(path)/\(Self.databaseName)")
-            rmdir(path)
-        }
-        rmdir(folder.appendingPathComponent(Self.experimentsFolder).path)
-
-        let subfolders = try FileManager.default.contentsOfDirectory(atPath: folder.path).map(
-            folder.appendingPathComponent)
-        for home in [folder] + subfolders {
-            let record = ExportRecord(in: home.path)
-            guard record.hasReport, !record.isOfResults else { continue }
-            let runs = results.flatMap(\.runs).filter { run in
-                let place =
-                    hasSubfolders ? ExperimentResults.subfolder(ofSuite: run.name, in: folder) : folder
-                return place.path == home.path
-            }
-            try removeMedia(in: home, otherThanThatOf: runs)
-            guard runs.isEmpty, home != folder else { continue }
-            try ReportFolder.update(home, replacing: Set(ReportFolder.Group.allCases), note: note) { _ in }
-            for path in [home.path + "/assets", home.path] { rmdir(path) }
-        }
+    /// The folder of a run's report in the bundle.
+    private func home(of run: ExperimentResults.Run) -> URL {
+        hasSubfolders ? ExperimentResults.subfolder(ofSuite: run.name, in: folder) : folder
     }
 
-    private func removeMedia(in home: URL, otherThanThatOf runs: [ExperimentResults.Run]) throws {
-        let kept = try PictureSource(runs.map { (try $0.report(), $0.home) }, folder: home).mediaNames
-        for part in [ExportRecord.inputsFolder, ExportRecord.previewsFolder, ExportRecord.videosFolder] {
-            let media = home.appendingPathComponent(part)
-            // A link would lead to files that are no part of the bundle.
-            guard media.resolvingSymlinksInPath().path.hasPrefix(folder.resolvingSymlinksInPath().path + "/")
-            else { continue }
-            let names = (try? FileManager.default.contentsOfDirectory(atPath: media.path)) ?? []
-            for name in names where !kept.contains(name.prefix(PictureSource.digestLength)) {
-                try FileManager.default.removeItem(at: media.appendingPathComponent(name))
-            }
-            rmdir(media.path)
-        }
+    private func runs(in place: URL) -> [ExperimentResults.Run] {
+        results.flatMap(\.runs).filter { home(of: $0).path == place.path }
+    }
+
+    /// Removes what an earlier bundle has left in the subfolder of a test set: its copies, or all if this bundle lacks the test set.
+    private func removeEarlierBundle(from subfolder: URL, note: @escaping (Note) -> Void) throws {
+        guard PathKind(at: subfolder.path) == .folder, !ReportFolder(subfolder).isOfResults else { return }
+        let groups = runs(in: subfolder).isEmpty ? Set(ReportFolder.Group.allCases) : []
+        // An edited page keeps the copies that it shows, so the report goes first.
+        try ReportFolder.update(subfolder, replacing: groups, note: note) { _ in }
+        try ReportFolder.update(subfolder, replacing: [], note: note, removeUnusedCopies)
+        rmdir(subfolder.path)
+    }
+
+    /// Copies of the present videos stay, because their originals may be gone.
+    private func removeUnusedCopies(in files: ReportFolder) throws {
+        let shown = try runs(in: files.url).map { (try $0.report(), $0.home) }
+        let names = try PictureSource(shown, folder: files.url).mediaNames
+        try files.removeCopies { names.contains($0.prefix(PictureSource.digestLength)) }
     }
 
     private func sentResults(of results: ExperimentResults, at place: String) throws
@@ -135,7 +136,7 @@ package struct BundleWriter {
                 sent.videoFolders[run.id, default: [:]][position] = system.folder
             }
 
-            let home = ExperimentResults.home(ofSuite: run.name, in: folder)
+            let home = home(of: run)
             let root = place == "." ? "" : "../../"
             let start = root + (home == folder ? "" : home.lastPathComponent + "/")
             for file in stored.units.compactMap(\.file) {

@@ -130,7 +130,7 @@ struct GalleryFiles {
         guard !exists(copy) || isLink, exists(original), copy != original else {
             return exists(copy) ? copy : original
         }
-        try source.journal?.announce(picture: name)
+        for file in try Self.files(of: original) { try source.journal?.announce(name + file) }
         try RunnerError.makeFolder(copy.path.parentFolder)
         do {
             // A link that an earlier bundle has left may lead nowhere.
@@ -140,6 +140,13 @@ struct GalleryFiles {
             throw RunnerError.unwritable(path: copy.path, found: error.systemReason)
         }
         return copy
+    }
+
+    /// What follows the path of a video in those of its files: nothing, or a name such as `/001.png` in a folder of frames.
+    private static func files(of video: URL) throws -> [String] {
+        guard PathKind(at: video.path) == .folder else { return [""] }
+        let names = try FileManager.default.subpathsOfDirectory(atPath: video.resolvingSymlinksInPath().path)
+        return names.map { "/" + $0 }.filter { PathKind(at: video.path + $0) == .file }
     }
 
     private func exists(_ file: URL) -> Bool { FileManager.default.fileExists(atPath: file.path) }

@@ -49,7 +49,7 @@ struct PictureSource {
     func provide(_ name: String, draw: (_ path: String) throws -> Void) throws {
         let path = folder.appendingPathComponent(name).path
         guard PathKind(at: path) != .file else { return }
-        try journal?.announce(picture: name)
+        try journal?.announce(name)
         try RunnerError.makeFolder(path.parentFolder)
         guard let earlier = find(name).flatMap(FileManager.default.contents) else { return try draw(path) }
         try PartialFile.translating(MediaError.init) { try PartialFile.write(earlier, to: path) }

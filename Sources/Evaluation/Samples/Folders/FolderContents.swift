@@ -42,6 +42,7 @@ struct FileTree {
         if let results = ResultsLocation.folder.flatMap({ Self.status($0, followingLinks: true) }) {
             visited.insert(results.identity)
         }
+        exported = ExportRecord.copies(amongFilesIn: root)
         do {
             try collect("")
         } catch {
@@ -75,7 +76,9 @@ struct FileTree {
         let position = folders.count
         folders.append(Folder(path: folder, files: []))
         if names.contains(where: [ExportRecord.reportName, ExportRecord.excerptsName].contains) {
-            exported.formUnion(ExportRecord(in: absolute(folder)).paths.map { folder + $0 })
+            let record = ExportRecord(in: absolute(folder))
+            let copies = record.hasReport ? ExportRecord.unrecordedCopies(in: absolute(folder)) : []
+            exported.formUnion(record.paths.union(copies).map { folder + $0 })
         }
         for name in names where !exported.contains(folder + name) {
             if ExportRecord.isAnimationOfPage(name, in: folder) { continue }

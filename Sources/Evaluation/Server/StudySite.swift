@@ -1,0 +1,71 @@
+import Files
+import Foundation
+import Harness
+import Hashing
+
+/// The folder that a study is exported to. It replaces and removes only the files of an earlier export.
+struct StudySite {
+    private let folder: URL
+    /// Lists a hash of each written file's path and contents. Paths themselves would publish the raters' secret links.
+    private var record: URL { folder.appendingPathComponent(".i2vbench-study") }
+
+    private static let subfolders = ["raters", "media"]
+
+    init(in folder: URL) { self.folder = folder }
+
+    /// - Parameters:
+    ///   - texts: by their paths in the folder.
+    ///   - videos: are copied into `media`.
+    /// - Throws: `RunnerError.option` if a file of the user's is in the way, `CocoaError`.
+    func replace(with texts: [String: String], videos: [URL]) throws {
+        let recorded = Set(
+            ((try? String(contentsOf: record, encoding: .utf8)) ?? "").split(separator: "\n").map(String.init)
+        )
+        var contents = texts.mapValues { Data($0.utf8) }
+        for video in videos {
+            contents["media/" + video.lastPathComponent] = try Data(contentsOf: video, options: .alwaysMapped)
+        }
+        let marks = Set(contents.map(Self.mark))
+        let known = recorded.union(marks)
+        for path in contents.keys.sorted() {
+            guard let found = mark(ofFileAt: path), !known.contains(found) else { continue }
+            throw RunnerError.option(
+                "--out", expected: "a folder without another \(path)", found: folder.path,
+                advice: "Choose a new folder, such as a subfolder of this one.")
+        }
+
+        for name in Self.subfolders {
+            try FileManager.default.createDirectory(at: file(name), withIntermediateDirectories: true)
+        }
+        // The record comes first, so that the files of an interrupted export are known.
+        try save(known)
+        for (path, bytes) in contents { try bytes.write(to: file(path), options: .atomic) }
+        for name in Self.subfolders {
+            let paths = try FileManager.default.contentsOfDirectory(atPath: file(name).path).map {
+                "\(name)/\($0)"
+            }
+            for path in paths
+            where contents[path] == nil && mark(ofFileAt: path).map(recorded.contains) == true {
+                try FileManager.default.removeItem(at: file(path))
+            }
+        }
+        try save(marks)
+    }
+
+    private func file(_ path: String) -> URL { folder.appendingPathComponent(path) }
+
+    private func save(_ marks: Set<String>) throws {
+        try Data(marks.sorted().joined(separator: "\n").utf8).write(to: record, options: .atomic)
+    }
+
+    private func mark(ofFileAt path: String) -> String? {
+        (try? Data(contentsOf: file(path), options: .alwaysMapped)).map { Self.mark(path, $0) }
+    }
+
+    private static func mark(_ path: String, _ contents: Data) -> String {
+        let hash = SHA256()
+        Data((path + "\n").utf8).withUnsafeBytes(hash.update)
+        contents.withUnsafeBytes(hash.update)
+        return hash.hexDigest()
+    }
+}
