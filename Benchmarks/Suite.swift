@@ -12,6 +12,8 @@ package struct SuiteProtocol: Sendable, Hashable, Codable {
     package var height: Int
     package var framesPerSecond: Double
 
+    private enum CodingKeys: String, CodingKey { case frames, width, height, framesPerSecond }
+
     package init(frames: Int, width: Int, height: Int, framesPerSecond: Double) {
         (self.frames, self.width, self.height) = (frames, width, height)
         self.framesPerSecond = framesPerSecond
@@ -114,6 +116,9 @@ enum SuiteHash {
         let samples: [Sample]
         /// SHA-256 of what each sample is made from, in the order of the samples.
         let inputs: [String]
+
+        private enum CodingKeys: String, CodingKey { case definition, samples, inputs }
+
     }
 
     /// SHA-256 of the JSON with sorted keys. File paths do not count, only what the files hold.

@@ -92,6 +92,8 @@ public struct VideoScore: Sendable, Codable, Equatable {
     /// Named parts: curves, cosines, per-pair errors.
     package var parts: [String: [Double]]
 
+    private enum CodingKeys: String, CodingKey { case value, parts }
+
     package init(value: Double, parts: [String: [Double]] = [:]) {
         self.value = value
         self.parts = parts

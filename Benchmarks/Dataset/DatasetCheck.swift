@@ -19,6 +19,10 @@ package struct DatasetCheck: Sendable {
         /// What concerns the copy as a whole, such as a lowered frame rate. Warnings do not make it incomplete.
         package var warnings: [String] = []
 
+        private enum CodingKeys: String, CodingKey {
+            case suite, version, data, entries, opened, samples, findings, warnings
+        }
+
         package var isComplete: Bool { !findings.contains(where: \.kind.isDefect) }
 
         package func findings(_ kind: DatasetFinding.Kind) -> [DatasetFinding] {
@@ -177,6 +181,8 @@ package struct DatasetFinding: Error, Sendable, Hashable, Codable {
     /// Path below the data folder, or a category.
     package var path: String
     package var detail: String
+
+    private enum CodingKeys: String, CodingKey { case kind, path, detail }
 
     package init(_ kind: Kind, _ path: String, _ detail: String = "") {
         (self.kind, self.path, self.detail) = (kind, path, detail)

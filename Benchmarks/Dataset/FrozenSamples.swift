@@ -40,6 +40,8 @@ package struct FrozenSamples: Sendable, Hashable, Codable {
     package var data: String
     package var samples: [Entry]
 
+    private enum CodingKeys: String, CodingKey { case format, definition, hash, data, samples }
+
     init(definition: SuiteDefinition, hash: String, data: String, samples: [Entry]) {
         (self.definition, self.hash, self.data, self.samples) = (definition, hash, data, samples)
     }

@@ -25,6 +25,9 @@ final class FirstFrames {
         var fits: [Int] = []
         /// The distance from the first of these, if that rules out its own.
         var rivalDistance: Float?
+
+        private enum CodingKeys: String, CodingKey { case distance, fits, rivalDistance }
+
     }
 
     /// Distances of `ImagePattern`s. Resizing and compression stay below this one.

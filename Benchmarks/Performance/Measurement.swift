@@ -15,6 +15,8 @@ struct Measurement: Codable {
     /// Blocks of tensor memory that all measured runs together had to ask of the system; 0 in a steady state.
     let allocations: Int
 
+    private enum CodingKeys: String, CodingKey { case name, shape, operations, bytes, samples, allocations }
+
     var median: Double { samples.median }
 
     /// GFLOP/s of the median run; nil where operations are not what limits.
@@ -59,6 +61,8 @@ struct MachinePeak: Codable {
     let oneThread: Double
     let allThreads: Double
 
+    private enum CodingKeys: String, CodingKey { case oneThread, allThreads }
+
     static func measured() -> MachinePeak {
         let threads = Compute.current.threads
         return MachinePeak(oneThread: rate(threads: 1), allThreads: rate(threads: threads))
@@ -92,6 +96,8 @@ struct BenchmarkReport: Codable {
     let tier: String
     let peak: MachinePeak
     var cases: [Measurement]
+
+    private enum CodingKeys: String, CodingKey { case threads, precision, tier, peak, cases }
 
     /// How it was measured.
     var setting: String { "\(threads) threads, \(tier) kernels, \(precision)" }

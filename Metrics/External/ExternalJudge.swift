@@ -134,6 +134,9 @@ package final class ExternalJudge: Metric {
         var image: String?
         var prompt: String?
         var options: [String: OptionValue]
+
+        private enum CodingKeys: String, CodingKey { case video, pictures, image, prompt, options }
+
     }
 
     /// - Parameters:

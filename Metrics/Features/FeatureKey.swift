@@ -5,6 +5,8 @@ package struct FeatureKey: Sendable, Hashable, Codable, Comparable {
     /// `vbench_float`, `openai_pil`, `text77`, `pair_mae`, …
     package var preprocessing: String
 
+    private enum CodingKeys: String, CodingKey { case extractor, preprocessing }
+
     package init(extractor: String, preprocessing: String) {
         self.extractor = extractor
         self.preprocessing = preprocessing

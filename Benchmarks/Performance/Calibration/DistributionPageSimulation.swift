@@ -147,6 +147,9 @@ extension DistributionPageSimulation {
         var reference: [[[Float]]]
         var baseline: [[[Float]]]
         var model: [[[Float]]]
+
+        private enum CodingKeys: String, CodingKey { case metric, effect, reference, baseline, model }
+
     }
 
     private static let sizes = [56, 80, 112, 160, 224, 320, 448]

@@ -42,6 +42,13 @@ package struct JSONRenderer: Sendable {
         package var effects: [FactorialEffect]?
         /// What the first page asserts; nil in files of earlier versions.
         package var claims: [Claim]?
+
+        private enum CodingKeys: String, CodingKey {
+            case format, formatVersion, content, earlyStopping, aggregates, comparisons, meanCurves,
+                correlations, seedScatter, events, worstCases, drift, bootstrap, ranking, vbenchTotals,
+                vbenchScores, factors, plannedComparisons, contrasts, effects, claims
+        }
+
     }
 
     package struct Bootstrap: Sendable, Codable, Equatable {
@@ -49,6 +56,9 @@ package struct JSONRenderer: Sendable {
         package var resamples: Int
         package var level: Double
         package var seed: UInt64
+
+        private enum CodingKeys: String, CodingKey { case method, resamples, level, seed }
+
     }
 
     /// Everything but the values of single videos.
@@ -94,11 +104,21 @@ package struct WrittenReport: Decodable {
     package var pictures: [ReportContent.Picture]
     package var metrics: [Row]
 
-    package struct Row: Decodable { package var id: String }
+    private enum CodingKeys: String, CodingKey { case provenance, pictures, metrics }
+
+    package struct Row: Decodable {
+        package var id: String
+
+        private enum CodingKeys: String, CodingKey { case id }
+    }
 
     /// - Returns: nil where there is no such file.
     package static func read(in folder: URL) -> WrittenReport? {
-        struct Record: Decodable { var content: WrittenReport }
+        struct Record: Decodable {
+            var content: WrittenReport
+
+            private enum CodingKeys: String, CodingKey { case content }
+        }
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         return (try? Data(contentsOf: folder.appendingPathComponent(JSONRenderer().fileName)))

@@ -7,6 +7,9 @@ struct GalleryTimeline: Encodable {
         var frame: Int
         var last: Int
         var text: String
+
+        private enum CodingKeys: String, CodingKey { case kind, frame, last, text }
+
     }
 
     /// A series between its lowest and highest value, as one letter for each point.
@@ -14,6 +17,8 @@ struct GalleryTimeline: Encodable {
         var first: Int
         var last: Int
         var heights: String
+
+        private enum CodingKeys: String, CodingKey { case first, last, heights }
 
         private static let mostPoints = 100
 
@@ -45,6 +50,8 @@ struct GalleryTimeline: Encodable {
     let motion: Line?
     /// In the order of the gallery's metrics.
     let lines: [Line?]
+
+    private enum CodingKeys: String, CodingKey { case frames, rate, events, motion, lines }
 
     /// - Parameter measures: in that order; nil for a metric without per-frame values.
     init(_ timeline: ReportContent.Timeline, measures: [FrameMeasure?]) {

@@ -11,6 +11,8 @@ package struct OperationCheck: Sendable {
         /// Those of the case's graph; see `Graph.computations`.
         package var computations: Set<String> = []
 
+        private enum CodingKeys: String, CodingKey { case operation, error, tolerance, reason, computations }
+
         package init(operation: String, error: Double? = nil, tolerance: Double, reason: String? = nil) {
             self.operation = operation
             self.error = error

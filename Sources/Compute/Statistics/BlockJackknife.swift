@@ -15,6 +15,8 @@ package struct BlockJackknife: Sendable, Hashable, Codable {
     /// Seed of the shuffle.
     package var seed: UInt64
 
+    private enum CodingKeys: String, CodingKey { case blocks, seed }
+
     package init(blocks: Int = 20, seed: UInt64 = 0) {
         precondition(blocks > 1, "at least two blocks")
         (self.blocks, self.seed) = (blocks, seed)
@@ -133,6 +135,8 @@ package struct JackknifeEstimate: Sendable, Codable, Equatable {
     package var blocks: Int
     /// The values behind the estimate, for each set whose blocks were left out.
     package var parts: [BlockValues]
+
+    private enum CodingKeys: String, CodingKey { case value, standardError, corrected, blocks, parts }
 
     /// - Parameter withoutBlocks: the statistic without each block.
     /// - Parameter sizes: number of units in each block.

@@ -203,6 +203,8 @@ public struct Summary: Sendable, Codable, Equatable {
     public var minimum: Double
     public var maximum: Double
 
+    private enum CodingKeys: String, CodingKey { case count, mean, standardDeviation, minimum, maximum }
+
     /// Returns nil for an empty list. The mean is computed first, then the squared distances to it.
     package init?(_ values: [Double]) {
         guard let minimum = values.min(), let maximum = values.max() else { return nil }
@@ -226,6 +228,8 @@ package struct VarianceSplit: Sendable, Codable, Equatable {
     package var values: Int
     package var betweenSamples: Double
     package var withinSamples: Double
+
+    private enum CodingKeys: String, CodingKey { case samples, values, betweenSamples, withinSamples }
 
     /// Share of the total variance that is due to differences between samples (the intraclass correlation); nil if all
     /// values are equal.

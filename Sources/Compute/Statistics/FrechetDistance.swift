@@ -23,6 +23,8 @@ package struct FrechetDistance: Sendable, Codable, Equatable {
     package var counts: [Int?]
     package var warnings: [StatisticsWarning]
 
+    private enum CodingKeys: String, CodingKey { case value, meanTerm, traces, rootTrace, counts, warnings }
+
     /// Distance between two fitted distributions.
     ///
     /// - Throws: `StatisticsError.dimensionMismatch`, `.negativeDistance`, `.noConvergence`.

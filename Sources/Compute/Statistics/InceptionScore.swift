@@ -22,6 +22,8 @@ package struct InceptionScore: Sendable, Codable, Equatable {
     /// Number of samples, N.
     package var count: Int
 
+    private enum CodingKeys: String, CodingKey { case mean, standardDeviation, splitScores, count }
+
     /// Score of classifier logits [N, C].
     ///
     /// - Throws: `StatisticsError.tooFewVectors` with fewer samples than splits, or `.nonFinite`.
@@ -234,6 +236,8 @@ package struct InceptionScoreForm: Sendable, Hashable, Codable {
     package var splits: Int
     package var order: Order
     package var safeguard: Safeguard
+
+    private enum CodingKeys: String, CodingKey { case splits, order, safeguard }
 
     package init(splits: Int, order: Order = .asGiven, safeguard: Safeguard = .limit) {
         (self.splits, self.order, self.safeguard) = (splits, order, safeguard)

@@ -7,6 +7,8 @@ public struct Interval: Sendable, Codable, Equatable {
     /// Confidence level, such as 0.95.
     public var level: Double
 
+    private enum CodingKeys: String, CodingKey { case lower, upper, level }
+
     package init(lower: Double, upper: Double, level: Double) {
         self.lower = lower
         self.upper = upper

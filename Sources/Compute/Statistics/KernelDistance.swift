@@ -25,6 +25,8 @@ package struct KernelDistance: Sendable, Codable, Equatable {
     /// vector, it varies only by noise, because the estimate is then unbiased.
     package var curve: ExtrapolationCurve?
 
+    private enum CodingKeys: String, CodingKey { case value, standardError, counts, blocks, parts, curve }
+
     /// - Parameter kernel: `.gaussian` divides by M² and N², as CMMD does, and has a bias in small sets.
     /// - Parameter jackknife: divides both sets into blocks. The error and the curve are computed from kernel sums over
     ///   pairs of blocks, so no kernel is computed twice.
@@ -96,6 +98,8 @@ package struct SubsetKernelDistance: Sendable, Codable, Equatable {
     package var subsetSize: Int
     /// The means without blocks of samples; nil without blocks, or if subsets without them are too small.
     package var values: BlockValues?
+
+    private enum CodingKeys: String, CodingKey { case mean, standardDeviation, subsets, subsetSize, values }
 
     /// - Parameter units: the rows of each video, for both sets; needed with `blocks`.
     /// - Throws: `StatisticsError.tooFewVectors` if a set is smaller than a subset, `.dimensionMismatch`,

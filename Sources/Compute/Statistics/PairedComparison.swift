@@ -20,6 +20,8 @@ package struct PairedPermutationTest: Sendable, Hashable, Codable {
     package var draws: Int
     package var seed: UInt64
 
+    private enum CodingKeys: String, CodingKey { case exactLimit, draws, seed }
+
     package init(exactLimit: Int = 18, draws: Int = 20_000, seed: UInt64 = 0) {
         precondition(
             (1...30).contains(exactLimit) && draws > 0, "1 to 30 clusters exactly, at least one draw")
@@ -37,6 +39,9 @@ package struct PairedPermutationTest: Sendable, Hashable, Codable {
         package var pValue: Double
         /// Whether all sign patterns were tested.
         package var isExact: Bool
+
+        private enum CodingKeys: String, CodingKey { case difference, pairs, clusters, pValue, isExact }
+
     }
 
     /// Tests whether the mean difference is zero.
@@ -144,6 +149,8 @@ package struct EffectSize: Sendable, Codable, Equatable {
     /// Share of pairs whose first member is higher, with ties counting half; 0.5 means that neither wins more often.
     package var superiority: Double
 
+    private enum CodingKeys: String, CodingKey { case standardised, superiority }
+
     /// - Parameter clusters: the differences of pairs that belong together, such as the seeds of a sample.
     /// - Returns: nil if there are no pairs.
     ///
@@ -199,6 +206,10 @@ package struct PairedJackknife: Sendable, Codable, Equatable {
     package var pValue: Double
     /// Total number of blocks.
     package var blocks: Int
+
+    private enum CodingKeys: String, CodingKey {
+        case difference, standardError, degreesOfFreedom, pValue, blocks
+    }
 
     /// - Parameter parts: the block values of both models, for each set whose blocks are left out.
     /// - Returns: nil if the blocks cannot be paired, or if the difference is not zero but does not vary at all.

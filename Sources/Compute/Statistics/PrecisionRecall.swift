@@ -16,6 +16,9 @@ package struct PrecisionRecall: Sendable, Codable, Equatable {
         package var jackknife: JackknifeEstimate?
         /// The value against 1/N of the generated set.
         package var curve: ExtrapolationCurve?
+
+        private enum CodingKeys: String, CodingKey { case jackknife, curve }
+
     }
 
     /// Share of generated vectors within the real neighbourhoods.
@@ -32,6 +35,10 @@ package struct PrecisionRecall: Sendable, Codable, Equatable {
     package var coveredReal: [Bool]
     package var precisionTrust: Trust
     package var recallTrust: Trust
+
+    private enum CodingKeys: String, CodingKey {
+        case precision, recall, fScore, neighbours, coveredGenerated, coveredReal, precisionTrust, recallTrust
+    }
 
     /// - Parameter units: the rows of each video in the generated and the real set, which stay together; nil if every
     ///   row is a unit of its own.

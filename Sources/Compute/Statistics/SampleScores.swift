@@ -21,6 +21,8 @@ package struct SampleScores: Sendable, Equatable, Codable {
     /// The group of each sample that is not alone.
     package var groups: [String: String]
 
+    private enum CodingKeys: String, CodingKey { case statistic, values, groups }
+
     package init(_ statistic: Statistic, values: [String: Double], groups: [String: String]) {
         self.statistic = statistic
         self.values = values

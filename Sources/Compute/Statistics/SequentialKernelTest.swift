@@ -9,6 +9,8 @@ package struct SequentialKernelTest: Sendable {
         package var pairing: String
         package var distance: BlockValues
 
+        private enum CodingKeys: String, CodingKey { case samples, pairing, distance }
+
         package init(samples: Int, pairing: String, distance: BlockValues) {
             self.samples = samples
             self.pairing = pairing

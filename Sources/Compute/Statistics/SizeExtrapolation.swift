@@ -17,6 +17,8 @@ package struct SizeExtrapolation: Sendable, Hashable, Codable {
     package var shuffles: Int
     package var seed: UInt64
 
+    private enum CodingKeys: String, CodingKey { case divisions, shuffles, seed }
+
     package init(
         divisions: [Double] = [1, 1.5, 2, 2.5, 3, 3.5, 4], shuffles: Int = 2, seed: UInt64 = 0
     ) {
@@ -96,6 +98,8 @@ package struct ExtrapolationCurve: Sendable, Codable, Equatable {
         package var standardDeviation: Double?
         package var subsamples: Int
 
+        private enum CodingKeys: String, CodingKey { case units, value, standardDeviation, subsamples }
+
         package init(units: Int, value: Double, standardDeviation: Double?, subsamples: Int) {
             (self.units, self.value) = (units, value)
             (self.standardDeviation, self.subsamples) = (standardDeviation, subsamples)
@@ -109,6 +113,8 @@ package struct ExtrapolationCurve: Sendable, Codable, Equatable {
     /// The intercept's error shows only how well the points fit a line. All sub-samples come from one set; the
     /// jackknife estimates the variation between sets.
     package var fit: LinearFit
+
+    private enum CodingKeys: String, CodingKey { case points, fit }
 
     /// Returns nil unless there are two different sizes.
     package init?(points: [Point]) {
@@ -124,6 +130,8 @@ package struct LinearFit: Sendable, Codable, Equatable {
     /// Standard error of the intercept, s·√(1/n + x̄²/Σ(x − x̄)²) with s² = Σr²/(n − 2) from the residuals r; nil for
     /// two points.
     package var interceptError: Double?
+
+    private enum CodingKeys: String, CodingKey { case intercept, slope, interceptError }
 
     package init?(_ points: [(x: Double, y: Double)]) {
         let count = Double(points.count)

@@ -9,6 +9,9 @@ package struct PlannedProgram: Sendable, Hashable, Codable {
     package var key: String
     /// For the report.
     package var notes: [String]
+
+    private enum CodingKeys: String, CodingKey { case user, key, notes }
+
 }
 
 extension ResolvedPlan {

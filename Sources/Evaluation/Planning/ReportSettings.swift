@@ -10,6 +10,8 @@ package struct ReportSettings: Sendable, Hashable, Codable {
     /// Whether published results are left out even on the paper's own suites.
     package var omitsPublished = false
 
+    private enum CodingKeys: String, CodingKey { case margins, allowed, omitsPublished }
+
     package init() {}
 }
 

@@ -7,6 +7,9 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
         var model: String?
         /// By the name of a factor: its level.
         var levels: [String: String]
+
+        private enum CodingKeys: String, CodingKey { case title, model, levels }
+
     }
 
     /// The id of the variant that the user has named.
@@ -20,6 +23,8 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
     /// nil if an earlier version has not recorded the factors of all variants.
     var variants: [Variant]?
 
+    private enum CodingKeys: String, CodingKey { case baseline, margins, allowed, sampleGroups, variants }
+
     /// The parts of a stored plan that matter here. Plans of all versions have this shape.
     private struct Plan: Decodable {
         struct Variant: Decodable {
@@ -28,17 +33,28 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
             var model: String?
             var settings: [VariantSetting]?
             var isBaseline: Bool?
+
+            private enum CodingKeys: String, CodingKey { case id, title, model, settings, isBaseline }
+
         }
 
         struct ReportSettings: Decodable {
             var margins: String?
             var allowed: String?
+
+            private enum CodingKeys: String, CodingKey { case margins, allowed }
+
         }
 
         var variants: [Variant]?
         var reportSettings: ReportSettings?
         var declaredGroups: [String: String]?
         var hasRecordedFactors: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case variants, reportSettings, declaredGroups, hasRecordedFactors
+        }
+
     }
 
     /// - Parameter text: the JSON of a plan.

@@ -14,6 +14,9 @@ final class ClaimFile: Sendable {
         /// SHA-256 of the files that are being decoded.
         var reading: Set<String> = []
         var code: String?
+
+        private enum CodingKeys: String, CodingKey { case process, videos, reading, code }
+
     }
 
     private struct Place {
@@ -288,6 +291,8 @@ package struct WorkingProcess: Sendable, Hashable, Codable {
     package var space: String
     /// Process id.
     package var number: Int32
+
+    private enum CodingKeys: String, CodingKey { case host, boot, space, number }
 
     static var current: WorkingProcess {
         let boot = try? String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)

@@ -72,6 +72,8 @@ extension Migrations {
         var words: [String]
         var directory: String
 
+        private enum CodingKeys: String, CodingKey { case words, directory }
+
         /// As `ExperimentRecord.folder`.
         var resultsFolder: String? {
             guard let store = path(of: "--store") else { return "." }

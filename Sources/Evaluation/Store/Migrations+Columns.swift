@@ -118,13 +118,20 @@ extension Migrations {
 /// A metric that a run has shown although its command did not ask for it.
 struct CarriedColumn: Hashable {
     struct Details: Codable, Hashable {
-        struct Source: Codable, Hashable { var run: Int64 }
+        struct Source: Codable, Hashable {
+            var run: Int64
+
+            private enum CodingKeys: String, CodingKey { case run }
+        }
 
         /// Why the set of a variant has no value.
         struct Gap: Codable, Hashable {
             var subject: Int
             var reason: [String]
             var isOmission: Bool
+
+            private enum CodingKeys: String, CodingKey { case subject, reason, isOmission }
+
         }
 
         var metric: MetricInfo
@@ -133,6 +140,9 @@ struct CarriedColumn: Hashable {
         var inputs: [String: VideoInputs] = [:]
         var sets: [SetScore] = []
         var setGaps: [Gap] = []
+
+        private enum CodingKeys: String, CodingKey { case metric, sources, inputs, sets, setGaps }
+
     }
 
     /// JSON, which has more than `details`: the reference videos, and the rule of a source that stopped early.
@@ -155,6 +165,9 @@ private struct CarriedTable {
         var details: String
         /// The keys of the scores, by the ids of the videos.
         var keys: [Int: String]
+
+        private enum CodingKeys: String, CodingKey { case details, keys }
+
     }
 
     let run: Int64

@@ -5,10 +5,17 @@ internal import GRDB
 /// earlier run that had scored more than half of the same files, with the same inputs.
 struct ImpliedColumns {
     private struct Plan: Decodable {
-        struct Reference: Decodable { var hash: String }
+        struct Reference: Decodable {
+            var hash: String
+
+            private enum CodingKeys: String, CodingKey { case hash }
+        }
 
         var metrics: [MetricInfo]
         var reference: Reference?
+
+        private enum CodingKeys: String, CodingKey { case metrics, reference }
+
     }
 
     private struct Video {

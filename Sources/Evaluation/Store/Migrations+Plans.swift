@@ -94,6 +94,8 @@ private struct EarlierPlan: Decodable {
         var indices: [UInt64]?
         var kind: String?
 
+        private enum CodingKeys: String, CodingKey { case id, generator, settings, label, indices, kind }
+
         var name: String { id ?? label ?? "" }
         var isImported: Bool { generator?.id == GeneratorIdentity.externalID }
         var isGenerated: Bool { !isImported && generator?.id != System.reference.generator?.id }
@@ -123,8 +125,16 @@ private struct EarlierPlan: Decodable {
         }
     }
 
-    struct TestSet: Decodable { var id: String }
-    struct DefaultMetrics: Decodable { var note: String? }
+    struct TestSet: Decodable {
+        var id: String
+
+        private enum CodingKeys: String, CodingKey { case id }
+    }
+    struct DefaultMetrics: Decodable {
+        var note: String?
+
+        private enum CodingKeys: String, CodingKey { case note }
+    }
     /// A value of which only its presence matters.
     struct Present: Decodable { init(from decoder: any Decoder) {} }
 
@@ -145,6 +155,12 @@ private struct EarlierPlan: Decodable {
     var command: String
     var words: [String]?
     var planText: String?
+
+    private enum CodingKeys: String, CodingKey {
+        case suite, selection, variants, metrics, arithmetic, metricArithmetic, facts, designNotes,
+            datasetWarnings, frameNotes, wrongStarts, misnamedSamples, defaultMetrics, omittedMetrics,
+            command, words, planText
+    }
 
     func invocation(hasUnlikeVideos: Bool) -> (command: String, words: [String]) {
         let recorded = words ?? ShellWords(parsing: command)?.words ?? []

@@ -55,6 +55,11 @@ package struct RunRecord: Sendable, Hashable, Codable {
     package var started: String
     /// End time in ISO 8601 format; nil until the run has ended.
     package var finished: String?
+
+    private enum CodingKeys: String, CodingKey {
+        case id, planHash, plan, suite, codeVersion, machine, state, started, finished
+    }
+
 }
 
 /// One version of a test set.
@@ -68,6 +73,10 @@ package struct SuiteRecord: Sendable, Hashable, Codable {
     package var width: Int
     package var height: Int
     package var framesPerSecond: Double
+
+    private enum CodingKeys: String, CodingKey {
+        case name, version, hash, title, frames, width, height, framesPerSecond
+    }
 
     package init(
         name: String, version: String, hash: String, title: String, frames: Int, width: Int, height: Int,
@@ -85,6 +94,8 @@ package struct EngineRecord: Sendable, Hashable, Codable {
     package var code: String
     /// `portable`, `avx2` or `avx512`; combined, such as `avx2+avx512`, if a score uses features from both.
     package var kernels: String
+
+    private enum CodingKeys: String, CodingKey { case code, kernels }
 
     package init(code: String, kernels: String) { (self.code, self.kernels) = (code, kernels) }
 }
@@ -179,6 +190,10 @@ package struct SetScore: Sendable, Hashable, Codable {
     package var details: String
     /// The program version and kernels that computed it; nil if unknown.
     package var engine: EngineRecord?
+
+    private enum CodingKeys: String, CodingKey {
+        case system, metric, count, referenceCount, value, standardError, biasCorrected, details, engine
+    }
 
     package init(
         system: Int, metric: String, count: Int, referenceCount: Int? = nil, value: Double,

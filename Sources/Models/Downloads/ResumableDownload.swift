@@ -20,6 +20,9 @@ final class ResumableDownload {
         let validator: String?
         /// Size of the whole file.
         var size: Int?
+
+        private enum CodingKeys: String, CodingKey { case url, validator, size }
+
     }
 
     private let source: Source

@@ -17,6 +17,9 @@ package struct ExportRecord {
         var path: String?
         var subject: String?
         var isResults: Bool?
+
+        private enum CodingKeys: String, CodingKey { case path, subject, isResults }
+
     }
 
     /// Files and folders, as seen from the record's folder.

@@ -22,6 +22,11 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     package var referenceStride: Double?
     package var referenceFit: Fit?
 
+    private enum CodingKeys: String, CodingKey {
+        case rate, crop, alignment, offset, conditioningFrames, lastConditioningFrames, referenceRate,
+            referenceCrop, referenceStride, referenceFit
+    }
+
     package init() {}
 
     package var isDefault: Bool { self == FrameSelection() }
@@ -85,6 +90,8 @@ package enum FrameCrop: Sendable, Hashable, Codable {
         package var y: Int
         package var width: Int
         package var height: Int
+
+        private enum CodingKeys: String, CodingKey { case x, y, width, height }
 
         package init(x: Int, y: Int, width: Int, height: Int) {
             self.x = x

@@ -246,6 +246,9 @@ extension System {
         struct Identity: Encodable {
             var arithmetic: String
             var generator: GeneratorIdentity?
+
+            private enum CodingKeys: String, CodingKey { case arithmetic, generator }
+
         }
         return try CanonicalJSON.text(Identity(arithmetic: arithmetic, generator: generator))
     }

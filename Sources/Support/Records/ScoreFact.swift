@@ -54,6 +54,8 @@ package struct ScoreFact: Sendable, Hashable, Codable {
     /// The text of its `Note`: the same with examples and advice, which the readers of a table do not need.
     package var note: String?
 
+    private enum CodingKeys: String, CodingKey { case kind, variants, metrics, note }
+
     package init(_ kind: Kind, variants: [String] = [], metrics: [String]? = nil, note: String? = nil) {
         self.kind = kind
         self.variants = variants

@@ -35,6 +35,8 @@ package struct VariantSetting: Sendable, Hashable, Codable {
     /// nil for the settings of generators, and for values that are no factor.
     package var kind: Kind?
 
+    private enum CodingKeys: String, CodingKey { case name, value, origin, level, kind }
+
     package init(_ name: String, _ value: String, origin: Origin? = nil, level: String? = nil) {
         self.name = name
         self.value = value

@@ -124,6 +124,10 @@ private struct FetchResult: Encodable {
         var files: Int?
         var conflicts: [String] = []
 
+        private enum CodingKeys: String, CodingKey {
+            case name, address, size, sha256, outcome, verification, files, conflicts
+        }
+
         init(_ archive: DatasetArchive, endpoint: String) {
             name = archive.name
             address = archive.file.url(endpoint: endpoint)
@@ -157,6 +161,8 @@ private struct FetchResult: Encodable {
     var source: String?
     var terms: String?
     var archives: [Archive]
+
+    private enum CodingKeys: String, CodingKey { case suite, data, homepage, source, terms, archives }
 
     var conflicts: [String] { archives.flatMap(\.conflicts) }
 

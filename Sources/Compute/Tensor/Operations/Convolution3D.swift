@@ -63,6 +63,8 @@ extension ck_volume {
 package struct Extent3D: Sendable, Hashable, Codable {
     package var frames, height, width: Int
 
+    private enum CodingKeys: String, CodingKey { case frames, height, width }
+
     package init(_ frames: Int, _ height: Int, _ width: Int) {
         (self.frames, self.height, self.width) = (frames, height, width)
     }

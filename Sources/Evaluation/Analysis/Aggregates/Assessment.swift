@@ -53,6 +53,12 @@ package struct Assessment: Sendable, Codable, Equatable {
     private var pageVerdict: Verdict?
     private var pageMargin: Double?
 
+    private enum CodingKeys: String, CodingKey {
+        case mean, baselineMean, difference, interval, count, samples, method, pValue, adjustedPValue, tests,
+            direction, margin, notTested, verdict, isDecided, kernel, differences, jointInterval,
+            dominantSample, isIdentical, pageVerdict, pageMargin
+    }
+
     package var isTested: Bool { notTested == nil && adjustedPValue != nil }
 
     /// Whether a difference was shown, however small.
@@ -433,6 +439,8 @@ package struct Shortfall: Sendable, Codable, Hashable {
     var countsGroups: Bool?
     /// The kinds of the confounds.
     var causes: [BasisDifference.Kind]?
+
+    private enum CodingKeys: String, CodingKey { case reason, samples, needed, countsGroups, causes }
 
     /// Distribution metrics count samples, not frames or seeds: the frames and seeds of a sample share its first frame.
     package static let fewestSamplesOfSets: Int = StatisticsWarning.fewVectors

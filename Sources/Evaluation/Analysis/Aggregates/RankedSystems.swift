@@ -27,6 +27,8 @@ public struct RankedSystems: Sendable, Codable, Equatable {
     /// their block, and none is ranked.
     package private(set) var blocks: [[String]]?
 
+    private enum CodingKeys: String, CodingKey { case ranked, apart, pooled, blocks }
+
     package init(_ content: ReportContent) {
         // Where several groups are as large, the systems that belong to all of them; never a single one.
         let groups = Self.largestGroups(content.systems.filter(\.competes))

@@ -56,6 +56,9 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
     package struct Value: Sendable, Codable, Equatable {
         package var value: Double
         package var interval: Interval?
+
+        private enum CodingKeys: String, CodingKey { case value, interval }
+
     }
 
     /// Id of the system.
@@ -68,6 +71,8 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
     /// What the total can be, whatever scores from 0 to 1 the missing dimensions have.
     package var lowest: Double
     package var highest: Double
+
+    private enum CodingKeys: String, CodingKey { case system, missing, i2v, quality, total, lowest, highest }
 
     /// Fewest dimensions from which totals are of interest. Five are computed in most runs.
     private static let fewest = 6
@@ -176,6 +181,9 @@ extension VBenchTotals {
         package var upper: Double
         package var share: Double
         package var adds: Double?
+
+        private enum CodingKeys: String, CodingKey { case metric, score, lower, upper, share, adds }
+
     }
 
     /// The dimensions that a total is made from.

@@ -6,6 +6,9 @@ package struct PairedExtremes: Sendable, Equatable {
         package var sample: String
         /// Unscaled, and averaged over the sample's seeds.
         package var difference: Double
+
+        private enum CodingKeys: String, CodingKey { case sample, difference }
+
     }
 
     /// In either direction, the largest first. No tie is among them.

@@ -12,6 +12,8 @@ package struct PlanChange: Sendable, Hashable, Encodable {
     /// Whether all that the earlier run had is still there.
     package var isAddition: Bool
 
+    private enum CodingKeys: String, CodingKey { case kind, text, isAddition }
+
     package init(_ kind: Kind, _ text: String, isAddition: Bool = false) {
         self.kind = kind
         self.text = text

@@ -33,6 +33,8 @@ package struct SuiteComparisons: Sendable {
         /// Whether the gate cannot pass without it: the baseline has it, or it is not current.
         package var isRequired: Bool
 
+        private enum CodingKeys: String, CodingKey { case suite, reason, isRequired }
+
         package init(suite: String, reason: String, isRequired: Bool) {
             self.suite = suite
             self.reason = reason

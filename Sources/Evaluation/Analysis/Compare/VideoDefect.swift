@@ -15,6 +15,8 @@ package struct VideoDefect: Sendable, Encodable {
     package var text: String
     package var isAllowed = false
 
+    private enum CodingKeys: String, CodingKey { case kind, variant, baseline, text, isAllowed }
+
     /// The share of the baseline's motion below which a significant loss counts, and below which any loss does.
     private static let lowMotion = 0.75
     private static let veryLowMotion = 0.5

@@ -48,6 +48,8 @@ package struct BasisDifference: Sendable, Hashable, Codable {
     /// How many pairs of videos differ; nil if the difference is one of the whole columns.
     package var videos: Int?
 
+    private enum CodingKeys: String, CodingKey { case kind, value, baselineValue, videos }
+
     /// Whether the two columns are different quantities. They are then tested only on request, and never share a table.
     var changesQuantity: Bool {
         [.version, .weights, .cut].contains(kind) || kind == .reference && videos == nil

@@ -60,6 +60,8 @@ extension ReportContent {
             public var interval: Interval?
             public var videos: Int
 
+            private enum CodingKeys: String, CodingKey { case metric, category, value, interval, videos }
+
             package init(metric: String, category: String?, value: Double, interval: Interval?, videos: Int) {
                 (self.metric, self.category, self.value) = (metric, category, value)
                 (self.interval, self.videos) = (interval, videos)
@@ -77,6 +79,10 @@ extension ReportContent {
             public var needs: [Need]
             public var correlations: [Correlation]
 
+            private enum CodingKeys: String, CodingKey {
+                case id, text, results, agreement, agreementInterval, needs, correlations
+            }
+
             package init(
                 id: String, text: String, results: [Result], agreement: Double?,
                 agreementInterval: Interval?,
@@ -93,6 +99,8 @@ extension ReportContent {
             public var rater: String
             public var reason: String
 
+            private enum CodingKeys: String, CodingKey { case rater, reason }
+
             package init(rater: String, reason: String) { (self.rater, self.reason) = (rater, reason) }
         }
 
@@ -106,6 +114,10 @@ extension ReportContent {
         public var excluded: [Exclusion]
         /// When a rater is left out.
         public var rule: String
+
+        private enum CodingKeys: String, CodingKey {
+            case form, raters, answers, samples, questions, excluded, rule
+        }
 
         package init(
             form: Form, raters: Int, answers: Int, samples: Int, questions: [Question], excluded: [Exclusion],

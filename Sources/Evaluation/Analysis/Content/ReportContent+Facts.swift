@@ -51,6 +51,8 @@ extension ReportContent {
         public var name: String
         public var samples: Int
 
+        private enum CodingKeys: String, CodingKey { case name, samples }
+
         package init(name: String, samples: Int) {
             self.name = name
             self.samples = samples
@@ -61,6 +63,8 @@ extension ReportContent {
     public struct Setting: Sendable, Codable, Equatable {
         public var name: String
         public var value: String
+
+        private enum CodingKeys: String, CodingKey { case name, value }
 
         /// The form of generated videos. `report.json` has these names, so they stay.
         package enum Form: String { case frames, size, rate = "frames per second" }
@@ -85,6 +89,8 @@ extension ReportContent {
             /// Folders (ending in `/`) or names, the first few.
             public var places: [String]
 
+            private enum CodingKeys: String, CodingKey { case reason, count, places }
+
             package init(reason: String, count: Int, places: [String]) {
                 (self.reason, self.count, self.places) = (reason, count, places)
             }
@@ -101,6 +107,10 @@ extension ReportContent {
         public var leftOut: [LeftOut]
         /// What was assumed about the files, and what else a reader must know about them.
         public var notes: [String]
+
+        private enum CodingKeys: String, CodingKey {
+            case subject, isReference, summary, seen, used, leftOut, notes
+        }
 
         package init(
             subject: String, isReference: Bool = false, summary: String, seen: Int, used: Int,
@@ -153,6 +163,8 @@ extension ReportContent {
         /// What is in the columns and rows.
         public var caption: String
 
+        private enum CodingKeys: String, CodingKey { case path, title, caption }
+
         package init(path: String, title: String, caption: String) {
             (self.path, self.title, self.caption) = (path, title, caption)
         }
@@ -196,6 +208,10 @@ extension ReportContent {
         public var values: [Double]
         /// The origin of the weights behind it; nil if there are none.
         public var weights: Records.Provenance?
+
+        private enum CodingKeys: String, CodingKey {
+            case video, id, title, axisTitle, firstFrame, values, weights
+        }
 
         package init(
             video: VideoKey, id: String, title: String, axisTitle: String = "Cosine similarity",
@@ -260,6 +276,11 @@ extension ReportContent {
         /// The number of suites in its sweep, which share one error rate; nil for one.
         package var suiteCount: Int?
 
+        private enum CodingKeys: String, CodingKey {
+            case weights, deviations, codeVersion, machine, seeds, date, command, run, reference, experiment,
+                weightChecks, deviceChecks, planHash, suiteStatus, suiteCount
+        }
+
         /// What pages call the run; nil in a report of several.
         package var shownName: String? { reference == nil ? nil : experiment ?? reference }
 
@@ -282,6 +303,8 @@ extension ReportContent {
         /// File, repository or salt.
         public var name: String
         public var sha256: String
+
+        private enum CodingKeys: String, CodingKey { case component, weightClass, name, sha256 }
 
         package init(component: String, weightClass: Records.Provenance, name: String, sha256: String) {
             (self.component, self.weightClass) = (component, weightClass)

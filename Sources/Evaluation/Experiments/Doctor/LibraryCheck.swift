@@ -9,6 +9,8 @@ package struct LibraryCheck: Encodable {
     /// What is missing and what to do; nil if the library has the ability.
     package var problem: String?
 
+    private enum CodingKeys: String, CodingKey { case name, isRequired, problem }
+
     package var isFailure: Bool { isRequired && problem != nil }
 
     package static var all: [LibraryCheck] {

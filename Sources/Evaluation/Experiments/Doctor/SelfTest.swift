@@ -23,6 +23,9 @@ public struct SelfTest: Sendable {
         public var name: String
         /// The unexpected result; nil if the comparison passed.
         public var problem: String?
+
+        private enum CodingKeys: String, CodingKey { case name, problem }
+
     }
 
     public init() {}
@@ -121,6 +124,8 @@ public struct SelfTest: Sendable {
 package struct SystemLibrary: Encodable {
     package var name: String
     package var version: String
+
+    private enum CodingKeys: String, CodingKey { case name, version }
 
     package static var all: [SystemLibrary] {
         [

@@ -12,6 +12,8 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
     /// `FrameCrop.auto` leaves the videos of these samples whole. nil for none, and without that crop.
     var inputPictures: [String: FrameCrop.Window]?
 
+    private enum CodingKeys: String, CodingKey { case systems, shared, rates, referenceRates, inputPictures }
+
     /// One video of a plan.
     struct Address: Sendable, Hashable {
         var system: Int

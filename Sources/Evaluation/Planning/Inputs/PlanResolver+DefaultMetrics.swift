@@ -12,6 +12,9 @@ package struct DefaultMetrics: Sendable, Hashable, Codable {
     package var added: [String] = []
     /// Ids of those without any value. One note names them all.
     package var leftOut: [String] = []
+
+    private enum CodingKeys: String, CodingKey { case added, leftOut }
+
 }
 
 extension PlanResolver {

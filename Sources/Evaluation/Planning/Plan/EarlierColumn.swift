@@ -6,11 +6,17 @@ package struct EarlierColumn: Sendable, Hashable, Codable {
         package var rule: StoppingRule
         /// The ids of that command's variants.
         package var systems: [String]
+
+        private enum CodingKeys: String, CodingKey { case rule, systems }
+
     }
 
     package struct Origin: Sendable, Hashable, Codable {
         /// The position of a variant among those of that command.
         package var system: Int
+
+        private enum CodingKeys: String, CodingKey { case system }
+
     }
 
     /// By sample: the prompts, images and labels that only that command had.
@@ -19,4 +25,7 @@ package struct EarlierColumn: Sendable, Hashable, Codable {
     package var stopping: Stopping?
     /// For each variant; nil for one without scores.
     package var origins: [Origin?]?
+
+    private enum CodingKeys: String, CodingKey { case inputs, stopping, origins }
+
 }

@@ -69,6 +69,12 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var programs: [PlannedProgram]?
         /// By the id of the metric.
         package var earlierColumns: [String: EarlierColumn]?
+
+        private enum CodingKeys: String, CodingKey {
+            case promptSource, promptIssues, declaredGroups, movementsInPaths, realClips, clipGaps, programs,
+                earlierColumns
+        }
+
     }
 
     /// What planning has found out for the user and for the report.
@@ -91,6 +97,12 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var omittedMetrics: String?
         /// Ids of the distribution metrics that are left out because the run may stop early.
         package var omittedSetMetrics: [String]?
+
+        private enum CodingKeys: String, CodingKey {
+            case prescribed, notes, hasRecordedFactors, wrongStarts, misnamedSamples, pixelStorage,
+                isReferenceRateUnknown, defaultMetrics, omittedMetrics, omittedSetMetrics
+        }
+
         /// What changes the meaning of scores.
         package var facts: [ScoreFact] { notes.facts }
     }

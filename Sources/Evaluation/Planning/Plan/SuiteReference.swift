@@ -22,6 +22,11 @@ extension RunPlan {
         /// Those of `--categories`, for captions; nil for all.
         package var chosenCategories: [String]?
 
+        private enum CodingKeys: String, CodingKey {
+            case id, version, title, hash, settings, reading, ablationNote, omits, clipStride, dataName,
+                chosenCategories
+        }
+
         /// Whether the samples come from a manifest or folder of the user.
         package var areUserFiles: Bool { ["folder", "videos"].contains(id) }
     }

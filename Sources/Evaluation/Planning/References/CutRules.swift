@@ -32,6 +32,11 @@ package struct CutRules: Sendable, Hashable, Codable {
         var frames: Int?
         var format: VideoHeader?
 
+        private enum CodingKeys: String, CodingKey {
+            case stride, strideOrigin, acceptsCutVideos, offset, fit, checksWindow, modelStride, frames,
+                format
+        }
+
         fileprivate var id: String {
             let pace = stride?.description ?? (strideOrigin == .videos ? "of the videos" : "by time")
             return "stride \(pace) offset \(offset) fit \(fit?.rawValue ?? "found")"
@@ -47,6 +52,9 @@ package struct CutRules: Sendable, Hashable, Codable {
         package var inputFrame: Int
         /// After the user's crop; nil if it cannot be read.
         package var header: VideoHeader?
+
+        private enum CodingKeys: String, CodingKey { case content, inputFrame, header }
+
     }
 
     /// By the position of the system.
@@ -60,6 +68,10 @@ package struct CutRules: Sendable, Hashable, Codable {
     package var areCutAlready: Bool?
     /// The hash of the moments that rows select in references that are given apart. No other hash of the plan covers them.
     var moments: String?
+
+    private enum CodingKeys: String, CodingKey {
+        case rules, sources, crop, isImplied, areCutAlready, moments
+    }
 
     /// Identifies the rules. Adding a model that shares the others' rule does not change it.
     package var id: String {

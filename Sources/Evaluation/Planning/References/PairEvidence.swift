@@ -14,6 +14,10 @@ struct PairEvidence: Codable {
     private(set) var leadingCopies: Int?
     private(set) var trailingCopies: Int?
 
+    private enum CodingKeys: String, CodingKey {
+        case hasMotion, timing, outlastsReference, leadingCopies, trailingCopies
+    }
+
     /// Cost: decodes the video, and the real one at least as far as `TimingSearch` looks.
     ///
     /// - Parameter rateRatio: that of the real video to the video's; nil if it is unknown.

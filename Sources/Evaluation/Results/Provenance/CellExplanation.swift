@@ -12,6 +12,9 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         package var provenance: String
         package var name: String
         package var sha256: String
+
+        private enum CodingKeys: String, CodingKey { case network, version, provenance, name, sha256 }
+
     }
 
     /// The metric with its weights and reference set.
@@ -26,6 +29,11 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         /// The reference set of real videos.
         package var reference: String?
         package var referenceHash: String?
+
+        private enum CodingKeys: String, CodingKey {
+            case id, version, title, source, card, weights, reference, referenceHash
+        }
+
     }
 
     /// The system that made the videos.
@@ -55,6 +63,9 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         package var suiteVersion: String
         package var suiteHash: String
         package var settings: [String]
+
+        private enum CodingKeys: String, CodingKey { case suite, suiteVersion, suiteHash, settings }
+
     }
 
     /// The program that computed the number.
@@ -68,6 +79,11 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         package var command: String
         /// The working directory of the command.
         package var directory: String?
+
+        private enum CodingKeys: String, CodingKey {
+            case run, planHash, version, machine, started, finished, command, directory
+        }
+
     }
 
     /// A video behind the number.
@@ -90,6 +106,11 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         public var path: String?
         public var sha256: String?
         public var file: File
+
+        private enum CodingKeys: String, CodingKey {
+            case sample, category, seed, value, reason, path, sha256, file
+        }
+
     }
 
     /// How a recomputed number compares with the stored one.
@@ -125,6 +146,12 @@ public struct CellExplanation: Sendable, Codable, Equatable {
     /// That video's frame rate and events. The events are nil if they were not looked for.
     package var framesPerSecond: Double?
     package var events: [VideoEvent]?
+
+    private enum CodingKeys: String, CodingKey {
+        case address, value, printed, rule, recomputed, recomputation, agreement, metric, generator, suite,
+            code, videos, perFrame, framesPerSecond, events
+    }
+
 }
 
 /// One of VBench-I2V's totals, with the dimensions that it is made from.
@@ -135,6 +162,8 @@ public struct TotalExplanation: Sendable, Codable, Equatable {
     /// nil where a dimension was not measured.
     public var value: Double?
     package var terms: [VBenchTotals.Term]
+
+    private enum CodingKeys: String, CodingKey { case address, system, value, terms }
 
     init(_ part: VBenchTotals.Part, of system: String, _ report: Report) {
         self.system = system
@@ -158,6 +187,10 @@ public struct PublishedCell: Sendable, Codable, Equatable {
     /// Data set, protocol and machine in a few words.
     public var setting: String
     public var notes: [String]
+
+    private enum CodingKeys: String, CodingKey {
+        case table, row, column, printed, meant, citation, setting, notes
+    }
 
     /// Throws: `RunnerError.unknown` for a table that is not among those that come with the program.
     package init(

@@ -10,6 +10,8 @@ package struct PostponedReport: Codable {
     /// False for a run whose own report would have none, such as one that was interrupted.
     var hasContactSheets: Bool
 
+    private enum CodingKeys: String, CodingKey { case provenance, hasContactSheets }
+
     private static let fileName = ".i2vbench-postponed"
 
     /// - Returns: nil unless the folder's report was left out.

@@ -70,6 +70,9 @@ package struct SharedSets {
         var value: SetValue?
         var pairing: String?
         var scores: SampleScores?
+
+        private enum CodingKeys: String, CodingKey { case value, pairing, scores }
+
     }
 
     private let metric: any SetMetric

@@ -32,6 +32,11 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     /// Disk space for videos and features, in bytes.
     public var disk: Int
 
+    private enum CodingKeys: String, CodingKey {
+        case samples, videos, missingVideos, scores, missingScores, generationSeconds, scoringSeconds,
+            untimed, networks, memory, disk
+    }
+
     /// The share of one network in the scoring time.
     package struct NetworkCost: Sendable, Hashable, Codable {
         package var network: String
@@ -41,6 +46,11 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         /// What it may take beyond that, for videos that stand still or show many objects.
         package var furtherSeconds: Double?
         package var metrics: [String]
+
+        private enum CodingKeys: String, CodingKey {
+            case network, seconds, fewerSeconds, furtherSeconds, metrics
+        }
+
     }
 
     /// - Parameters:

@@ -59,6 +59,9 @@ package struct FileCounts: Sendable, Hashable, Codable {
         package var count: Int
         /// Their folders (ending in `/`), or their names if they are at the top level; only the first few.
         package var places: [String]
+
+        private enum CodingKeys: String, CodingKey { case reason, count, places }
+
     }
 
     /// What is counted: `video`, or `sample` for generation.

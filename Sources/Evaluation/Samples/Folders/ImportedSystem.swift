@@ -64,7 +64,11 @@ package struct ImportedSystem: Sendable, Hashable, Codable {
 
     /// Whether `import` has written this file, in any version of its format.
     static func isStored(in file: String) -> Bool {
-        struct Header: Decodable { var format: String }
+        struct Header: Decodable {
+            var format: String
+
+            private enum CodingKeys: String, CodingKey { case format }
+        }
         let header = try? JSONDecoder().decode(
             Header.self, from: Data(contentsOf: URL(fileURLWithPath: file)))
         return header?.format.hasPrefix(format.prefix { $0 != "/" }) == true
@@ -112,7 +116,11 @@ package struct ImportedSystem: Sendable, Hashable, Codable {
 
 /// Files that this program writes and reads again.
 package enum StoredJSON {
-    private struct Format: Decodable { var format: String }
+    private struct Format: Decodable {
+        var format: String
+
+        private enum CodingKeys: String, CodingKey { case format }
+    }
 
     /// - Parameter kind: what the file should be, and which command wrote it.
     /// - Parameter format: what its field `format` must say.

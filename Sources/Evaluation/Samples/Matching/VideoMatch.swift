@@ -26,6 +26,8 @@ package struct VideoMatch: Sendable {
         package var file: String
         package var reason: String
 
+        private enum CodingKeys: String, CodingKey { case file, reason }
+
         package init(file: String, reason: String) { (self.file, self.reason) = (file, reason) }
     }
 

@@ -111,6 +111,8 @@ package struct SetMember: Sendable, Hashable, Codable {
     /// Videos of one sample are not independent, which error estimates must know. nil for a folder of reference videos.
     package var sample: String?
 
+    private enum CodingKeys: String, CodingKey { case content, metadata, prompt, sample }
+
     package init(content: String, metadata: VideoMetadata, prompt: String? = nil, sample: String? = nil) {
         self.content = content
         self.metadata = metadata

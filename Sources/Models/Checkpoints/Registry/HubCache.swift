@@ -106,6 +106,8 @@ package struct HubFile: Sendable, Hashable, Codable {
     /// Branch, tag or commit.
     package let revision: String
 
+    private enum CodingKeys: String, CodingKey { case repository, kind, path, revision }
+
     package init(_ repository: String, kind: Kind = .model, _ path: String, revision: String = "main") {
         (self.repository, self.kind, self.path, self.revision) = (repository, kind, path, revision)
     }

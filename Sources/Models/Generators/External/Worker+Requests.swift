@@ -22,6 +22,11 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
         var passed: [String]
         /// The names of the environment variables that the user's code has read; nil from the `serve` of earlier versions.
         var variables: [String]?
+
+        private enum CodingKeys: String, CodingKey {
+            case fresh, written, optional, listed, dated, branches, passed, variables
+        }
+
     }
 
     /// nil from the `serve` of earlier versions.
@@ -38,6 +43,10 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
     var options: [String] = []
     /// The hashes of the variables that count, by their recorded names. They are added here, so that a delivered video keeps them.
     var variableHashes: [String: String]?
+
+    private enum CodingKeys: String, CodingKey {
+        case reads, files, modules, locations, packages, options, variableHashes
+    }
 
     /// Stands in `options` if it has copied them, or gone through them.
     static let allOptions = "*"
@@ -76,6 +85,10 @@ extension Worker {
         var parts: [String: [Double]]?
         var loaded: OptionValue?
         var used: WorkerUsage?
+
+        private enum CodingKeys: String, CodingKey {
+            case id, progress, log, error, location, video, copiedFrom, fps, value, parts, loaded, used
+        }
 
         var announcesLoaded: Bool { loaded == .flag(true) && id == nil && video == nil && value == nil }
 

@@ -63,6 +63,9 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
         var name: String
         /// A flag. Its default is the full model's value.
         var option: String
+
+        private enum CodingKeys: String, CodingKey { case name, option }
+
     }
 
     package var `protocol`: Int
@@ -130,6 +133,13 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     package var pictures: Int?
     /// What a judge measures: `realism`, `input_image`, `motion` or `text`.
     package var family: String?
+
+    private enum CodingKeys: String, CodingKey {
+        case `protocol`, name, version, weights, options, remoteFiles, storedRemoteFiles, weightsOptions,
+            seesReads, files, variables, ignoredVariables, likelyVariables, modules, laterModules, locations,
+            warnings, batch, restart, frames, width, height, fps, guessedFps, frameStride, imageFit,
+            valueRange, ignores, components, range, direction, unit, needs, pictures, family
+    }
 
     static let current = 1
 }

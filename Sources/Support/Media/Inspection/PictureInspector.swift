@@ -15,6 +15,10 @@ package struct PictureFindings: Sendable, Hashable, Codable {
     /// How strongly the file was compressed, if it says so.
     package var rateFactor: Double?
 
+    private enum CodingKeys: String, CodingKey {
+        case blank, insideBars, croppedTo, panel, repeatsFrames, rateFactor
+    }
+
     package init() {}
 
     /// Of an input image, in which only bars are looked for.

@@ -9,10 +9,15 @@ public struct PublishedResults: Sendable, Codable, Equatable {
         package var title: String
         /// Where to find it, such as an arXiv number.
         package var reference: String
+
+        private enum CodingKeys: String, CodingKey { case id, title, reference }
+
     }
 
     package var sources: [Source]
     package var tables: [PublishedTable]
+
+    private enum CodingKeys: String, CodingKey { case sources, tables }
 
     /// Ids of tables that reports refer to.
     package enum TableID {
@@ -89,6 +94,9 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         package var column: String
         /// The correct value, according to the rest of the table.
         package var meant: Double
+
+        private enum CodingKeys: String, CodingKey { case row, column, meant }
+
     }
 
     /// One column of the table.
@@ -108,6 +116,11 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         package var total: String?
         /// Omitted for normal rounding.
         package var rounding: Rounding?
+
+        private enum CodingKeys: String, CodingKey {
+            case id, title, metric, scale, direction, decimals, suite, cost, total, rounding
+        }
+
     }
 
     /// One model or system.
@@ -122,6 +135,9 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         /// Id of the source, if it differs from the table's.
         package var source: String?
         package var note: String?
+
+        private enum CodingKeys: String, CodingKey { case name, values, facts, toggles, source, note }
+
     }
 
     package var id: String
@@ -144,6 +160,11 @@ package struct PublishedTable: Sendable, Codable, Equatable {
     package var rows: [Row]
     package var misprints: [Misprint]?
     package var notes: [String]?
+
+    private enum CodingKeys: String, CodingKey {
+        case id, source, number, title, setting, suite, metric, rounding, scale, columns, rows, misprints,
+            notes
+    }
 
     /// Ids of all our suites behind its numbers.
     package var suites: Set<String> { Set(columns.compactMap(\.suite) + [suite].compactMap { $0 }) }

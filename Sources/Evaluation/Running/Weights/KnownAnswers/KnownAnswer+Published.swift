@@ -75,6 +75,9 @@ extension KnownAnswer {
         }
 
         var details: Details
+
+        private enum CodingKeys: String, CodingKey { case details }
+
     }
 
     private static let calibration = "calibration table of chaofengc/IQA-PyTorch"
