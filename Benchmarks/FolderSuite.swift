@@ -8,7 +8,7 @@ package struct FolderSuite: Suite {
     package let definition: SuiteDefinition
     package let samples: [Sample]
     package let files: FileCounts?
-    package let systems: [ImportedSystem]
+    package let importedModels: [ImportedModel]
     fileprivate let videos: VideoSet?
     package let decoder: MediaDecoder
     /// About empty prompts and unused prompt files.
@@ -31,7 +31,7 @@ package struct FolderSuite: Suite {
         var counts = found.counts
         for note in Self.notes(on: "categories", samples.map(\.category)) { counts.note(.routine(note)) }
         files = counts
-        (self.definition, systems, videos) = (definition, [], nil)
+        (self.definition, importedModels, videos) = (definition, [], nil)
     }
 
     /// - Parameter folder: the definition of `folder`, whose protocol finished videos have.
@@ -45,11 +45,13 @@ package struct FolderSuite: Suite {
         for note in Self.notes(on: "categories", videos.samples.map(\.category)) {
             counts.note(.routine(note))
         }
-        for note in Self.notes(on: "models", videos.systems.map(\.name)) { counts.note(.routine(note)) }
+        for note in Self.notes(on: "models", videos.importedModels.map(\.name)) {
+            counts.note(.routine(note))
+        }
         samples = videos.samples
         files = counts
         self.videos = videos
-        systems = videos.isPlain ? [] : videos.systems
+        importedModels = videos.isPlain ? [] : videos.importedModels
     }
 
     /// Names categories or models that were probably meant to be one.
@@ -111,7 +113,7 @@ extension Suite {
 }
 
 extension SuiteRegistry {
-    /// Opens finished videos as a suite of one system, with the protocol of `folder`; see `VideoSet`. For programs that use the
+    /// Opens finished videos as a suite of one variant, with the protocol of `folder`; see `VideoSet`. For programs that use the
     /// library: `score` calls `systems`, also for one folder.
     ///
     /// Throws: `SuiteError`.
@@ -122,19 +124,19 @@ extension SuiteRegistry {
             try VideoSet(paths: paths, prompts: prompts, images: images), try definition("folder"), decoder)
     }
 
-    /// Opens finished videos as a suite: several folders as its systems, others as the videos of one.
+    /// Opens finished videos as a suite: several folders as its variants, others as the videos of one.
     ///
     /// - Parameters:
     ///   - paths: as for `VideoSet`; folders also as `NAME=FOLDER`.
     ///   - categories: those that the user asks for.
     ///   - choice: what the user says of all names.
     /// - Throws: `SuiteError`.
-    package func systems(
+    package func importedModels(
         _ paths: [String], prompts: String? = nil, images: String? = nil, categories: [String] = [],
         by choice: SampleMatching.Choice? = nil
     ) throws -> FolderSuite {
         let videos = try VideoSet(
-            systems: paths, prompts: prompts, images: images, categories: categories, by: choice,
+            models: paths, prompts: prompts, images: images, categories: categories, by: choice,
             options: inputOptions)
         return FolderSuite(videos, try definition("folder"), decoder)
     }

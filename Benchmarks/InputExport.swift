@@ -6,7 +6,7 @@ import Tensor
 
 /// Writes the input images and prompts of a suite, for a model that is run elsewhere.
 ///
-/// Images are `images/<id>.png`, so a video that is named after its image is matched by `SystemImport`. The rows of
+/// Images are `images/<id>.png`, so a video that is named after its image is matched by `ModelImport`. The rows of
 /// `prompts.csv` are in the order in which videos are matched by position.
 package struct InputExport: Sendable {
     package static let table = "prompts.csv"

@@ -36,8 +36,8 @@ package protocol Suite: Sendable {
     var files: FileCounts? { get }
     /// SHA-256 over the definition, the samples and their inputs.
     var hash: String { get throws }
-    /// Finished videos of several systems for the same samples; otherwise empty.
-    var systems: [ImportedSystem] { get }
+    /// Finished videos of several variants for the same samples; otherwise empty.
+    var importedModels: [ImportedModel] { get }
     /// Opens the files of input images and real clips.
     var decoder: MediaDecoder { get }
     /// Reads the input image of a sample. Throws with the file's name if it cannot be read.
@@ -47,7 +47,7 @@ package protocol Suite: Sendable {
     /// Words for all that decides, beside the video, which frame is cut out of it as a sample's input image. With them, the hash of
     /// that image is remembered; with nil, the default, every run cuts it out again.
     func inputRule(of sample: Sample) -> String?
-    /// The real clip of a sample, if any. It is scored as the system "real clips".
+    /// The real clip of a sample, if any. It is scored as the variant "real clips".
     func referenceFrames(of sample: Sample) throws -> [RGBImage]?
 }
 
@@ -63,7 +63,7 @@ extension Suite {
     }
 
     package var files: FileCounts? { nil }
-    package var systems: [ImportedSystem] { [] }
+    package var importedModels: [ImportedModel] { [] }
     package var decoder: MediaDecoder { MediaDecoder() }
     package func inputRule(of sample: Sample) -> String? { nil }
     package func referenceFrames(of sample: Sample) throws -> [RGBImage]? { nil }
@@ -128,7 +128,7 @@ enum SuiteHash {
             copy.image = sample.image?.fileName
             copy.video = sample.video?.fileName
             copy.reference = sample.reference?.fileName
-            (copy.promptIssue, copy.system) = (nil, nil)
+            (copy.promptIssue, copy.model) = (nil, nil)
             return copy
         }
         // What reports say of a suite changes no number, nor do further metrics.

@@ -145,8 +145,8 @@ struct DeviceReport {
         let report = try evaluation.run().report
         for metric in metrics {
             let (exact, half) = (
-                report.aggregates.group(system: precisions[0].rawValue, metric: metric.id),
-                report.aggregates.group(system: precisions[1].rawValue, metric: metric.id)
+                report.aggregates.group(variantID: precisions[0].rawValue, metric: metric.id),
+                report.aggregates.group(variantID: precisions[1].rawValue, metric: metric.id)
             )
             row(
                 "\(metric.id) of \(count) videos in fp16",

@@ -39,14 +39,14 @@ struct CaveatText {
         case .failed:
             let variants = alike[0].variants
             let owners =
-                variants.count < context.content.systems.count ? " of \(list(variants.map(name)))" : ""
+                variants.count < context.content.variants.count ? " of \(list(variants.map(name)))" : ""
             return "No values of \(metrics): failed for all videos\(owners)."
         case .found(let fact):
             let variants = alike.flatMap(\.variants).uniqued()
-            let others = context.content.systems.filter { $0.competes && !variants.contains($0.id) }
+            let others = context.content.variants.filter { $0.competes && !variants.contains($0.id) }
             let namesVariants =
                 !variants.isEmpty && (!others.isEmpty || fact.makesScoresDoubtful)
-                && variants != [System.unnamed]
+                && variants != [Variant.unnamed]
             let text = fact.text(owners: namesVariants ? " of \(list(variants.map(name)))" : "")
             return alike[0].metric == nil ? "\(text.withCapital)." : "\(metrics.withCapital): \(text)."
         case .doubt:
@@ -81,12 +81,12 @@ struct CaveatText {
     }
 
     private func inferenceOnly(_ variants: [String]) -> String {
-        let systems = context.content.systems
-        guard systems.contains(where: { !$0.trainedWithout.isEmpty }) else {
+        let allVariants = context.content.variants
+        guard allVariants.contains(where: { !$0.trainedWithout.isEmpty }) else {
             return
                 "Variants without T.Cond or S.Cond were not retrained: the component is only switched off at inference."
         }
-        let places = systems.filter { variants.contains($0.id) }.map {
+        let places = allVariants.filter { variants.contains($0.id) }.map {
             "\(Phrase.list($0.removedAtInference)) in “\($0.title)”"
         }
         return "Not retrained, but only switched off at inference: \(places.joined(separator: "; "))."

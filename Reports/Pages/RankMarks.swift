@@ -3,38 +3,38 @@ import Statistics
 
 /// Decides which values of one metric are bold, italic or underlined. All tables of means use it, so that they agree.
 struct RankMarks {
-    /// By the ids of the systems.
+    /// By the ids of the variants.
     private var emphases: [String: Table.Emphasis] = [:]
-    /// Ids of the systems that lack a mark only because they were not tested against the best.
+    /// Ids of the variants that lack a mark only because they were not tested against the best.
     private(set) var untested: Set<String> = []
 
     /// - Parameters:
     ///   - category: nil for all videos.
-    ///   - printed: the value of a system as the table prints it. Values that read alike share a place.
+    ///   - printed: the value of a variant as the table prints it. Values that read alike share a place.
     init(_ report: Report, _ metric: MetricInfo, category: String?, printed: (String) -> String?) {
         guard metric.measuresQuality, !report.content.isSequential(metric.id) else { return }
-        let order = report.aggregates.bestFirst(in: metric, category: category).map(\.system)
+        let order = report.aggregates.bestFirst(in: metric, category: category).map(\.variantID)
         let shown = order.filter(report.selection.shows)
         let values = shown.compactMap(printed).uniqued()
         guard values.count > 1 else { return }
 
         if report.style.isPlain {
             guard !report.isNoise(metric) else { return }
-            for system in shown where printed(system) == values[0] { emphases[system] = .best }
+            for variantID in shown where printed(variantID) == values[0] { emphases[variantID] = .best }
         }
         if report.emphasisRule == .places {
             // The last place is no second best.
             guard values.count > 2 else { return }
-            for system in shown where printed(system) == values[1] { emphases[system] = .runnerUp }
+            for variantID in shown where printed(variantID) == values[1] { emphases[variantID] = .runnerUp }
             return
         }
 
         guard let leaders = report.ranking?.leaders(of: metric, in: category) else { return }
         // The best value of a small set often belongs to a worse model, so a report asks for a significant lead.
         let needsClearLead = !report.style.isPlain && report.content.hasFewSamples(for: metric)
-        if needsClearLead, leaders.systems.count > 1 { return }
-        for system in leaders.systems {
-            emphases[system] = leaders.emphasis(system, report.bold, printed: printed)
+        if needsClearLead, leaders.variantIDs.count > 1 { return }
+        for variantID in leaders.variantIDs {
+            emphases[variantID] = leaders.emphasis(variantID, report.bold, printed: printed)
         }
 
         guard !emphases.isEmpty else { return }
@@ -42,9 +42,9 @@ struct RankMarks {
         untested = withoutTest.subtracting(emphases.keys)
     }
 
-    func mark(_ cell: inout Table.Cell, of system: String) {
-        cell.emphasis = emphases[system] ?? .none
-        cell.remarks.isUntested = untested.contains(system)
+    func mark(_ cell: inout Table.Cell, of variantID: String) {
+        cell.emphasis = emphases[variantID] ?? .none
+        cell.remarks.isUntested = untested.contains(variantID)
     }
 }
 
@@ -60,13 +60,13 @@ extension Report {
 }
 
 extension Leaders {
-    /// How a system's number stands out in its row or column.
+    /// How a variant's number stands out in its row or column.
     ///
-    /// - Parameter printed: the number of a system as it is printed: what reads like the best is marked like it.
+    /// - Parameter printed: the number of a variant as it is printed: what reads like the best is marked like it.
     package func emphasis(
-        _ system: String, _ bold: Report.Bold = .best, printed: (String) -> String? = { $0 }
+        _ variantID: String, _ bold: Report.Bold = .best, printed: (String) -> String? = { $0 }
     ) -> Table.Emphasis {
-        guard let place = places[system] else { return .none }
-        return place < best || bold == .ties || printed(system) == printed(systems[0]) ? .best : .second
+        guard let place = places[variantID] else { return .none }
+        return place < best || bold == .ties || printed(variantID) == printed(variantIDs[0]) ? .best : .second
     }
 }

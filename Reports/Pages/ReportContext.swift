@@ -17,9 +17,9 @@ final class ReportContext {
     let scoredMetrics: [MetricInfo]
     /// Whether the report is about an ablation or a sweep of settings.
     let comparesVariants: Bool
-    /// By the ids of the systems.
-    let systemsByID: [String: System]
-    /// By system: the N of captions.
+    /// By the ids of the variants.
+    let variantsByID: [String: Variant]
+    /// By variant: the N of captions.
     private(set) var videoCounts: [String: Int] = [:]
     /// By the ids of the metrics.
     private var rangeEnds: [String: RangeEnd] = [:]
@@ -30,50 +30,50 @@ final class ReportContext {
     var aggregates: Aggregates { report.aggregates }
     var comparisons: Comparisons { report.comparisons }
     var design: Design { report.design }
-    /// Ids of the systems that share samples; empty unless there are several such blocks.
-    var sampleBlocks: [[String]] { report.ranking?.systems.blocks ?? [] }
+    /// Ids of the variants that share samples; empty unless there are several such blocks.
+    var sampleBlocks: [[String]] { report.ranking?.variants.blocks ?? [] }
     var leaders: [String: Leaders] { report.ranking?.leaders ?? [:] }
 
     init(_ report: Report) {
         let whole = report.withAllVariants
         comparesVariants =
-            !whole.content.systems.variedComponents.isEmpty || !whole.design.variedSettings.isEmpty
+            !whole.content.variants.variedComponents.isEmpty || !whole.design.variedSettings.isEmpty
         let report = report.titled
         self.report = report
         content = report.content
         grid = report.grid
-        let systems = report.content.systems
+        let variants = report.content.variants
         scoredMetrics = report.content.metrics.filter { metric in
-            systems.contains { report.aggregates.group(system: $0.id, metric: metric.id) != nil }
+            variants.contains { report.aggregates.group(variantID: $0.id, metric: metric.id) != nil }
         }
-        systemsByID = Dictionary(systems.map { ($0.id, $0) }) { first, _ in first }
-        for system in systems { videoCounts[system.id] = grid.videoCounts[system.id] }
+        variantsByID = Dictionary(variants.map { ($0.id, $0) }) { first, _ in first }
+        for variant in variants { videoCounts[variant.id] = grid.videoCounts[variant.id] }
         for metric in scoredMetrics { rangeEnds[metric.id] = rangeEnd(metric) }
     }
 
-    /// The report's own title, or the suite's with the names of the systems.
+    /// The report's own title, or the suite's with the names of the variants.
     var title: String {
-        let systems = content.systems.filter(\.competes)
-        let isNamed = content.title != content.suite.title || systems.map(\.id) == [System.unnamed]
-        guard !isNamed, let first = systems.first else { return content.title }
+        let variants = content.variants.filter(\.competes)
+        let isNamed = content.title != content.suite.title || variants.map(\.id) == [Variant.unnamed]
+        guard !isNamed, let first = variants.first else { return content.title }
         let varied = design.variedSettings.filter { $0.kind == .setting }.map(\.name)
         if !varied.isEmpty, !first.isGridPoint {
             let withSettings = design.variants.filter { variant in
                 varied.contains { variant.levels[$0] != nil }
             }
             let models = withSettings.map(\.model).uniqued()
-            let swept = (varied + (systems.isAblation ? ["ablation"] : [])).joined(separator: " × ")
-            guard models != [System.unnamed] else { return "\(content.title): \(swept)" }
+            let swept = (varied + (variants.isAblation ? ["ablation"] : [])).joined(separator: " × ")
+            guard models != [Variant.unnamed] else { return "\(content.title): \(swept)" }
             return
                 "\(content.title): \(swept) of \(models.count > 2 ? "\(models.count) models" : Phrase.list(models))"
         }
-        if systems.isAblation {
+        if variants.isAblation {
             let subject = first.paperRow == nil ? Phrase.list(design.factors.components) : first.title
             return "\(content.title): ablation of \(subject)"
         }
-        let names = systems.map(\.title).joined(separator: ", ")
-        let isLong = systems.count > 4 || systems.count > 1 && Phrase.wordCount(names) > 12
-        return "\(content.title): \(isLong ? "\(systems.count) \(rowNoun)s" : names)"
+        let names = variants.map(\.title).joined(separator: ", ")
+        let isLong = variants.count > 4 || variants.count > 1 && Phrase.wordCount(names) > 12
+        return "\(content.title): \(isLong ? "\(variants.count) \(rowNoun)s" : names)"
     }
 
     /// A name of its test set with the status, unless that is current.
@@ -86,10 +86,10 @@ final class ReportContext {
     var noun: String { comparesVariants ? "variant" : "model" }
 
     /// The same, or `checkpoint` or `setting` where that is what they are.
-    var rowNoun: String { comparesVariants ? FactorNames(content.systems, design).noun : noun }
+    var rowNoun: String { comparesVariants ? FactorNames(content.variants, design).noun : noun }
 
     /// The column with their names.
-    var systemColumn: Table.Column { .systems(comparesVariants ? "Variant" : "Model") }
+    var variantColumn: Table.Column { .variants(comparesVariants ? "Variant" : "Model") }
 
     var videoMetrics: [MetricInfo] {
         scoredMetrics.filter { metric in !content.setValues.contains { $0.metric == metric.id } }
@@ -100,8 +100,8 @@ final class ReportContext {
         content.metrics.filter { $0.describesSets != true && content.largestSet(in: $0) == nil }.map(\.id)
     }
 
-    func group(_ system: System, _ metric: MetricInfo, _ category: String? = nil) -> Aggregate? {
-        aggregates.group(system: system.id, metric: metric.id, category: category)
+    func group(_ variant: Variant, _ metric: MetricInfo, _ category: String? = nil) -> Aggregate? {
+        aggregates.group(variantID: variant.id, metric: metric.id, category: category)
     }
 }
 
@@ -113,14 +113,14 @@ extension ReportContext {
         let counts = Set(videoCounts.values).sorted()
         let number = counts.count > 1 ? "\(counts[0]) to \(counts[counts.count - 1])" : "\(counts.first ?? 0)"
         return "N = \(number) \(counts == [1] ? "video" : "videos")"
-            + (content.systems.count > 1 ? " per \(noun)" : "")
+            + (content.variants.count > 1 ? " per \(noun)" : "")
     }
 
     /// `N = 32 videos per model (32 samples in 8 categories, 1 seed)`.
     var countPhraseInFull: String {
         let count = content.suite.categories.count
         // Real videos have none.
-        let seeds = Set(content.systems.map(\.seeds.count)).subtracting([0]).sorted()
+        let seeds = Set(content.variants.map(\.seeds.count)).subtracting([0]).sorted()
         let facts: [String?] = [
             ([content].trialPhrase ?? CountText.text(content.suite.samples, "sample"))
                 + (count > 1 ? " in \(count) categories" : ""),
@@ -143,10 +143,10 @@ extension ReportContext {
         design.variedSettings.contains { $0.kind == .checkpoint } ? design.variants.last?.id : nil
     }
 
-    /// Ids of the ranked systems, whether or not their order is significant. Means of runs that stop early are not ranked.
+    /// Ids of the ranked variants, whether or not their order is significant. Means of runs that stop early are not ranked.
     func bestFirst(in metric: MetricInfo) -> [String] {
         content.isSequential(metric.id)
-            ? [] : aggregates.bestFirst(in: metric).map(\.system).filter(report.selection.shows)
+            ? [] : aggregates.bestFirst(in: metric).map(\.variantID).filter(report.selection.shows)
     }
 
     /// Ids of the metrics in which some variant differs from the best, or else from the baseline.
@@ -176,21 +176,23 @@ extension ReportContext {
         return main + scoredMetrics.filter { differing.contains($0.id) }.prefix(2)
     }
 
-    /// Ids of the systems that a page cannot do without: the baseline, the best in each metric, real videos and controls.
-    func essentialSystems(for metrics: [MetricInfo]) -> [String] {
+    /// Ids of the variants that a page cannot do without: the baseline, the best in each metric, real videos and controls.
+    func essentialVariants(for metrics: [MetricInfo]) -> [String] {
         ([content.baseline()] + metrics.map { bestFirst(in: $0).first } + [lastCheckpoint]).compactMap(\.self)
-            + content.systems.filter { !$0.competes }.map(\.id)
+            + content.variants.filter { !$0.competes }.map(\.id)
     }
 
     /// Ids of the variants, ordered by their mean rank over some metrics.
     func variantsByRank(in metrics: [MetricInfo]) -> [String] {
-        let systems = content.systems.filter(\.competes)
-        var sums = [Double](repeating: 0, count: systems.count)
+        let variants = content.variants.filter(\.competes)
+        var sums = [Double](repeating: 0, count: variants.count)
         for metric in metrics where metric.measuresQuality {
-            let values = systems.map { group($0, metric).map { metric.sign * $0.summary.mean } ?? -.infinity }
+            let values = variants.map {
+                group($0, metric).map { metric.sign * $0.summary.mean } ?? -.infinity
+            }
             sums = zip(sums, Correlation.ranks(values)).map(+)
         }
-        return systems.indices.sorted { sums[$0] > sums[$1] }.map { systems[$0].id }
+        return variants.indices.sorted { sums[$0] > sums[$1] }.map { variants[$0].id }
     }
 }
 
@@ -198,16 +200,16 @@ extension ReportContext {
 
 extension ReportContext {
     /// The mean of a model, with the marks of its rank.
-    func cell(_ metric: MetricInfo, _ system: System, category: String? = nil) -> Table.Cell {
-        guard let result = grid[system.id, metric, category] else { return Table.Cell(NumberFormat.missing) }
-        var cell = number(NumberFormat.cell(result.mean, of: metric), metric, system, category: category)
+    func cell(_ metric: MetricInfo, _ variant: Variant, category: String? = nil) -> Table.Cell {
+        guard let result = grid[variant.id, metric, category] else { return Table.Cell(NumberFormat.missing) }
+        var cell = number(NumberFormat.cell(result.mean, of: metric), metric, variant, category: category)
         if result.lacksVideos { cell.remarks.count = result.videos }
         if category == nil || report.style.isPlain {
-            rankMarks(metric, category: category).mark(&cell, of: system.id)
+            rankMarks(metric, category: category).mark(&cell, of: variant.id)
         }
         if report.style.isPlain {
-            cell.remarks.margin = margin(metric, system, category: category)
-            cell.remarks.deviation = seedDeviation(metric, system, category: category)
+            cell.remarks.margin = margin(metric, variant, category: category)
+            cell.remarks.deviation = seedDeviation(metric, variant, category: category)
             // The note of a plain table says so instead.
             cell.remarks.isUntested = false
         } else if category == nil, let end = rangeEnds[metric.id] {
@@ -216,9 +218,9 @@ extension ReportContext {
         return cell
     }
 
-    private func seedDeviation(_ metric: MetricInfo, _ system: System, category: String?) -> String? {
+    private func seedDeviation(_ metric: MetricInfo, _ variant: Variant, category: String?) -> String? {
         guard report.selection.showsSeedDeviation,
-            let deviation = grid.seedDeviation(of: system.id, metric, category: category)
+            let deviation = grid.seedDeviation(of: variant.id, metric, category: category)
         else { return nil }
         // A small deviation gets further digits, so that it does not read as none.
         let texts = (0...2).map { NumberFormat.cell(deviation, of: metric, decimals: metric.decimals + $0) }
@@ -235,49 +237,49 @@ extension ReportContext {
     }
 
     /// The cell of a mean over all videos, with its confidence interval.
-    func cellWithInterval(_ metric: MetricInfo, _ system: System) -> Table.Cell {
-        var cell = cell(metric, system)
-        cell.remarks.margin = margin(metric, system)
+    func cellWithInterval(_ metric: MetricInfo, _ variant: Variant) -> Table.Cell {
+        var cell = cell(metric, variant)
+        cell.remarks.margin = margin(metric, variant)
         return cell
     }
 
     /// The confidence interval of a value; nil if it has none, or one that is narrower than the last printed digit.
-    func margin(_ metric: MetricInfo, _ system: System, category: String? = nil) -> Table.Margin? {
-        guard report.style.hasIntervals, let group = group(system, metric, category),
-            let interval = aggregates.interval(system: system.id, metric: metric, category: category)
+    func margin(_ metric: MetricInfo, _ variant: Variant, category: String? = nil) -> Table.Margin? {
+        guard report.style.hasIntervals, let group = group(variant, metric, category),
+            let interval = aggregates.interval(variantID: variant.id, metric: metric, category: category)
         else { return nil }
         let margin = Table.Margin(interval, around: group.summary.mean, of: metric)
         return margin.halfWidth.contains { "123456789".contains($0) } ? margin : nil
     }
 
-    /// Any number of a system in a metric: it leads to what its mean is made of.
+    /// Any number of a variant in a metric: it leads to what its mean is made of.
     func number(
-        _ text: String, _ metric: MetricInfo, _ system: System, category: String? = nil
+        _ text: String, _ metric: MetricInfo, _ variant: Variant, category: String? = nil
     ) -> Table.Cell {
         var cell = Table.Cell(text, weights: [metric.weights])
         cell.address =
-            category.map { address("categories", system, metric, "/\($0)") }
-            ?? address("summary", system, metric)
+            category.map { address("categories", variant, metric, "/\($0)") }
+            ?? address("summary", variant, metric)
         return cell
     }
 
-    private func rankedSystems(in metric: MetricInfo) -> [String] {
-        (aggregates.common[metric.id]?.systems ?? []).filter(report.selection.shows)
+    private func rankedVariants(in metric: MetricInfo) -> [String] {
+        (aggregates.common[metric.id]?.variantIDs ?? []).filter(report.selection.shows)
     }
 
-    /// The end of the range that all systems are stuck at, unless they differ significantly.
+    /// The end of the range that all variants are stuck at, unless they differ significantly.
     private func rangeEnd(_ metric: MetricInfo) -> RangeEnd? {
-        let best = leaders[metric.id]?.systems.count ?? 0
-        guard best == 0 || best == rankedSystems(in: metric).count else { return nil }
-        let means = content.systems.compactMap { group($0, metric)?.summary.mean }
+        let best = leaders[metric.id]?.variantIDs.count ?? 0
+        guard best == 0 || best == rankedVariants(in: metric).count else { return nil }
+        let means = content.variants.compactMap { group($0, metric)?.summary.mean }
         return RangeEnd.reached(by: means, range: metric.range)
     }
 
     /// Names a number to `i2vbench explain`; nil where no single run has it.
-    func address(_ table: String, _ system: System, _ metric: MetricInfo, _ place: String = "") -> String? {
-        // A run of its own knows nothing of the samples that systems of other runs lack.
-        let isOfSeveral = content.sources != nil && grid.usesSharedSamples(system.id, in: metric)
-        guard !isOfSeveral || table == "videos", let source = content.source(of: system, metric) else {
+    func address(_ table: String, _ variant: Variant, _ metric: MetricInfo, _ place: String = "") -> String? {
+        // A run of its own knows nothing of the samples that variants of other runs lack.
+        let isOfSeveral = content.sources != nil && grid.usesSharedSamples(variant.id, in: metric)
+        guard !isOfSeveral || table == "videos", let source = content.source(of: variant, metric) else {
             return nil
         }
         return "\(source.shownName):\(table):\(source.title)/\(metric.id)\(place)"
@@ -306,7 +308,7 @@ extension ReportContext {
 
 extension Table.Column {
     /// The column with the names of models or variants.
-    static func systems(_ title: String = "Model") -> Table.Column {
+    static func variants(_ title: String = "Model") -> Table.Column {
         Table.Column(title)
     }
 

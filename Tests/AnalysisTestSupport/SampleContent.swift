@@ -5,11 +5,11 @@ import Statistics
 
 /// Contents for the tests: made-up numbers of a fixed stream.
 package enum SampleContent {
-    package static let ablation: [System] = [
-        system("full", "ConsistI2V", (true, true, true)),
-        system("no-frameinit", "w/o FrameInit", (false, true, true)),
-        system("no-temporal", "w/o FrameInit, T.Cond.", (false, false, true)),
-        system("no-spatial", "w/o FrameInit, T.Cond., S.Cond.", (false, false, false)),
+    package static let ablation: [Variant] = [
+        variant("full", "ConsistI2V", (true, true, true)),
+        variant("no-frameinit", "w/o FrameInit", (false, true, true)),
+        variant("no-temporal", "w/o FrameInit, T.Cond.", (false, false, true)),
+        variant("no-spatial", "w/o FrameInit, T.Cond., S.Cond.", (false, false, false)),
     ]
 
     package static let metrics: [MetricInfo] = [
@@ -20,8 +20,8 @@ package enum SampleContent {
         metric("isim@decay", "ISIM decay", .lower, weights: .synthetic),
     ]
 
-    package static func system(_ id: String, _ title: String, _ on: (Bool, Bool, Bool)) -> System {
-        System(
+    package static func variant(_ id: String, _ title: String, _ on: (Bool, Bool, Bool)) -> Variant {
+        Variant(
             id: id, title: title,
             toggles: .init(frameInit: on.0, temporalConditioning: on.1, spatialConditioning: on.2),
             seeds: [0], weights: .synthetic)
@@ -42,14 +42,14 @@ package enum SampleContent {
         "temporal_flickering": .motion, "clipsim": .text, "overall_consistency": .text,
     ]
 
-    /// Three awkwardly named categories, four samples, four systems, one failure, one skipped and one unavailable
+    /// Three awkwardly named categories, four samples, four variants, one failure, one skipped and one unavailable
     /// metric.
     package static var small: ReportContent {
         var content = make(
             categories: ["Animal|wild": 2, "Food_*": 1, "City 🌆": 1], metrics: Array(metrics.prefix(2)))
         content.metrics.append(unavailableMetric)
         let failed = ReportContent.VideoKey(
-            sample: "city-1", category: "City 🌆", system: "no-spatial", seed: 0)
+            sample: "city-1", category: "City 🌆", variantID: "no-spatial", seed: 0)
         content.scores.removeAll { $0.video == failed }
         content.failures = [
             ReportContent.Failure(
@@ -58,7 +58,7 @@ package enum SampleContent {
         ]
         content.scores = content.scores.map { score in
             guard score.metric == "temporal_flickering", score.video.sample == "food-1",
-                score.video.system == "full"
+                score.video.variantID == "full"
             else { return score }
             return ReportContent.Score(
                 video: score.video, metric: score.metric, status: .skipped,
@@ -91,12 +91,12 @@ package enum SampleContent {
         func uniform() -> Double { Double(random.next() >> 11) / 9_007_199_254_740_992 }
         var scores: [ReportContent.Score] = []
         var curves: [ReportContent.Curve] = []
-        for (place, system) in ablation.enumerated() {
+        for (place, variant) in ablation.enumerated() {
             for (category, samples) in categories {
                 for sample in 1...samples {
                     let name = category.lowercased().prefix { $0.isLetter }
                     let video = ReportContent.VideoKey(
-                        sample: "\(name)-\(sample)", category: category, system: system.id, seed: 0)
+                        sample: "\(name)-\(sample)", category: category, variantID: variant.id, seed: 0)
                     for (column, metric) in metrics.enumerated() where metric.unavailable == nil {
                         let value = 0.97 - 0.03 * Double(place) - 0.15 * Double(column) - 0.08 * uniform()
                         scores.append(.init(video: video, metric: metric.id, value: value))
@@ -119,7 +119,7 @@ package enum SampleContent {
                 protocolSettings: [
                     .init("frames", "\(frames)"), .init("size", "64×64"), .init("frames per second", "8"),
                 ]),
-            systems: ablation, metrics: metrics, scores: scores, curves: curves, costs: costs,
+            variants: ablation, metrics: metrics, scores: scores, curves: curves, costs: costs,
             scoringStages: scoringStages,
             published: PublishedResults.bundled.selecting([
                 PublishedResults.TableID.ablation, PublishedResults.TableID.inputSimilarity,
@@ -132,9 +132,9 @@ package enum SampleContent {
             ], provenance: provenance)
     }
 
-    package static let costs: [ReportContent.Cost] = ablation.enumerated().map { place, system in
+    package static let costs: [ReportContent.Cost] = ablation.enumerated().map { place, variant in
         ReportContent.Cost(
-            system: system.id, videos: 4, secondsPerVideo: 2.5 - 0.25 * Double(place),
+            variantID: variant.id, videos: 4, secondsPerVideo: 2.5 - 0.25 * Double(place),
             peakMemory: 402_653_184, flopsPerForward: 0.0125e12, profiledFlopsPerForward: 0.0121e12,
             stages: [
                 .init(stage: "encode", videos: 4, seconds: 0.0125, repetitions: 1, operations: 1.5e9),
@@ -155,8 +155,8 @@ package enum SampleContent {
         let points: [(Int?, Double?)] = [(850, 0.25), (850, 0.5), (700, 0.25), (700, 0.5), (nil, nil)]
         let values = [(6.0, 0.91), (5.0, 0.92), (5.5, 0.9), (3.0, 0.95), (8.0, 0.85)]
         var content = make(categories: ["Pet": 2], metrics: [])
-        content.systems = points.enumerated().map { place, point in
-            System(
+        content.variants = points.enumerated().map { place, point in
+            Variant(
                 id: "p\(place)",
                 title: point.0.map { "tau \($0), D0 \(point.1 ?? 0)" } ?? "without FrameInit",
                 seeds: [0], weights: .demo, gridPoint: .init(steps: point.0, stopFrequency: point.1))
@@ -169,7 +169,7 @@ package enum SampleContent {
         content.scores = values.enumerated().flatMap { place, value in
             (1...2).flatMap { number in
                 let video = ReportContent.VideoKey(
-                    sample: "pet-\(number)", category: "Pet", system: "p\(place)", seed: 0)
+                    sample: "pet-\(number)", category: "Pet", variantID: "p\(place)", seed: 0)
                 return [
                     ReportContent.Score(
                         video: video, metric: "dynamic_degree@flow", value: value.0 + Double(number) - 1.5),
@@ -196,18 +196,18 @@ package enum SampleContent {
 
 extension ReportContent.SetValue {
     package init(
-        system: String, metric: String, value: Double, videos: Int, vectors: Int,
+        variantID: String, metric: String, value: Double, videos: Int, vectors: Int,
         standardError: Double? = nil, biasCorrected: Double? = nil, blocks: [BlockValues] = [],
         pairing: String? = nil
     ) {
         var result = Statistics.SetValue(value: value, videos: videos, vectors: vectors)
         (result.standardError, result.biasCorrected, result.blocks) = (standardError, biasCorrected, blocks)
-        self.init(system: system, metric: metric, result, pairing: pairing)
+        self.init(variantID: variantID, metric: metric, result, pairing: pairing)
     }
 }
 
 extension MetricCorrelation {
     package static func all(in content: ReportContent) -> [MetricCorrelation] {
-        all(in: content, pooled: content.rankedSystems.pooled)
+        all(in: content, pooled: content.rankedVariants.pooled)
     }
 }

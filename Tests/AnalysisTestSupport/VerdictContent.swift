@@ -12,25 +12,25 @@ package enum VerdictContent {
         SampleContent.metric(id, id.uppercased(), direction, weights: nil)
     }
 
-    package static func variants(_ rows: [Ablation], of model: String = "Model") -> [System] {
-        rows.map { System(id: $0.title(of: model), toggles: $0) }
+    package static func variants(_ rows: [Ablation], of model: String = "Model") -> [Variant] {
+        rows.map { Variant(id: $0.title(of: model), toggles: $0) }
     }
 
     /// - Parameters:
     ///   - categories: their number. The samples take turns.
-    ///   - score: of a system, a metric and a sample; nil for a missing video.
+    ///   - score: of a variant, a metric and a sample; nil for a missing video.
     package static func make(
-        _ systems: [System], metrics: [MetricInfo] = [metric("quality")], samples: Int, categories: Int = 1,
-        score: (System, MetricInfo, Int) -> Double?
+        _ variants: [Variant], metrics: [MetricInfo] = [metric("quality")], samples: Int, categories: Int = 1,
+        score: (Variant, MetricInfo, Int) -> Double?
     ) -> ReportContent {
         var scores: [ReportContent.Score] = []
         let names = (0..<samples).map { categories == 1 ? "all" : "kind-\($0 % categories)" }
-        for system in systems {
+        for variant in variants {
             for sample in 0..<samples {
                 let video = ReportContent.VideoKey(
-                    sample: "s\(sample)", category: names[sample], system: system.id)
+                    sample: "s\(sample)", category: names[sample], variantID: variant.id)
                 for metric in metrics {
-                    guard let value = score(system, metric, sample) else { continue }
+                    guard let value = score(variant, metric, sample) else { continue }
                     scores.append(ReportContent.Score(video: video, metric: metric.id, value: value))
                 }
             }
@@ -39,22 +39,22 @@ package enum VerdictContent {
             id: "folder", version: "1", title: "Test set",
             categories: names.grouped(by: \.self).map { .init(name: $0[0], samples: $0.count) })
         return ReportContent(
-            title: suite.title, suite: suite, systems: systems, metrics: metrics, scores: scores,
+            title: suite.title, suite: suite, variants: variants, metrics: metrics, scores: scores,
             provenance: SampleContent.provenance)
     }
 
     /// Adds a distribution metric, with 16 feature vectors for each video.
-    package static func addDistance(to content: inout ReportContent, value: (System) -> Double) {
+    package static func addDistance(to content: inout ReportContent, value: (Variant) -> Double) {
         content.metrics.append(
             MetricInfo(id: "fid", version: 1, title: "FID", direction: .lower, scale: 1, source: "here")
                 .withRegisteredTraits)
         let videos = content.suite.samples
-        content.setValues = content.systems.enumerated().map { index, system in
-            let total = value(system)
+        content.setValues = content.variants.enumerated().map { index, variant in
+            let total = value(variant)
             let without = (0..<8).map { total + 0.05 * sin(Double(($0 + 1) * (index + 1) * (index + 3))) }
             let blocks = BlockValues(value: total, without: without, sizes: without.map { _ in videos / 8 })
             return ReportContent.SetValue(
-                system: system.id, metric: "fid", value: total, videos: videos, vectors: 16 * videos,
+                variantID: variant.id, metric: "fid", value: total, videos: videos, vectors: 16 * videos,
                 blocks: [blocks], pairing: "same")
         }
     }

@@ -13,7 +13,7 @@ struct ColumnPairTests {
         -> ReportContent
     {
         let all = (0..<metrics).map { VerdictContent.metric("m\($0)") }
-        var content = VerdictContent.make([System(id: name)], metrics: all, samples: samples) {
+        var content = VerdictContent.make([Variant(id: name)], metrics: all, samples: samples) {
             _, metric, sample in
             score(all.firstIndex(of: metric) ?? 0, sample)
         }

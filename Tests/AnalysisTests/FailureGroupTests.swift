@@ -6,7 +6,7 @@ import Testing
     private func failure(_ sample: String, _ cause: Reason, in stage: String = "clipsim")
         -> ReportContent.Failure
     {
-        .init(video: .init(sample: sample, category: "all", system: "videos"), stage: stage, cause: cause)
+        .init(video: .init(sample: sample, category: "all", variantID: "videos"), stage: stage, cause: cause)
     }
 
     private func reasons(_ failures: ReportContent.Failure...) -> [String] {

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Intervals of grouped and of extreme scores")
 struct SampleGroupTests {
-    private let systems = [System(id: "old"), System(id: "new")]
+    private let variants = [Variant(id: "old"), Variant(id: "new")]
 
     private func groups(samples: Int, size: Int) -> [String: String] {
         Dictionary(uniqueKeysWithValues: (0..<samples).map { ("s\($0)", "image \($0 % (samples / size))") })
@@ -14,7 +14,8 @@ struct SampleGroupTests {
 
     /// Two equal models on 10 images with 8 prompts each. Scores of one image have a correlation of 0.5.
     @Test func aDistanceWithoutATestOfGroupsIsNeverSignificant() throws {
-        var content = VerdictContent.make([System(id: "a"), System(id: "b")], samples: 64) { _, _, _ in 0.5 }
+        var content = VerdictContent.make([Variant(id: "a"), Variant(id: "b")], samples: 64) { _, _, _ in 0.5
+        }
         VerdictContent.addDistance(to: &content) { $0.id == "a" ? 10 : 20 }
         func comparison() throws -> Comparison {
             try #require(try Report(content).comparisons.all.first { $0.metric == "fid" })
@@ -35,12 +36,12 @@ struct SampleGroupTests {
         var differences = 0
         for _ in 0..<draws {
             let shared = (0..<20).map { _ in noise() }
-            var content = VerdictContent.make(systems, samples: 80) { system, _, sample in
-                0.5 + shared[sample % 10 + (system.id == "new" ? 10 : 0)] + noise()
+            var content = VerdictContent.make(variants, samples: 80) { variant, _, sample in
+                0.5 + shared[sample % 10 + (variant.id == "new" ? 10 : 0)] + noise()
             }
             if isGrouped { content.sampleGroups = groups(samples: 80, size: 8) }
             let report = try Report(content, bootstrap: ClusterBootstrap(resamples: 200))
-            let mean = try #require(report.aggregates.group(system: "new", metric: "quality")?.interval)
+            let mean = try #require(report.aggregates.group(variantID: "new", metric: "quality")?.interval)
             let difference = try #require(report.comparisons.all.first?.interval)
             if (mean.lower...mean.upper).contains(0.5) { means += 1 }
             if (difference.lower...difference.upper).contains(0) { differences += 1 }
@@ -51,9 +52,9 @@ struct SampleGroupTests {
     }
 
     @Test func theGroupsOfEitherRunCountAndChangeNoMeanOrCount() throws {
-        var runs = systems.map { system in
-            VerdictContent.make([system], samples: 24) { _, _, sample in
-                system.id == "old" ? 0.5 : sample % 6 == 0 ? 0.52 : 0.4
+        var runs = variants.map { variant in
+            VerdictContent.make([variant], samples: 24) { _, _, sample in
+                variant.id == "old" ? 0.5 : sample % 6 == 0 ? 0.52 : 0.4
             }
         }
         func gate() throws -> RegressionGate {
@@ -71,7 +72,7 @@ struct SampleGroupTests {
 
         let joined = try Report(#require(try ReportContent.joined(runs.reversed())))
         #expect(joined.comparisons.all.first?.pValue == 0.0625)
-        #expect(joined.aggregates.group(system: "new", metric: "quality")?.samples == 24)
+        #expect(joined.aggregates.group(variantID: "new", metric: "quality")?.samples == 24)
     }
 
     @Test func groupsThatShareASampleAreOne() {
@@ -102,9 +103,9 @@ struct SampleGroupTests {
     func aDifferenceStaysInTheRange(losses: [Double], bound: Double) throws {
         var metric = VerdictContent.metric("quality")
         metric.range = ValueRange(0...1)
-        let content = VerdictContent.make(systems, metrics: [metric], samples: losses.count) {
-            system, _, sample in
-            system.id == "old" ? 0.9 : 0.9 - losses[sample]
+        let content = VerdictContent.make(variants, metrics: [metric], samples: losses.count) {
+            variant, _, sample in
+            variant.id == "old" ? 0.9 : 0.9 - losses[sample]
         }
         let interval = try #require(try Report(content).comparisons.all.first?.interval)
         #expect(interval.lower >= -bound)

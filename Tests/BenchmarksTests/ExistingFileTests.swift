@@ -28,7 +28,7 @@ struct ExistingFileTests {
         let suite = try tree.suite()
         let video = try tree.folder.video("made/\(suite.samples[0].id).mkv", greys: [1])
         let error = errorText {
-            _ = try SystemImport(suite: suite).run(
+            _ = try ModelImport(suite: suite).run(
                 name: "S", videos: video, folder: tree.folder.path + "/systems")
         }
         #expect(error.contains("not replaced"))
@@ -40,9 +40,9 @@ struct ExistingFileTests {
         let suite = try tree.suite()
         func convertedFile(grey: UInt8) throws -> String {
             try tree.folder.video("made/\(suite.samples[0].id).mkv", greys: Array(repeating: grey, count: 16))
-            return try SystemImport(suite: suite, comparison: .consistI2V).run(
+            return try ModelImport(suite: suite, comparison: .consistI2V).run(
                 name: "S", videos: tree.folder.path + "/made", folder: tree.folder.path + "/systems"
-            ).system.videos[0].file
+            ).importedModel.videos[0].file
         }
         let first = try convertedFile(grey: 10)
         #expect(try convertedFile(grey: 10) == first)

@@ -30,9 +30,9 @@ struct DriverProcessTests {
         try Tool.run(arguments, in: workspace.folder)
     }
 
-    private func writePlan(systems: String = "still", _ fields: String) throws {
+    private func writePlan(variants: String = "still", _ fields: String) throws {
         try workspace.write(
-            "{ suites: [images], systems: [\(systems)], weights: demo, \(fields) }",
+            "{ suites: [images], systems: [\(variants)], weights: demo, \(fields) }",
             to: "plan.yaml")
     }
 
@@ -65,7 +65,7 @@ struct DriverProcessTests {
         "A sweep takes --reference, --offline and --jobs, and says early which reference videos are unusable",
         .withReports)
     func reference() throws {
-        try writePlan(systems: "{ system: still, options: { frames: [16, 17] } }", "metrics: [fvd@i3d-tats]")
+        try writePlan(variants: "{ system: still, options: { frames: [16, 17] } }", "metrics: [fvd@i3d-tats]")
         _ = try workspace.clip("real/short.mp4", frames: 4)
         let arguments = ["sweep", "plan.yaml", "--offline", "--jobs", "2", "--reference", "real"]
         #expect(

@@ -30,11 +30,11 @@ struct FactorTests {
         try project.write(Self.echo, to: "echo.py")
     }
 
-    private func plan(_ options: String, systems: String = "consisti2v", more: String = "") throws {
+    private func plan(_ options: String, variants: String = "consisti2v", more: String = "") throws {
         try project.write(
             """
             suites: [A, B]
-            systems: [\(systems)]
+            systems: [\(variants)]
             metrics: [flicker]
             weights: demo
             options: {frames: 2, width: 32, height: 32, \(options)}
@@ -86,7 +86,7 @@ struct FactorTests {
     }
 
     @Test(.withReports) func shardsOfAFactorGiveTheSameResult() throws {
-        try plan("steps: [1, 2]", systems: "consisti2v, still")
+        try plan("steps: [1, 2]", variants: "consisti2v, still")
         try run("sweep plan.yaml --out whole")
         for shard in 1...3 { try run("sweep plan.yaml --shard \(shard)/3") }
         try run("merge plan.yaml")
@@ -125,7 +125,7 @@ struct FactorTests {
     }
 
     @Test func aCustomModelGetsTheSettingsThatItHas() throws {
-        try plan("steps: [1, 2], revision: 0500", systems: "consisti2v, echo.py")
+        try plan("steps: [1, 2], revision: 0500", variants: "consisti2v, echo.py")
         let result = try run("sweep plan.yaml --suite A")
         #expect(result.errors.contains("“frames: 2” of the plan has no effect on"))
         let calls = Set(try project.text("calls.txt").split(separator: "\n"))
@@ -172,7 +172,7 @@ struct FactorTests {
 
     @Test(.withReports) func theControlRepeatsTheImageAndNeverWins() throws {
         try plan(
-            "steps: 1", systems: "consisti2v, still", more: "ablations: [full, FrameInit]\nlossless: true")
+            "steps: 1", variants: "consisti2v, still", more: "ablations: [full, FrameInit]\nlossless: true")
         try run("sweep plan.yaml")
         #expect(
             try column("SELECT DISTINCT value || '' FROM current_scores WHERE variant = 'still'") == ["1.0"])

@@ -29,7 +29,7 @@ struct HistoryTests {
             "id,image,prompt\na,images/a.png,a ball\nb,images/b.png,a fish\n", to: "samples.csv")
     }
 
-    @Test func systemsAreScoredWithTheirOwnPromptsAndReferenceVideos() throws {
+    @Test func variantsAreScoredWithTheirOwnPromptsAndReferenceVideos() throws {
         try project.write(
             "id,video,prompt,reference\na,A/a.npy,a ball,real/a.npy\nb,A/b.npy,a car,real/b.npy\n",
             to: "A.csv")
@@ -37,11 +37,12 @@ struct HistoryTests {
             "id,video,prompt,reference\na,B/a.npy,a fish,B/a.npy\nb,B/b.npy,a car,real/c.npy\n", to: "B.csv")
         for order in [["A=A.csv", "B=B.csv"], ["B=B.csv", "A=A.csv"]] {
             let both = try project.evaluate(["score"] + order, "judge.py,psnr,clipsim")
-            for system in ["A", "B"] {
-                let alone = try project.afresh(["score", "\(system)=\(system).csv"], "judge.py,psnr,clipsim")
+            for variantID in ["A", "B"] {
+                let alone = try project.afresh(
+                    ["score", "\(variantID)=\(variantID).csv"], "judge.py,psnr,clipsim")
                 for metric in both.metrics {
-                    #expect(both.values(metric, of: system).count == 2)
-                    #expect(both.values(metric, of: system) == alone.values(metric, of: system))
+                    #expect(both.values(metric, of: variantID).count == 2)
+                    #expect(both.values(metric, of: variantID) == alone.values(metric, of: variantID))
                 }
             }
         }
@@ -70,7 +71,7 @@ struct HistoryTests {
         #expect(again.errors.contains(" 0 decoded"))
     }
 
-    @Test func renamingAJudgeOrAddingASystemAsksNothingAgain() throws {
+    @Test func renamingAJudgeOrAddingAVariantAsksNothingAgain() throws {
         try project.evaluate(["score", "A", "B"], "judge.py", out: nil)
         #expect(project.takeCalls() == 6)
         try project.move("judge.py", to: "renamed.py")

@@ -164,7 +164,7 @@ struct PaperFolderTests {
     @Test func everyNameIsRejectedBeforehandOrWritten() throws {
         let flicker = MetricInfo(
             id: "temporal_flickering", version: 1, title: "", direction: .higher, scale: 100, source: "")
-        let registry = ExcerptRegistry(ResultOutline(systems: [], metrics: [flicker], categories: nil))
+        let registry = ExcerptRegistry(ResultOutline(variants: [], metrics: [flicker], categories: nil))
         var tables = registry.tables.flatMap(\.names)
         var figures = registry.figures.flatMap(\.names)
         func writeNames() throws {

@@ -9,9 +9,9 @@ struct PerfectModelTests {
     private let options = PerfectModel.options
     private let run = "sweep real --generator model.py --lossless \(PerfectModel.options)"
 
-    private func writePlan(_ model: PerfectModel, systems: String, more: String = "") throws {
+    private func writePlan(_ model: PerfectModel, variants: String, more: String = "") throws {
         try model.project.write(
-            "suites: [real]\nsystems: [\(systems)]\nlossless: true\n\(more)", to: "plan.yaml")
+            "suites: [real]\nsystems: [\(variants)]\nlossless: true\n\(more)", to: "plan.yaml")
     }
 
     @Test func anOptionReplacesTheModelsStrideAndSaysSo() throws {
@@ -38,7 +38,7 @@ struct PerfectModelTests {
     @Test func aFolderDoesNotTakeTheStrideOfAnotherModel() throws {
         let model = try PerfectModel(stride: 2)
         try writePlan(
-            model, systems: "consisti2v, perfect/, frozen/",
+            model, variants: "consisti2v, perfect/, frozen/",
             more: "options: {steps: 1, frame-stride: 3, width: 32, height: 32}")
         let asked = try model.results("sweep plan.yaml \(options)", status: 2)
         #expect(!asked.aggregates.contains { $0.variant == "perfect" && $0.summary.count == 3 })
@@ -47,8 +47,8 @@ struct PerfectModelTests {
 
     @Test func anAddedModelChangesNoClipOfTheOthers() throws {
         let model = try PerfectModel()
-        func changes(_ systems: String, strides: String) throws -> String {
-            try writePlan(model, systems: systems)
+        func changes(_ variants: String, strides: String) throws -> String {
+            try writePlan(model, variants: variants)
             _ = try model.results("sweep plan.yaml --metrics psnr --reference-stride \(strides)")
             return try model.project.run(["runs", "runs/plan"]).output
         }
@@ -76,7 +76,7 @@ struct PerfectModelTests {
     @Test func shardsGiveTheSameScores() throws {
         let model = try PerfectModel()
         try writePlan(
-            model, systems: "model.py, frozen/",
+            model, variants: "model.py, frozen/",
             more: "metrics: [fvd@i3d-tats, fid, psnr]\nweights: demo\nreference_stride: frozen=3")
         for shard in ["1/2", "2/2"] { try model.project.run(["sweep", "plan.yaml", "--shard", shard]) }
         let merged = try model.results("merge plan.yaml")
@@ -94,7 +94,7 @@ struct PerfectModelTests {
             }
             try model.write(frames, to: "perfect/\(scene.id).mkv")
         }
-        try writePlan(model, systems: "model.py, frozen/", more: "reference_stride: frozen=3")
+        try writePlan(model, variants: "model.py, frozen/", more: "reference_stride: frozen=3")
         let results = try model.results("sweep plan.yaml \(options)")
         try results.expectPerfect(psnr: 45)
         #expect(results.comparisons?.isEmpty == true)
@@ -126,7 +126,7 @@ struct PerfectModelTests {
         let model = try PerfectModel()
         let scene = PerfectModel.scenes[0]
         try model.write((0..<45).map(scene.frame), to: "real/\(scene.id).mkv")
-        try writePlan(model, systems: "model.py, frozen/", more: "reference_stride: frozen=3")
+        try writePlan(model, variants: "model.py, frozen/", more: "reference_stride: frozen=3")
         let preview = try model.project.run(["sweep", "plan.yaml", "--metrics", "psnr", "--dry-run"])
         #expect(
             preview.output.split(separator: "\n").contains {
@@ -171,13 +171,13 @@ struct PerfectModelTests {
     }
 
     @Test("The column of real clips has the scores of a perfect model", arguments: ["perfect/", "model.py"])
-    func columnOfRealClips(system: String) throws {
+    func columnOfRealClips(variantID: String) throws {
         let model = try PerfectModel()
         for scene in PerfectModel.scenes {
             try model.writeAnswers(to: scene, as: scene.id, first: 1, stride: 2)
         }
         try model.writeScript(declaring: "width=32, height=32, frames=16, fps=8, image_fit='crop'")
-        try writePlan(model, systems: system, more: "real_clips: true")
+        try writePlan(model, variants: variantID, more: "real_clips: true")
         let sweep = "sweep plan.yaml --metrics flicker,psnr --reference-offset 1 --reference-stride"
         func flickering(_ results: PerfectModel.Results, of variant: String = "real clips") throws -> Double {
             try results.summary("temporal_flickering", of: variant).mean

@@ -210,7 +210,7 @@ struct PrecisionTests {
         try project.write(common, to: "one.yaml")
         try project.write(common + "  - {name: big, system: consisti2v, weights: wide}\n", to: "both.yaml")
         for plan in ["one", "both"] { try project.run(line: "sweep \(plan).yaml --out out") }
-        #expect(try latestRun().decodedPlan().systems.map(\.arithmetic) == ["fp32", nil])
+        #expect(try latestRun().decodedPlan().variants.map(\.arithmetic) == ["fp32", nil])
         #expect(try rows("SELECT count(*) FROM generator") == ["2"])
     }
 

@@ -49,14 +49,15 @@ extension Project {
 
         var metrics: [String] { content.metrics.map(\.id) }
 
-        /// By system, sample and seed; by sample alone for one system.
-        func values(_ metric: String, of system: String? = nil) -> [String: Double] {
+        /// By variant, sample and seed; by sample alone for one variant.
+        func values(_ metric: String, of variantID: String? = nil) -> [String: Double] {
             (content.scores ?? []).filter {
-                $0.metric == metric && (system ?? $0.video.variant) == $0.video.variant
+                $0.metric == metric && (variantID ?? $0.video.variant) == $0.video.variant
             }
             .reduce(into: [:]) { values, score in
                 let video = score.video
-                values[system == nil ? "\(video.variant) \(video.sample) \(video.seed ?? 0)" : video.sample] =
+                values[
+                    variantID == nil ? "\(video.variant) \(video.sample) \(video.seed ?? 0)" : video.sample] =
                     score.value
             }
         }

@@ -275,7 +275,9 @@ private final class SweepHistory {
         for unit in try stored.units(run: run) where unit.status == .finished {
             let prompt = try #require(prompts[unit.sample])
             merged.insert(
-                Video(variant: variants[unit.system], seed: unit.seed, sample: unit.sample, prompt: prompt))
+                Video(
+                    variant: variants[unit.variantIndex], seed: unit.seed, sample: unit.sample, prompt: prompt
+                ))
         }
     }
 

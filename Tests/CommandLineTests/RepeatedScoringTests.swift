@@ -22,7 +22,7 @@ struct RepeatedScoringTests {
         }
     }
 
-    /// The values of the table, by metric and system.
+    /// The values of the table, by metric and variant.
     private func score(_ videos: [String], _ metrics: String, weights: String = "demo") throws -> [String:
         [String: Double]]
     {
@@ -30,7 +30,7 @@ struct RepeatedScoringTests {
             ["score"] + videos + ["--metrics", metrics, "--weights", weights, "--out", workspace.path("out")])
         try #require(result.status == 0, "\(result.output)\(result.errors)")
         return try status().report.aggregates.all.filter { $0.category == nil }.reduce(into: [:]) {
-            $0[$1.metric, default: [:]][$1.system] = $1.summary.mean
+            $0[$1.metric, default: [:]][$1.variantID] = $1.summary.mean
         }
     }
 

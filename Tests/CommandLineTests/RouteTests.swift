@@ -44,13 +44,14 @@ struct RouteTests {
     }
 
     private func mean(_ metric: String, _ model: String, _ report: Report) throws -> Double {
-        try #require(report.aggregates.group(system: model, metric: metric), "\(metric) of \(model)").summary
+        try #require(report.aggregates.group(variantID: model, metric: metric), "\(metric) of \(model)")
+            .summary
             .mean
     }
 
     private func verdicts(_ report: Report) -> [String] {
         report.comparisons.all.map {
-            "\($0.metric) \($0.system) \($0.baseline) \($0.pValue) \(String(describing: $0.verdict))"
+            "\($0.metric) \($0.variantID) \($0.baseline) \($0.pValue) \(String(describing: $0.verdict))"
         }
     }
 
@@ -150,13 +151,13 @@ private struct Routes {
     private func running() throws -> RunConfiguration {
         let isOnImages = draw.seed.isMultiple(of: 2)
         let testSet = project.path(isOnImages ? "images" : "real")
-        let imported = try SystemImport(suite: SuiteRegistry().suite("folder", files: testSet))
+        let imported = try ModelImport(suite: SuiteRegistry().suite("folder", files: testSet))
             .run(name: "bright", videos: project.path("bright"), folder: project.path("imports"))
         var run = try configuration(
             .generate(suite: "folder", files: testSet),
             stride: (draw.declaresStride ? "bright=" : "") + "\(draw.stride)")
         run.generators = [ChosenGenerator(project.path("model.py"))]
-        run.systems = [imported.file]
+        run.importedModels = [imported.file]
         run.encoding = .ffv1
         if isOnImages { run.reference = [project.path("references")] }
         try run.frames.add(.fps, (draw.rateSource == .option ? "" : "perfect=") + "\(draw.rate)")

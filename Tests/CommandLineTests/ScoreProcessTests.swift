@@ -215,13 +215,13 @@ struct ScoreProcessTests {
     }
 
     @Test("Several folders are several systems in one table, to which later metrics are added")
-    func systems() throws {
-        for (system, start) in [("mine", 0), ("theirs", 40)] {
+    func variants() throws {
+        for (variantID, start) in [("mine", 0), ("theirs", 40)] {
             try FileManager.default.createDirectory(
-                atPath: workspace.path(system), withIntermediateDirectories: true)
+                atPath: workspace.path(variantID), withIntermediateDirectories: true)
             for name in ["a", "b"] {
                 _ = try workspace.clip(
-                    "\(system)/\(name).mp4", frames: 3, start: start, width: 128, height: 128)
+                    "\(variantID)/\(name).mp4", frames: 3, start: start, width: 128, height: 128)
             }
         }
         let folders = ["mine", "theirs"].map(workspace.path)
@@ -229,7 +229,7 @@ struct ScoreProcessTests {
         #expect(first.status == 0 && first.output.contains(#/mine +theirs/#))
         try #require(score(folders + ["--metrics", "motion_smoothness", "--weights", "demo"]).status == 0)
 
-        // The order of the systems does not matter for reuse.
+        // The order of the variants does not matter for reuse.
         let both = try score(
             folders.reversed() + [
                 "--metrics", "motion_smoothness,background_consistency", "--weights", "demo", "--verbose",
@@ -257,18 +257,18 @@ struct ScoreProcessTests {
         .withReports)
     func joinedRuns() throws {
         try workspace.write("01: a ball\n02: a boat\n03: a fish\n", to: "given.txt")
-        for (system, names) in [("mine", ["01", "02", "03"]), ("theirs", ["1", "3"])] {
+        for (variantID, names) in [("mine", ["01", "02", "03"]), ("theirs", ["1", "3"])] {
             try FileManager.default.createDirectory(
-                atPath: workspace.path(system), withIntermediateDirectories: true)
+                atPath: workspace.path(variantID), withIntermediateDirectories: true)
             for name in names {
-                _ = try workspace.clip("\(system)/\(name).mp4", start: 10 * (Int(name) ?? 0) + names.count)
+                _ = try workspace.clip("\(variantID)/\(name).mp4", start: 10 * (Int(name) ?? 0) + names.count)
             }
-            let metrics = system == "mine" ? "temporal_flickering,clipsim" : "temporal_flickering"
+            let metrics = variantID == "mine" ? "temporal_flickering,clipsim" : "temporal_flickering"
             let run = try Tool.run(
                 [
-                    "score", workspace.path(system), "--metrics", metrics, "--weights",
-                    "demo", "--out", workspace.path("run-" + system),
-                ] + (system == "mine" ? ["--prompts", workspace.path("given.txt")] : []))
+                    "score", workspace.path(variantID), "--metrics", metrics, "--weights",
+                    "demo", "--out", workspace.path("run-" + variantID),
+                ] + (variantID == "mine" ? ["--prompts", workspace.path("given.txt")] : []))
             #expect(run.status == 0)
         }
         let runs = ["run-mine", "run-theirs"].map(workspace.path)

@@ -19,14 +19,14 @@ struct SmallModelSweepTests {
         try project.run(sweep + ["--weights", "small,demo"])
         let plan = try #require(try runs().first)
         #expect(plan.weights == "demo")
-        #expect(plan.systems.map(\.weights) == [.demo])
-        #expect(plan.systems.map(\.isSmallModel) == [true])
-        #expect(plan.systems[0].generator?.settings["width"] == "128")
+        #expect(plan.variants.map(\.weights) == [.demo])
+        #expect(plan.variants.map(\.isSmallModel) == [true])
+        #expect(plan.variants[0].generator?.settings["width"] == "128")
         #expect(try project.printed(["show", "out"]).values("subject_consistency").count == 1)
         #expect(try project.text("out/report.md").contains("only moves the camera"))
 
         try project.run(sweep + ["--weights", "demo", "--generator-weights", "small"])
-        #expect(try runs()[0].systems[0].generator == plan.systems[0].generator)
+        #expect(try runs()[0].variants[0].generator == plan.variants[0].generator)
         let videos = try FileManager.default.subpathsOfDirectory(atPath: project.path("out/videos"))
         #expect(videos.count { $0.hasSuffix(".mp4") } == 1)
     }
@@ -40,6 +40,6 @@ struct SmallModelSweepTests {
         let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
         let plan = try #require(try store.runs().first).decodedPlan()
         #expect(plan.weights == "official")
-        #expect(plan.systems.map(\.isSmallModel) == [true])
+        #expect(plan.variants.map(\.isSmallModel) == [true])
     }
 }

@@ -94,7 +94,7 @@ struct SuiteProcessTests {
     }
 
     @Test("Imported systems are rows of one table, with the videos they lack as failures", .withReports)
-    func systems() throws {
+    func variants() throws {
         let list = try prepare()
         let data = try Data(contentsOf: URL(fileURLWithPath: list))
         let samples = try #require(
@@ -134,9 +134,9 @@ struct SuiteProcessTests {
         let out = ["--out", workspace.path("out")]
         _ = try Tool.run(
             ["import", "S", workspace.path("videos"), "--suite", "ucf-101", "--data", list] + out)
-        let system = workspace.path("out/systems/S.json")
-        let run = ["sweep", "ucf-101", "--data", list, "--model", system] + out
-        let text = try String(contentsOfFile: system, encoding: .utf8)
+        let variantID = workspace.path("out/systems/S.json")
+        let run = ["sweep", "ucf-101", "--data", list, "--model", variantID] + out
+        let text = try String(contentsOfFile: variantID, encoding: .utf8)
         let file = try #require(text.split(separator: "\"").first { $0.hasSuffix(".mp4") })
         try "other".write(toFile: String(file), atomically: true, encoding: .utf8)
         let changed = try Tool.run(run)

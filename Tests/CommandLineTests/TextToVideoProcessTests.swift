@@ -8,14 +8,14 @@ import Testing
 
     init() throws { workspace = try Workspace() }
 
-    /// The lines of the `scores.csv` below a result folder that belong to a system and a metric.
-    private func scores(of system: String, _ metric: String) throws -> [Substring] {
+    /// The lines of the `scores.csv` below a result folder that belong to a variant and a metric.
+    private func scores(of variantID: String, _ metric: String) throws -> [Substring] {
         let out = workspace.path("out")
         let files = try FileManager.default.subpathsOfDirectory(atPath: out)
         let file = try #require(files.first { $0.split(separator: "/").last == "scores.csv" })
         let lines = try String(contentsOfFile: "\(out)/\(file)", encoding: .utf8).split(
             whereSeparator: \.isNewline)
-        return lines.filter { $0.contains(",\(system),") && $0.contains(",\(metric),") }
+        return lines.filter { $0.contains(",\(variantID),") && $0.contains(",\(metric),") }
     }
 
     @Test func runGeneratesTheFirstFrameAndLabelsTheUntrainedImageModel() throws {
@@ -31,7 +31,7 @@ import Testing
         #expect(score.contains(",synthetic,"))
     }
 
-    @Test func metricsOfTheInputImageAndTheReferenceVideoAreSkippedForThatSystemOnly() throws {
+    @Test func metricsOfTheInputImageAndTheReferenceVideoAreSkippedForThatVariantOnly() throws {
         try workspace.write(
             """
             suites: [{suite: demo, limit: 1}]

@@ -62,7 +62,7 @@ import Testing
                 FileManager.default.contentsEqual(
                     atPath: workspace.path("out/videos/\(copy)"), andPath: workspace.path("clip.mp4")))
         }
-        // Nothing is asked twice, and other options are another system.
+        // Nothing is asked twice, and other options are another variant.
         func asked() throws -> Int {
             try String(contentsOfFile: workspace.path("asked"), encoding: .utf8).split(separator: "\n").count
         }
@@ -242,9 +242,9 @@ import Testing
         try FileManager.default.createDirectory(
             atPath: workspace.path("videos"), withIntermediateDirectories: true)
         /// Every value is the number of the question that it answered.
-        func values(of system: String) throws -> [Double?] {
+        func values(of variantID: String) throws -> [Double?] {
             let result = try Tool.run([
-                "score", system + workspace.path("videos"), "--out", workspace.path("out"), "--metrics",
+                "score", variantID + workspace.path("videos"), "--out", workspace.path("out"), "--metrics",
                 workspace.path("costly"),
             ])
             try #require(result.status == 0, "\(result)")

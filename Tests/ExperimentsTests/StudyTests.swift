@@ -22,12 +22,12 @@ struct StudyTests {
         return (try StudyStore(path: file.path), study, folder)
     }
 
-    /// An attentive rater who prefers one system.
+    /// An attentive rater who prefers one model.
     private func answer(_ study: BlindStudy, _ task: BlindStudy.Task, _ number: Int, favourite: String)
         -> StudyAnswer
     {
         let place =
-            task.clips.firstIndex { $0 == task.check || study.clips[$0].system == favourite } ?? 0
+            task.clips.firstIndex { $0 == task.check || study.clips[$0].variantID == favourite } ?? 0
         let choice =
             study.form == .scale ? task.clips.indices.map { $0 == place ? 5 : 2 } : [place]
         return StudyAnswer(task: number, choices: ["appearance": choice, "motion": choice], seconds: 3)
@@ -60,8 +60,10 @@ struct StudyTests {
             }
             #expect(sizes.count > 1 && Set(sizes).count == 1)
         }
-        #expect(study.clips.allSatisfy { $0.file.count == 30 && !$0.file.contains($0.system ?? "?") })
-        let first = study.raters.joined().filter { $0.check == nil }.map { study.clips[$0.clips[0]].system }
+        #expect(study.clips.allSatisfy { $0.file.count == 30 && !$0.file.contains($0.variantID ?? "?") })
+        let first = study.raters.joined().filter { $0.check == nil }.map {
+            study.clips[$0.clips[0]].variantID
+        }
         #expect(Set(first) == ["full", "bare"])
     }
 
@@ -80,7 +82,7 @@ struct StudyTests {
             try StoredRun(store: try bench.open(), run: 1).report().content.people)
         #expect(people.form == form && people.raters == 5 && people.samples == 8 && people.excluded.isEmpty)
         let question = try #require(people.questions.first)
-        #expect(question.results.map(\.system) == ["bare", "full"])
+        #expect(question.results.map(\.variantID) == ["bare", "full"])
         #expect(question.results.map(\.isBest) == [true, false] && question.needs.first?.answers == 0)
         #expect(question.results[0].value == (form == .scale ? 5 : 1))
         let text = MarkdownRenderer().render(Document(PeopleSection(people, in: try content(bench)).blocks))

@@ -91,19 +91,19 @@ package final class Bench {
         suite.definition.protocolSettings.frames = frames
         suite.definition.protocolSettings.framesPerSecond = framesPerSecond
         suite.unreadable = unreadable
-        let systems =
+        let variants =
             imports
-            ? [System.imported("videos")]
-            : generators.map { System(id: $0.name, generator: $0.identity) }
+            ? [Variant.imported("videos")]
+            : generators.map { Variant(id: $0.name, generator: $0.identity) }
         let files = samples.compactMap { sample in
             sample.video.map {
-                ImportedSystem.Video(
+                ImportedModel.Video(
                     sample: sample.id, index: 0, file: $0, sha256: (try? FileHash.of($0)) ?? "")
             }
         }
-        let producers: [PlannedSystem.Producer] =
+        let producers: [PlannedVariant.Producer] =
             imports
-            ? [.files(SystemVideos(System.unnamed, files))]
+            ? [.files(VariantVideos(Variant.unnamed, files))]
             : generators.map { [batch, replacement] generator in
                 if let replacement { return .generator { replacement } }
                 let together = BatchPatternGenerator(single: generator, videosAtOnce: batch)
@@ -126,7 +126,7 @@ package final class Bench {
         }
         let setColumns = sets.map(column)
         let plan = RunPlan(
-            suite: try RunPlan.SuiteReference(suite), selection: samples.map(\.id), systems: systems,
+            suite: try RunPlan.SuiteReference(suite), selection: samples.map(\.id), variants: variants,
             seeds: imports ? [0] : seeds, metrics: columns + setColumns, weights: "synthetic",
             encoding: "ffv1",
             arithmetic: "fp32", command: PlanCommand("sweep", ["pattern"]), reference: plannedReference)
@@ -135,8 +135,8 @@ package final class Bench {
             members: try samples.enumerated().map {
                 try SampleRecord($1, position: $0, suite: suite, fromImage: !imports)
             },
-            sources: zip(systems, producers).map {
-                PlannedSystem($0, $1, cost: $0.kind == .generated ? cost : nil)
+            sources: zip(variants, producers).map {
+                PlannedVariant($0, $1, cost: $0.kind == .generated ? cost : nil)
             }, metrics: metrics.map { MeanMetric(kind: $0) } + sets,
             features: features.extractors,
             encoding: .ffv1, reference: reference)

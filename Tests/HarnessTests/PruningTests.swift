@@ -49,7 +49,7 @@ struct PruningTests {
     func reference() throws {
         let bench = try Bench()
         bench.sets = [MeanOfSet()]
-        bench.reference = .system(1)
+        bench.reference = .variant(1)
         bench.seeds = [0]
         let first = try bench.run()
         _ = try bench.open().prune(to: 0)

@@ -70,7 +70,7 @@ final class Outputs {
         if let testSet {
             configuration = RunConfiguration(.generate(suite: "folder", files: full(testSet)))
             configuration.generators = []
-            configuration.systems = imported
+            configuration.importedModels = imported
             configuration.folders = words.map(full)
         }
         configuration.metrics = [reference == nil ? metric : "psnr"]

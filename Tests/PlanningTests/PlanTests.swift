@@ -58,9 +58,9 @@ struct PlanTests {
         for change in [
             { $0.seeds = [5] }, { $0.arithmetic = "bf16" }, { $0.encoding = "h264-crf10" },
             { $0.selection.removeLast() },
-            { $0.metrics.removeLast() }, { $0.systems.removeLast() }, { $0.weights = "official" },
+            { $0.metrics.removeLast() }, { $0.variants.removeLast() }, { $0.weights = "official" },
             { $0.metrics[0].version = 2 }, { $0.suite.hash = "other" },
-            { $0.systems[0].generator?.settings["steps"] = "3" },
+            { $0.variants[0].generator?.settings["steps"] = "3" },
         ] as [(inout RunPlan) -> Void] {
             var other = plan
             change(&other)
@@ -120,15 +120,16 @@ struct PlanTests {
         let plan = try migrated(plan: String(contentsOf: file, encoding: .utf8))
         #expect(try plan.hash == hash)
         #expect(try RunPlan(stored: CanonicalJSON.text(plan)) == plan)
-        let (systems, metric) = (plan.systems, plan.metrics[1])
+        let (variants, metric) = (plan.variants, plan.metrics[1])
         if name == "ablation" {
-            #expect(systems.map(\.title) == ["ConsistI2V", "ConsistI2V w/o FrameInit", "real clips"])
-            #expect(systems.map(\.kind) == [.generated, .generated, .reference])
-            #expect(systems.map(\.seeds) == [[0], [0], []] && systems.map(\.weights) == [.demo, .demo, nil])
-            #expect(systems[1].toggles == Ablation(frameInit: false))
+            #expect(variants.map(\.title) == ["ConsistI2V", "ConsistI2V w/o FrameInit", "real clips"])
+            #expect(variants.map(\.kind) == [.generated, .generated, .reference])
+            #expect(
+                variants.map(\.seeds) == [[0], [0], []] && variants.map(\.weights) == [.demo, .demo, nil])
+            #expect(variants[1].toggles == Ablation(frameInit: false))
             #expect(metric.scale == 100 && metric.weights == .demo && metric.identity?.count == 64)
         } else {
-            #expect(systems.map(\.id) == ["A", "B"] && systems.allSatisfy { $0.kind == .imported })
+            #expect(variants.map(\.id) == ["A", "B"] && variants.allSatisfy { $0.kind == .imported })
             #expect(metric.describesSets == true && metric.range == ValueRange(lower: 0, upper: nil))
         }
     }

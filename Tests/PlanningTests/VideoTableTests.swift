@@ -98,10 +98,11 @@ struct VideoTableTests {
     @Test func anImportStopsWithATableThatItAccepts() throws {
         try outputs.writeInputs()
         for sample in animals.indices.dropFirst() { try outputs.video("out/\(sample)", of: sample) }
-        let importer = SystemImport(
+        let importer = ModelImport(
             suite: try SuiteRegistry().suite("folder", files: outputs.full("@list.csv")))
         func samples(_ videos: String) throws -> [String] {
-            try importer.run(name: "mine", videos: videos, folder: outputs.full("@systems")).system.videos
+            try importer.run(name: "mine", videos: videos, folder: outputs.full("@systems")).importedModel
+                .videos
                 .map { "\($0.file.fileName) \($0.sample)" }
         }
         let error = #expect(throws: SuiteError.self) { try samples(outputs.full("@out")) }
@@ -119,7 +120,7 @@ struct VideoTableTests {
         #expect(partial.videoTable.rows.count { $0.sample.image != nil } == 14)
         let whole = try outputs.resolve(["@runs/videos-corrected.csv"], testSet: testSet)
         outputs.expectTruth(in: whole)
-        #expect(whole.plan.systems.map(\.seeds) == [[42, 43]])
+        #expect(whole.plan.variants.map(\.seeds) == [[42, 43]])
     }
 
     @Test(arguments: [nil, "@list.csv"]) func aRenamedVideoTakesTheMissingSeed(testSet: String?) throws {
@@ -198,7 +199,7 @@ struct VideoTableTests {
     @Test func anImportedModelHasATable() throws {
         try outputs.writeInputs()
         for sample in animals.indices { try outputs.video("out/\(animals[sample])_seed7", of: sample) }
-        let imported = try SystemImport(
+        let imported = try ModelImport(
             suite: SuiteRegistry().suite("folder", files: outputs.full("@list.csv"))
         )
         .run(name: "mine", videos: outputs.full("@out"), folder: outputs.full("@systems"))
@@ -416,7 +417,7 @@ struct VideoTableTests {
         let stated = try outputs.resolve([String(pattern)])
         outputs.expectTruth(in: stated, hasPrompts: false)
         #expect(stated.members.count == 6)
-        #expect(stated.plan.systems.count == variants)
+        #expect(stated.plan.variants.count == variants)
         #expect(stated.members.allSatisfy { $0.prompt?.contains("2026") != true })
     }
 
@@ -449,7 +450,7 @@ struct VideoTableTests {
         }
         let stated = try outputs.resolve(words, testSet: "@list.csv")
         outputs.expectTruth(in: stated)
-        #expect(stated.videoTable.systems == guessed.videoTable.systems)
+        #expect(stated.videoTable.importedModels == guessed.videoTable.importedModels)
     }
 
     @Test(arguments: [nil, "@list.txt"]) func aMissingVideoDoesNotHideThePattern(prompts: String?) throws {
@@ -462,7 +463,7 @@ struct VideoTableTests {
         let stated = try outputs.resolve(
             notes.matches(of: #/'([^' ]*)'/#).map { String($0.1) }, prompts: "filenames")
         outputs.expectTruth(in: stated)
-        #expect(stated.plan.systems.map(\.seeds) == [[42, 43], [42, 43]])
+        #expect(stated.plan.variants.map(\.seeds) == [[42, 43], [42, 43]])
     }
 
     @Test(arguments: ["sample", "prompt"]) func aManifestStatesSeedsAndFactorsAndIsWrittenAgain(key: String)
@@ -478,8 +479,8 @@ struct VideoTableTests {
         try outputs.lines(rows, to: "jobs.csv")
         let first = try outputs.resolve(["@jobs.csv"])
         outputs.expectTruth(in: first, hasPrompts: false)
-        #expect(first.plan.systems.map(\.id) == ["cfg 3", "cfg 4"])
-        #expect(first.plan.systems.map(\.seeds) == [[7, 8], [7, 8]])
+        #expect(first.plan.variants.map(\.id) == ["cfg 3", "cfg 4"])
+        #expect(first.plan.variants.map(\.seeds) == [[7, 8], [7, 8]])
         #expect(first.plan.files?.notes.contains { $0.contains("{seconds}") } == true)
 
         try outputs.lines([first.videoTable.text(in: outputs.full("@runs"))], to: "runs/videos.csv")

@@ -89,15 +89,15 @@ struct CaveatTests {
 
     /// An experiment whose second variant has the best values, and the fault.
     private static func content(
-        with fault: Fault, systems: [System] = VerdictContent.variants(Ablation.paperRows),
+        with fault: Fault, variants: [Variant] = VerdictContent.variants(Ablation.paperRows),
         metrics: [String] = [flicker, "isim_first"]
     ) -> ReportContent {
-        let faulty = systems[1].id
+        let faulty = variants[1].id
         let samples = fault == .smallSet ? 56 : 12
         var content = PlantedScores.content(
-            systems, metrics: metrics, samples: samples, categories: 3
-        ) { system, _, sample in
-            let row = systems.firstIndex(of: system) ?? 0
+            variants, metrics: metrics, samples: samples, categories: 3
+        ) { variant, _, sample in
+            let row = variants.firstIndex(of: variant) ?? 0
             if fault == .notRanked, row == 1, sample >= 6 { return nil }
             if fault == .sharedSamples, row == 1, sample == 0 { return nil }
             if fault == .separateSamples, (row < 2) != (sample < 6) { return nil }
@@ -107,7 +107,7 @@ struct CaveatTests {
         }
         VerdictContent.addDistance(to: &content) { fault == .copy && $0.id == faulty ? 0 : 10 }
         content.metrics[metrics.count].describesSets = true
-        let own = content.scores.indices.filter { content.scores[$0].video.system == faulty }
+        let own = content.scores.indices.filter { content.scores[$0].video.variantID == faulty }
 
         switch fault {
         case .outdated: content.provenance.suiteStatus = .outdated
@@ -116,7 +116,7 @@ struct CaveatTests {
             content.timelines = content.scores.map(\.video).uniqued().map { video in
                 .init(
                     video: video, frames: 16, framesPerSecond: 8,
-                    events: video.system == faulty ? [event] : [], series: [:])
+                    events: video.variantID == faulty ? [event] : [], series: [:])
             }
         case .failed:
             for index in own where content.scores[index].metric == flicker {
@@ -134,10 +134,10 @@ struct CaveatTests {
             content.suite.id = "folder"
             for index in content.metrics.indices { content.metrics[index].weights = .demo }
         case .smallModel, .emptyAblation:
-            for index in content.systems.indices { content.systems[index].isSmallModel = true }
+            for index in content.variants.indices { content.variants[index].isSmallModel = true }
         case .demoModel, .randomModel:
-            for index in content.systems.indices {
-                content.systems[index].weights = fault == .demoModel ? .demo : .synthetic
+            for index in content.variants.indices {
+                content.variants[index].weights = fault == .demoModel ? .demo : .synthetic
             }
         case .panels:
             content.storedVideos[faulty] = (0..<samples).map { sample in
@@ -164,12 +164,12 @@ struct CaveatTests {
             content.add([.fact(ScoreFact(.assumedStride(1), metrics: [flicker]))])
         case .stoppedEarly:
             content.stopping = StoppingRule(
-                metrics: [flicker], systems: systems, seed: 0, order: (0..<samples).map { "s\($0)" })
+                metrics: [flicker], variants: variants, seed: 0, order: (0..<samples).map { "s\($0)" })
         case .ceiling:
             content.metrics[metrics.count].id = "inception_score"
             content.metrics[metrics.count] = content.metrics[metrics.count].withRegisteredTraits
-            content.setValues = systems.map {
-                .init(system: $0.id, metric: "inception_score", .init(value: 1.5, videos: 12, vectors: 12))
+            content.setValues = variants.map {
+                .init(variantID: $0.id, metric: "inception_score", .init(value: 1.5, videos: 12, vectors: 12))
             }
         case .copy, .notRanked, .separateSamples, .sharedSamples, .noise, .smallSet, .inferenceOnly,
             .notInSubset:
@@ -241,12 +241,12 @@ struct CaveatTests {
     /// Between them, these experiments have every table.
     private static func allKindsOfExperiments(with fault: Fault) -> [ReportContent] {
         let settings = (1...3).map { level in
-            var system = System(id: "Model (guidance \(level))", seeds: [0, 1])
-            system.model = "Model"
-            system.settings = [VariantSetting("guidance", "\(level)", level: "\(level)")]
-            return system
+            var variant = Variant(id: "Model (guidance \(level))", seeds: [0, 1])
+            variant.model = "Model"
+            variant.settings = [VariantSetting("guidance", "\(level)", level: "\(level)")]
+            return variant
         }
-        var seeded = content(with: fault, systems: settings)
+        var seeded = content(with: fault, variants: settings)
         seeded.scores = seeded.scores.enumerated().flatMap { index, score in
             (0...1).map { seed in
                 var copy = score
@@ -277,17 +277,17 @@ struct CaveatTests {
         let quality = VBenchDimension.all.filter { $0.aspect == .quality }
         let vbench = quality.flatMap { [$0.metric(.short), $0.metric(.long)] } + ["i2v_subject"]
         return [
-            rated, seeded, stopped, content(with: fault, systems: PlantedScores.pair, metrics: vbench),
-            content(with: fault, systems: VerdictContent.variants(Ablation.factorialRows)),
-            content(with: fault, systems: SampleContent.grid.systems),
-            content(with: fault, systems: (1...4).map { System(id: "step_\($0)000") }),
+            rated, seeded, stopped, content(with: fault, variants: PlantedScores.pair, metrics: vbench),
+            content(with: fault, variants: VerdictContent.variants(Ablation.factorialRows)),
+            content(with: fault, variants: SampleContent.grid.variants),
+            content(with: fault, variants: (1...4).map { Variant(id: "step_\($0)000") }),
         ]
     }
 
     /// One fault for each way in which a caveat reaches a table: by test set, variant, metric, both, and pair of variants.
     @Test(arguments: [Fault.outdated, .wrongStart, .assumption, .blank, .prompts])
     func theTablesOfOtherExperimentsStateItToo(fault: Fault) throws {
-        let registry = ExcerptRegistry(ResultOutline(systems: [], metrics: [], categories: nil))
+        let registry = ExcerptRegistry(ResultOutline(variants: [], metrics: [], categories: nil))
         var untried = Set(registry.tables.flatMap(\.names).filter(ExcerptRegistry.showsScores))
         // `everyRegisteredTableStatesIt` has these.
         untried = untried.filter { $0 != "distribution-metrics" && !$0.contains("-table-") }
@@ -331,7 +331,7 @@ struct CaveatTests {
         #expect(contrasts.rows[0][2].spans.last?.plain.hasPrefix("not tested") == true)
         #expect(contrasts.rows[0][3].spans.last == .strong("better"))
 
-        let ids = report.content.systems.map(\.id)
+        let ids = report.content.variants.map(\.id)
         let wins = FirstPage(report).claims.filter {
             [.better, .best].contains($0.kind) && $0.variants == [ids[1]]
         }
@@ -345,8 +345,8 @@ struct CaveatTests {
     func aCopyIsCloserToTheReferenceThanToItsOwnLastFrame(psnr: Double, motion: Double, isCopy: Bool) throws {
         let values = ["a": psnr, "b": 20, "c": 15]
         var content = VerdictContent.make(
-            ["a", "b", "c"].map { System(id: $0) }, metrics: [VerdictContent.metric("psnr")], samples: 4
-        ) { system, _, _ in values[system.id] }
+            ["a", "b", "c"].map { Variant(id: $0) }, metrics: [VerdictContent.metric("psnr")], samples: 4
+        ) { variant, _, _ in values[variant.id] }
         let series = [FrameSeries.motionMetric: FrameSeries(part: "motion", frames: [1], values: [motion])]
         content.timelines = content.scores.map {
             .init(video: $0.video, frames: 2, framesPerSecond: 8, events: [], series: series)
@@ -371,7 +371,7 @@ struct CaveatTests {
 
     @Test(arguments: [Fault.assumption, .wrongStart]) func itGoesWithItsHiddenVariant(fault: Fault) throws {
         var content = Self.content(with: .noise)
-        let ids = content.systems.map(\.id)
+        let ids = content.variants.map(\.id)
         var fact = Self.content(with: fault).facts[0]
         fact.variants = [ids[1]]
         content.add([.fact(fact)])
@@ -382,12 +382,13 @@ struct CaveatTests {
 
     @Test func theLeaderIsComparedWithTheBestSoundModelThatItBeats() throws {
         let shifts = ["first": 10.0, "close": 10, "blank": 5, "next": 0, "last": -10]
-        var content = PlantedScores.content(shifts.keys.sorted().map { System(id: $0) }, metrics: ["clipsim"])
-        { system, _, _ in
-            shifts[system.id]
+        var content = PlantedScores.content(
+            shifts.keys.sorted().map { Variant(id: $0) }, metrics: ["clipsim"]
+        ) { variant, _, _ in
+            shifts[variant.id]
         }
         content.timelines = content.scores.map(\.video).uniqued().map { video in
-            let events = video.system == "blank" ? [VideoEvent(.blank, frames: 1...15, strength: 2)] : []
+            let events = video.variantID == "blank" ? [VideoEvent(.blank, frames: 1...15, strength: 2)] : []
             return .init(video: video, frames: 16, framesPerSecond: 8, events: events, series: [:])
         }
         let lead = try PlantedScores.page(content).claims.first { $0.kind == .better }
@@ -395,7 +396,7 @@ struct CaveatTests {
     }
 
     @Test func aDefectInOneMetricIsNotWhyNothingWasTested() throws {
-        var content = Self.content(with: .frozen, systems: PlantedScores.pair)
+        var content = Self.content(with: .frozen, variants: PlantedScores.pair)
         content.scores.removeAll { Int($0.video.sample.dropFirst()) ?? 0 >= 4 }
         let finding = try PlantedScores.report(content).allFindings.first { $0.contains("was tested") }
         #expect(finding?.contains("frozen") == false)
@@ -411,8 +412,8 @@ struct CaveatTests {
 
     @Test func marksCompareWithAnAnnouncedBaseline() throws {
         let shifts = ["ours": 5.0, "baseline": 0, "other": -5]
-        let content = PlantedScores.content(["ours", "baseline", "other"].map { System(id: $0) }) {
-            system, _, _ in shifts[system.id]
+        let content = PlantedScores.content(["ours", "baseline", "other"].map { Variant(id: $0) }) {
+            variant, _, _ in shifts[variant.id]
         }
         #expect(try PlantedScores.page(content).marks() == [.better, nil, .worse])
     }

@@ -58,7 +58,7 @@ private final class DrawnTexts: NSObject, XMLParserDelegate {
 
     private func charts() throws -> [Chart] {
         var content = SampleContent.demo
-        for index in content.systems.indices { content.systems[index].title = longNames[index] }
+        for index in content.variants.indices { content.variants[index].title = longNames[index] }
         return try Report(content).charts
     }
 

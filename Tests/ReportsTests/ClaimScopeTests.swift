@@ -20,8 +20,8 @@ import Testing
     }
 
     @Test(arguments: [-1.7, 0.5]) func aWinnerThatLosesInMostCategoriesIsQualified(elsewhere: Double) throws {
-        var content = PlantedScores.content(samples: 88) { system, _, sample in
-            guard system.id == "new" else { return 0 }
+        var content = PlantedScores.content(samples: 88) { variant, _, sample in
+            guard variant.id == "new" else { return 0 }
             return sample < 64 ? 1.7 : elsewhere
         }
         for index in content.scores.indices {
@@ -36,8 +36,8 @@ import Testing
 
     /// `new` has failed on the nine hardest samples, which raises its mean by two points.
     @Test(arguments: [0.0, -1, 3]) func aMarkAgreesWithTheNumbersBesideIt(gain: Double) throws {
-        let content = PlantedScores.content { system, _, sample in
-            guard system.id == "new" else { return sample < 9 ? -11 : 0 }
+        let content = PlantedScores.content { variant, _, sample in
+            guard variant.id == "new" else { return sample < 9 ? -11 : 0 }
             return sample < 9 ? nil : gain
         }
         let page = try PlantedScores.page(content)
@@ -53,9 +53,9 @@ import Testing
         content.metrics.append(
             MetricInfo(id: id, version: 1, title: "IS", direction: .higher, source: "here")
                 .withRegisteredTraits)
-        content.setValues += content.systems.map {
+        content.setValues += content.variants.map {
             ReportContent.SetValue(
-                system: $0.id, metric: id, .init(value: 3, videos: samples, vectors: samples))
+                variantID: $0.id, metric: id, .init(value: 3, videos: samples, vectors: samples))
         }
         let page = try PlantedScores.page(content)
         let isSmall = samples < 400
@@ -63,14 +63,15 @@ import Testing
         #expect(page.tableText.contains("FID can favour") == isSmall)
         #expect(page.marks(inRow: 1) == [nil, .undecided])
         #expect(
-            page.table.cell(page.table.measures[1], content.systems[1]).emphasis == (isSmall ? .none : .best))
+            page.table.cell(page.table.measures[1], content.variants[1]).emphasis == (isSmall ? .none : .best)
+        )
     }
 
     @Test func aWarningAboutFrameRatesNamesThemAndWhatTheyAffect() throws {
         func report(_ metrics: [String]) throws -> Report {
             var content = PlantedScores.content(metrics: metrics)
             for index in content.scores.indices {
-                let isNew = content.scores[index].video.system == "new"
+                let isNew = content.scores[index].video.variantID == "new"
                 content.scores[index].basis = ScoreBasis([.rate: isNew ? "6" : "8"])
             }
             return try PlantedScores.report(content)
@@ -88,11 +89,11 @@ import Testing
 
     @Test(arguments: ["isim_first", "isim_average", "overall_consistency"])
     func theWorstFrameIsOneThatTheMetricReads(metric: String) throws {
-        var content = PlantedScores.content(metrics: [metric], samples: 2, noise: 0) { system, _, sample in
-            system.id == "new" && sample == 0 ? -5 : 0
+        var content = PlantedScores.content(metrics: [metric], samples: 2, noise: 0) { variant, _, sample in
+            variant.id == "new" && sample == 0 ? -5 : 0
         }
         content.timelines = content.scores.map { score in
-            let values = score.video.system == "new" ? [0.7, 0.8, 0.1] : [0.8, 0.8, 0.8]
+            let values = score.video.variantID == "new" ? [0.7, 0.8, 0.1] : [0.8, 0.8, 0.8]
             let name = metric.hasPrefix("isim") ? metric : FrameSeries.motionMetric
             return .init(
                 video: score.video, frames: 3, framesPerSecond: 8, events: [],

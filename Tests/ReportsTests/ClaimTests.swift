@@ -8,23 +8,23 @@ import Testing
 /// Plants a truth in scores with normal noise, and checks the claims of the page.
 @Suite struct ClaimTests {
     private static let subject = "subject_consistency"
-    private static let pair = [System(id: "old"), System(id: "new")]
+    private static let pair = [Variant(id: "old"), Variant(id: "new")]
     private static let chain = VerdictContent.variants(Ablation.paperRows)
 
-    /// - Parameter shift: of a system, a metric's position and a sample, in points; nil for a missing video. Differences have a
+    /// - Parameter shift: of a variant, a metric's position and a sample, in points; nil for a missing video. Differences have a
     ///   standard deviation of `noise` points.
     private func planted(
-        _ systems: [System], metrics ids: [String] = [subject], samples: Int = 48, noise: Double = 0.8,
+        _ variants: [Variant], metrics ids: [String] = [subject], samples: Int = 48, noise: Double = 0.8,
         seed: Int = 0,
-        shift: (System, Int, Int) -> Double? = { _, _, _ in 0 }
+        shift: (Variant, Int, Int) -> Double? = { _, _, _ in 0 }
     ) -> ReportContent {
         var random = SplitMix64(seed: UInt64(seed))
         func uniform() -> Double { (Double(random.next() >> 12) + 0.5) * 0x1p-52 }
         return VerdictContent.make(
-            systems, metrics: ids.map { VerdictContent.metric($0) }, samples: samples, categories: 2
-        ) { system, metric, sample in
+            variants, metrics: ids.map { VerdictContent.metric($0) }, samples: samples, categories: 2
+        ) { variant, metric, sample in
             let error: Double = noise * (-log(uniform())).squareRoot() * cos(2 * .pi * uniform())
-            return shift(system, ids.firstIndex(of: metric.id)!, sample).map { (80 + $0 + error) / 100 }
+            return shift(variant, ids.firstIndex(of: metric.id)!, sample).map { (80 + $0 + error) / 100 }
         }
     }
 
@@ -36,9 +36,9 @@ import Testing
 
     /// - Parameter gains: of FrameInit, T.Cond and S.Cond, for each metric.
     private func ablation(_ gains: [Double]..., metrics: [String] = [subject, "clipsim"]) -> ReportContent {
-        planted(Self.chain, metrics: Array(metrics.prefix(gains.count))) { system, metric, _ in
+        planted(Self.chain, metrics: Array(metrics.prefix(gains.count))) { variant, metric, _ in
             zip(Ablation.Component.allCases, gains[metric]).reduce(0) {
-                $0 + (system.toggles![$1.0] ? $1.1 : 0)
+                $0 + (variant.toggles![$1.0] ? $1.1 : 0)
             }
         }
     }
@@ -46,7 +46,7 @@ import Testing
     private static let designs = [
         pair, chain, VerdictContent.variants(Ablation.factorialRows),
         FirstPageTests.grid(guidance: [1, 2, 3], steps: [1, 2]),
-        (1...9).map { System(id: "step_\($0)00") },
+        (1...9).map { Variant(id: "step_\($0)00") },
     ]
     private static let threeMetrics = [subject, "clipsim", "motion_smoothness"]
 
@@ -63,8 +63,8 @@ import Testing
         let found = try (0..<10).count { seed in
             let winner = Self.designs[seed % 5][1].id
             let content = planted(Self.designs[seed % 5], metrics: Self.threeMetrics, seed: seed) {
-                system, metric, _ in
-                system.id == winner && metric == 0 ? 0.8 : 0
+                variant, metric, _ in
+                variant.id == winner && metric == 0 ? 0.8 : 0
             }
             return try page(content).claims.contains {
                 $0.finding != nil && $0.kind == .better && $0.variants.contains(winner)
@@ -93,8 +93,8 @@ import Testing
         let frameInit = try #require(try page(ablation([2, 5, 8], [-3, 0, 0])).findings.first)
         #expect(frameInit.claims.map(\.variants) == [[Self.chain[0].id], [Self.chain[1].id]])
 
-        let models = planted(Self.pair, metrics: ["a", "b"]) { system, metric, _ in
-            system.id == "new" ? [4, -3][metric] : 0
+        let models = planted(Self.pair, metrics: ["a", "b"]) { variant, metric, _ in
+            variant.id == "new" ? [4, -3][metric] : 0
         }
         #expect(try page(models).findings.map { $0.claims.flatMap(\.variants) } == [["new", "old"]])
     }
@@ -102,8 +102,8 @@ import Testing
     @Test(arguments: [nil, "clipsim=2", "1%"]) func theMarginIsTheMetricsOwnUnlessOneIsChosen(margin: String?)
         throws
     {
-        var content = planted(Self.pair, metrics: ["motion_smoothness"], noise: 0.1) { system, _, _ in
-            system.id == "new" ? 0.6 : 0
+        var content = planted(Self.pair, metrics: ["motion_smoothness"], noise: 0.1) { variant, _, _ in
+            variant.id == "new" ? 0.6 : 0
         }
         let stored = try JSONEncoder().encode(margin.flatMap { Margins($0) })
         content.margins = try JSONDecoder().decode(Margins?.self, from: stored)
@@ -112,13 +112,13 @@ import Testing
 
     @Test(arguments: [false, true]) func equivalentNeighboursDoNotMakeEquivalentEnds(stopsEarly: Bool) throws
     {
-        let systems = (1...5).map { System(id: "step_\($0)00") }
-        var content = planted(systems, samples: stopsEarly ? 320 : 12, noise: 0.02) { system, _, _ in
-            0.25 * Double(systems.firstIndex(of: system)!)
+        let variants = (1...5).map { Variant(id: "step_\($0)00") }
+        var content = planted(variants, samples: stopsEarly ? 320 : 12, noise: 0.02) { variant, _, _ in
+            0.25 * Double(variants.firstIndex(of: variant)!)
         }
         if stopsEarly {
             content.stopping = StoppingRule(
-                metrics: [Self.subject], systems: systems, seed: 0, order: (0..<320).map { "s\($0)" })
+                metrics: [Self.subject], variants: variants, seed: 0, order: (0..<320).map { "s\($0)" })
         }
         let claims = try page(content).claims
         #expect(claims.filter { $0.finding != nil }.map(\.kind) == [.better])
@@ -126,8 +126,8 @@ import Testing
     }
 
     @Test func quotedNumbersAreThoseOfTheTestedSamples() throws {
-        let content = planted(Self.pair, noise: 0.01) { system, _, sample in
-            guard system.id == "new" else { return sample < 24 ? -12 : 0 }
+        let content = planted(Self.pair, noise: 0.01) { variant, _, sample in
+            guard variant.id == "new" else { return sample < 24 ? -12 : 0 }
             return sample < 24 ? nil : -1.5
         }
         let finding = try #require(try page(content).findings.first { $0.kind == .effect })
@@ -147,10 +147,10 @@ import Testing
     }
 
     @Test func whatUnderminesALeadIsInItsFinding() throws {
-        var control = System(id: "still")
+        var control = Variant(id: "still")
         control.isControl = true
-        var content = planted(Self.pair + [control], samples: 12, noise: 0.01) { system, _, sample in
-            ["old": 0, "new": sample == 3 ? 18 : 1, "still": 19][system.id]
+        var content = planted(Self.pair + [control], samples: 12, noise: 0.01) { variant, _, sample in
+            ["old": 0, "new": sample == 3 ? 18 : 1, "still": 19][variant.id]
         }
         content.metrics[0].weights = .custom
         let finding = try page(content).findings[0]
@@ -164,8 +164,8 @@ import Testing
     @Test(arguments: [2, 12]) func identicalVideosAreNoMeasurement(samples: Int) throws {
         var content = planted(
             FirstPageTests.grid(guidance: [0.5, 1], steps: [1]), samples: samples, noise: 0)
-        for system in content.systems {
-            content.storedVideos[system.id] = [.init(sample: "s0", contents: "same")]
+        for variant in content.variants {
+            content.storedVideos[variant.id] = [.init(sample: "s0", contents: "same")]
         }
         let page = try page(content)
         #expect(
@@ -177,8 +177,8 @@ import Testing
     }
 
     @Test func samplesOfAGroupCountOnce() throws {
-        var content = planted(Self.pair, noise: 0.1) { system, _, sample in
-            system.id == "new" ? [3, 3, -1][sample / 16] : 0
+        var content = planted(Self.pair, noise: 0.1) { variant, _, sample in
+            variant.id == "new" ? [3, 3, -1][sample / 16] : 0
         }
         #expect(try page(content).claims.map(\.kind) == [.better])
         for sample in 0..<48 { content.sampleGroups["s\(sample)"] = "g\(sample / 8)" }
@@ -187,8 +187,8 @@ import Testing
 
     @Test func suitesShareTheErrorRateAndTheFindingsThatTheyAgreeOn() throws {
         func content(gain: Double, suites: Int) -> ReportContent {
-            var content = planted(Self.pair, metrics: ["a"], samples: 10) { system, _, _ in
-                system.id == "new" ? gain : 0
+            var content = planted(Self.pair, metrics: ["a"], samples: 10) { variant, _, _ in
+                variant.id == "new" ? gain : 0
             }
             content.provenance.suiteCount = suites
             return content
@@ -219,10 +219,10 @@ import Testing
     @Test(arguments: [-1, 0]) func theAdvisedSamplesTestEveryCellWithTheSameMarkEverywhere(surplus: Int)
         throws
     {
-        let systems = FirstPageTests.grid(guidance: [1, 2, 3], steps: [1, 2])
-        let samples = Evidence.samplesNeeded(for: Design(FactorGuess(systems).systems), suites: 1) + surplus
-        let content = planted(systems, samples: samples, noise: 0.05) { system, _, _ in
-            system.id.contains("steps 2") ? 3 : 0
+        let variants = FirstPageTests.grid(guidance: [1, 2, 3], steps: [1, 2])
+        let samples = Evidence.samplesNeeded(for: Design(FactorGuess(variants).variants), suites: 1) + surplus
+        let content = planted(variants, samples: samples, noise: 0.05) { variant, _, _ in
+            variant.id.contains("steps 2") ? 3 : 0
         }
         let page = try WrittenPage(content)
         #expect(page.text.contains("are needed") == (surplus < 0))
@@ -240,10 +240,10 @@ import Testing
         metrics[0].weights = .official
         metrics[1].weights = .custom
         let content = VerdictContent.make(
-            [System(id: "old"), System(id: "new")], metrics: metrics, samples: 16
+            [Variant(id: "old"), Variant(id: "new")], metrics: metrics, samples: 16
         ) {
-            system, _, sample in
-            system.id == "new" ? 0.9 + 0.002 * sin(Double(sample)) : 0.8
+            variant, _, sample in
+            variant.id == "new" ? 0.9 + 0.002 * sin(Double(sample)) : 0.8
         }
         #expect(try Report(content).findingsText.contains("BETA: scored with custom weights."))
         #expect(try WrittenPage(content).lines.count { $0.contains("custom weights") } == 1)

@@ -18,13 +18,13 @@ import Testing
                 .init(name: "even", samples: (values.count + 1) / 2),
                 .init(name: "odd", samples: values.count / 2),
             ])
-        content.systems = [.init(id: title, title: title, seeds: seeds, weights: .official)]
+        content.variants = [.init(id: title, title: title, seeds: seeds, weights: .official)]
         content.metrics = [SampleContent.metric("subject_consistency", "Subject", .higher, weights: nil)]
         content.scores = values.enumerated().flatMap { sample, row in
             row.enumerated().map { place, value in
                 ReportContent.Score(
                     video: .init(
-                        sample: "s\(sample)", category: sample % 2 == 0 ? "even" : "odd", system: title,
+                        sample: "s\(sample)", category: sample % 2 == 0 ? "even" : "odd", variantID: title,
                         seed: seeds.isEmpty ? nil : seeds[place]), metric: "subject_consistency", value: value
                 )
             }
@@ -42,7 +42,7 @@ import Testing
         let steps = [0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125]
         let better = zip(base, steps).map { [$0[0] + $1] }
         let found = try RunComparison(try run(better), with: try run(base, number: "2"))
-        #expect(found.pairs == [.init(system: "Ours", baseline: "Ours")])
+        #expect(found.pairs == [.init(variantID: "Ours", baseline: "Ours")])
         #expect(found.findings.map(\.category) == [nil, "even", "odd"])
         let all = try #require(found.findings.first)
         #expect(abs(all.difference - 0.1875) <= 1e-12 && all.pairs == 8 && all.samples == 8)
@@ -82,7 +82,7 @@ import Testing
         #expect(late.findings[0].pairs == 8 && abs(late.findings[0].difference - 0.25) <= 1e-12)
         let finished = try RunComparison(
             try run(base, title: "SEINE", seeds: []), with: try run(seeded, seeds: [1, 2]))
-        #expect(finished.pairs == [.init(system: "SEINE", baseline: "Ours")])
+        #expect(finished.pairs == [.init(variantID: "SEINE", baseline: "Ours")])
         #expect(finished.findings[0].pairs == 16 && finished.findings[0].samples == 8)
         #expect(abs(finished.findings[0].difference + 0.125) <= 1e-12)
         let apart = try RunComparison(try run(seeded, seeds: [1, 2]), with: try run(seeded, seeds: [3, 4]))
@@ -93,14 +93,14 @@ import Testing
         let one = try run(base)
         #expect(throws: ReportError.self) { try RunComparison(one, with: try run(base, suite: "other")) }
         let two = try run(base, title: "B") { content in
-            content.systems.append(.init(id: "C", title: "C", seeds: [0]))
+            content.variants.append(.init(id: "C", title: "C", seeds: [0]))
         }
         let error = #expect(throws: ReportError.self) { try RunComparison(one, with: two) }
         #expect(error?.description.contains("--system and --baseline") == true)
-        let named = try RunComparison(one, with: two, pairs: [.init(system: "Ours", baseline: "B")])
+        let named = try RunComparison(one, with: two, pairs: [.init(variantID: "Ours", baseline: "B")])
         #expect(named.findings.count == 3)
         #expect(throws: ReportError.self) {
-            try RunComparison(one, with: two, pairs: [.init(system: "Ours", baseline: "D")])
+            try RunComparison(one, with: two, pairs: [.init(variantID: "Ours", baseline: "D")])
         }
         let version = try run(base) { $0.metrics[0].version = 2 }
         let gap = try RunComparison(one, with: version)
@@ -127,7 +127,7 @@ import Testing
                 let without = [10.0, 11, 12, 13].enumerated().map { $1 + shift + Double($0) * shift / 8 }
                 content.setValues = [
                     .init(
-                        system: "Ours", metric: "fvd@i3d-tats", value: 11.5 + shift, videos: 8, vectors: 8,
+                        variantID: "Ours", metric: "fvd@i3d-tats", value: 11.5 + shift, videos: 8, vectors: 8,
                         blocks: [BlockValues(value: 11.5 + shift, without: without, sizes: [2, 2, 2, 2])],
                         pairing: pairing)
                 ]

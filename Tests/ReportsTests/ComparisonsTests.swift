@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 @Suite struct ComparisonsTests {
-    /// Two systems, one metric; the second differs from the first by the given amounts, sample by sample.
+    /// Two variants, one metric; the second differs from the first by the given amounts, sample by sample.
     private func content(_ differences: [[Double]], toggles: Bool = false) -> ReportContent {
         var content = SampleContent.make(
             categories: ["Pet": differences.count], metrics: [SampleContent.metrics[0]])
@@ -16,16 +16,16 @@ import Testing
         content.metrics[0].id = "clipsim"
         content.metrics[0] = content.metrics[0].withRegisteredTraits
         let seeds = (0..<(differences.first?.count ?? 0)).map { UInt64($0) }
-        content.systems = Array(content.systems.prefix(2))
-        content.systems.indices.forEach { content.systems[$0].seeds = seeds }
+        content.variants = Array(content.variants.prefix(2))
+        content.variants.indices.forEach { content.variants[$0].seeds = seeds }
         content.costs = []
         content.curves = []
-        content.scores = content.systems.indices.flatMap { row in
+        content.scores = content.variants.indices.flatMap { row in
             differences.enumerated().flatMap { sample, values in
                 values.enumerated().map { seed, difference in
                     ReportContent.Score(
                         video: .init(
-                            sample: "s\(sample)", category: "Pet", system: content.systems[row].id,
+                            sample: "s\(sample)", category: "Pet", variantID: content.variants[row].id,
                             seed: UInt64(seed)), metric: content.metrics[0].id,
                         value: 0.5 + 0.01 * Double(sample) + (row == 1 ? difference : 0))
                 }
@@ -52,7 +52,7 @@ import Testing
         #expect(try Report(shuffled).comparisons.all == found)
         let only = try #require(found.first)
         #expect(found.count == 1 && only.method == .maxT && only.count == 8)
-        #expect(only.system == "no-frameinit" && only.baseline == "full")
+        #expect(only.variantID == "no-frameinit" && only.baseline == "full")
         #expect(abs(only.difference - 0.1875) <= 1e-12)
         // All eight differences have one sign: two of 256 patterns reach the sum.
         #expect(only.pValue == 1.0 / 128 && only.isSignificant)
@@ -65,13 +65,13 @@ import Testing
 
     @Test func onlyPairsCount() throws {
         var content = content([[0.1], [0.2], [0.3]])
-        content.scores.removeAll { $0.video.system == "full" && $0.video.sample == "s1" }
+        content.scores.removeAll { $0.video.variantID == "full" && $0.video.sample == "s1" }
         #expect(try #require(Report(content).comparisons.all.first).count == 2)
     }
 
-    @Test func everyPairOfSystemsIsCompared() throws {
+    @Test func everyPairOfVariantsIsCompared() throws {
         let pairs = try Report(SampleContent.demo).comparisons.all.filter { $0.metric == "clipsim" }
-            .map { "\($0.system) - \($0.baseline)" }
+            .map { "\($0.variantID) - \($0.baseline)" }
         #expect(
             pairs == [
                 "no-frameinit - full", "no-temporal - full", "no-temporal - no-frameinit",
@@ -90,10 +90,12 @@ import Testing
         content.metrics.append(
             .init(id: "fvd@i3d-tats", version: 1, title: "FVD", direction: .lower, scale: 1, source: "here"))
         let noise = [0.3, -0.2, 0.1, 0.25, -0.4]
-        func value(_ system: String, _ value: Double, pairing: String?) -> ReportContent.SetValue {
-            let own = noise.enumerated().map { value + $1 + (system == "full" ? 0.01 : -0.01) * Double($0) }
+        func value(_ variantID: String, _ value: Double, pairing: String?) -> ReportContent.SetValue {
+            let own = noise.enumerated().map {
+                value + $1 + (variantID == "full" ? 0.01 : -0.01) * Double($0)
+            }
             return .init(
-                system: system, metric: "fvd@i3d-tats", value: value, videos: 50, vectors: 50,
+                variantID: variantID, metric: "fvd@i3d-tats", value: value, videos: 50, vectors: 50,
                 blocks: [BlockValues(value: value, without: own, sizes: [2, 2, 2, 2, 2])], pairing: pairing)
         }
         content.setValues = [value("full", 10, pairing: "a"), value("no-frameinit", 14, pairing: "a")]
@@ -112,26 +114,27 @@ import Testing
         #expect(text.contains(#/\*\*\+18\.\d+\*\* .* better, p = 0\.008/#))
         #expect(text.withoutPadding.contains("| Metric | B − A |"))
         for index in content.scores.indices where content.scores[index].video.sample != "s0" {
-            guard content.scores[index].video.system == "no-frameinit" else { continue }
+            guard content.scores[index].video.variantID == "no-frameinit" else { continue }
             content.scores[index].value =
                 content.scores.first {
-                    $0.video.sample == content.scores[index].video.sample && $0.video.system == "full"
+                    $0.video.sample == content.scores[index].video.sample && $0.video.variantID == "full"
                 }?.value
         }
         let weak = MarkdownRenderer().render(try Report(content).document)
         #expect(weak.contains("undecided, p = 1.000"))
     }
 
-    @Test func theFirstSentenceNamesSystemsThatShareTheTop() throws {
+    @Test func theFirstSentenceNamesVariantsThatShareTheTop() throws {
         var content = content((0..<8).map { _ in [0.1] })
-        content.systems.append(content.systems[1])
-        content.systems[2].rename("third")
-        content.scores += content.scores.filter { $0.video.system == content.systems[1].id }.map { score in
+        content.variants.append(content.variants[1])
+        content.variants[2].rename("third")
+        content.scores += content.scores.filter { $0.video.variantID == content.variants[1].id }.map {
+            score in
             var copy = score
-            copy.video.system = "third"
+            copy.video.variantID = "third"
             return copy
         }
-        content.systems.indices.forEach { content.systems[$0].toggles = nil }
+        content.variants.indices.forEach { content.variants[$0].toggles = nil }
         let text = MarkdownRenderer().render(try Report(content).document)
         #expect(
             text.contains(
@@ -144,14 +147,14 @@ import Testing
         #expect(
             small.hasSuffix("makes no practical difference to subject consistency (within ±0.5 on average)."))
         var several = content((0..<8).map { _ in [-0.1] })
-        several.systems[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
+        several.variants[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
         #expect(
             try Report(several).findingsText.hasPrefix(
-                "\(several.systems[0].title) is significantly better than \(several.systems[1].title) in subject"
+                "\(several.variants[0].title) is significantly better than \(several.variants[1].title) in subject"
             ))
     }
 
-    /// Titles of the systems with bold numbers in the summary table.
+    /// Titles of the variants with bold numbers in the summary table.
     private func bold(_ content: ReportContent) throws -> (titles: [String], text: String) {
         let report = try Report(content)
         let table = report.document.blocks.lazy.compactMap {
@@ -182,9 +185,9 @@ import Testing
         #expect(found.text.contains("at least 6 are needed."))
     }
 
-    @Test func systemsThatLackSamplesAreComparedOverCommonOnes() throws {
+    @Test func variantsThatLackSamplesAreComparedOverCommonOnes() throws {
         var content = content((0..<10).map { _ in [0.1] })
-        content.scores.removeAll { $0.video.system == "full" && $0.video.sample == "s9" }
+        content.scores.removeAll { $0.video.variantID == "full" && $0.video.sample == "s9" }
         let found = try bold(content)
         #expect(found.text.contains("Means are over the samples that all ranked variants have."))
         let row = try #require(found.text.split(separator: "\n").first { $0.hasSuffix(" | 9 |") })
@@ -192,8 +195,9 @@ import Testing
         #expect(row.contains("| 54.00 ±"))
         #expect(row.contains("| **64.00** ±"))
         let aggregates = try Report(content).aggregates
-        for system in content.systems {
-            #expect(aggregates.group(system: system.id, metric: content.metrics[0].id)?.summary.count == 9)
+        for variant in content.variants {
+            #expect(
+                aggregates.group(variantID: variant.id, metric: content.metrics[0].id)?.summary.count == 9)
         }
     }
 
@@ -203,9 +207,9 @@ import Testing
             .init(id: "fvd@i3d-tats", version: 1, title: "FVD", direction: .lower, scale: 1, source: "here")
         ]
         content.scores = []
-        content.setValues = [("full", 10.0), ("no-frameinit", 14.0)].map { system, value in
+        content.setValues = [("full", 10.0), ("no-frameinit", 14.0)].map { variantID, value in
             .init(
-                system: system, metric: "fvd@i3d-tats", value: value, videos: 2, vectors: 2,
+                variantID: variantID, metric: "fvd@i3d-tats", value: value, videos: 2, vectors: 2,
                 biasCorrected: value / 4)
         }
         let found = try bold(content)

@@ -6,16 +6,16 @@ import Testing
 
 @Suite("Designs and ranks follow from declarations")
 struct ComponentDesignTests {
-    private func variant(_ row: Ablation, of components: [ModelComponent]) -> System {
-        var system = System(id: row.title(of: "Model"))
-        system.model = "Model"
-        system.settings = components.map { component in
+    private func variant(_ row: Ablation, of components: [ModelComponent]) -> Variant {
+        var variant = Variant(id: row.title(of: "Model"))
+        variant.model = "Model"
+        variant.settings = components.map { component in
             let level = Ablation.level(isOn: row.has(component))
             var setting = VariantSetting(component.name, level, origin: .commandLine, level: level)
             setting.kind = .component
             return setting
         }
-        return system
+        return variant
     }
 
     /// Component k adds k + 1, and the first two together add 4 more. That gives each of them 2 more on average, and an
@@ -26,9 +26,9 @@ struct ComponentDesignTests {
         }
         let rows = Dictionary(
             uniqueKeysWithValues: components.factorialRows.map { ($0.title(of: "Model"), $0) })
-        let systems = components.factorialRows.map { variant($0, of: components) }
-        let content = VerdictContent.make(systems, samples: 12) { system, _, sample in
-            let present = components.indices.filter { rows[system.id]?.has(components[$0]) == true }
+        let variants = components.factorialRows.map { variant($0, of: components) }
+        let content = VerdictContent.make(variants, samples: 12) { variant, _, sample in
+            let present = components.indices.filter { rows[variant.id]?.has(components[$0]) == true }
             let synergy = present.starts(with: [0, 1]) ? 4 : 0
             return Double(present.reduce(0) { $0 + $1 + 1 } + synergy + sample)
         }
@@ -51,12 +51,12 @@ struct ComponentDesignTests {
         metric.declaredTraits = MetricTraits(family: isRewarded ? .inputImage : .realism, inputs: [])
         let means = ["frozen": 1.0, "good": 0.9, "poor": 0.8]
         var content = VerdictContent.make(
-            means.keys.sorted().map { System(id: $0) }, metrics: [metric], samples: 16
+            means.keys.sorted().map { Variant(id: $0) }, metrics: [metric], samples: 16
         ) {
-            system, _, sample in means[system.id].map { $0 - 0.001 * Double(sample % 3) }
+            variant, _, sample in means[variant.id].map { $0 - 0.001 * Double(sample % 3) }
         }
         content.timelines = content.scores.map(\.video).map { video in
-            let events = video.system == "frozen" ? [VideoEvent(.freeze, frames: 1...15, strength: 2)] : []
+            let events = video.variantID == "frozen" ? [VideoEvent(.freeze, frames: 1...15, strength: 2)] : []
             return .init(video: video, frames: 16, framesPerSecond: 8, events: events, series: [:])
         }
 

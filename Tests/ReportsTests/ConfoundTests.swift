@@ -27,11 +27,11 @@ struct ConfoundTests {
     }
 
     private func content(
-        _ systems: [System] = PlantedScores.pair, metric: String = flicker, samples: Int = 12,
+        _ variants: [Variant] = PlantedScores.pair, metric: String = flicker, samples: Int = 12,
         lead: (Int) -> Double
     ) -> ReportContent {
-        PlantedScores.content(systems, metrics: [metric], samples: samples) { system, _, sample in
-            system.id == "new" ? lead(sample) : 0
+        PlantedScores.content(variants, metrics: [metric], samples: samples) { variant, _, sample in
+            variant.id == "new" ? lead(sample) : 0
         }
     }
 
@@ -42,14 +42,14 @@ struct ConfoundTests {
         var content = content
         for (index, score) in content.scores.enumerated() {
             let video = score.video
-            let isAffected = hasDefect(video.system, Int(video.sample.dropFirst()) ?? 0)
+            let isAffected = hasDefect(video.variantID, Int(video.sample.dropFirst()) ?? 0)
             let format = ScoreBasis(Self.formats[kind].map { [kind: $0[isAffected ? 1 : 0]] } ?? [:])
             content.scores[index].basis = format
 
             var stored = ReportContent.StoredVideo(
-                sample: video.sample, contents: video.system, format: format)
+                sample: video.sample, contents: video.variantID, format: format)
             if isAffected, [.panels, .repeats, .names].contains(kind) { stored.flaws = [kind] }
-            content.storedVideos[video.system, default: []].append(stored)
+            content.storedVideos[video.variantID, default: []].append(stored)
 
             let event = VideoEvent(kind == .blank ? .blank : .freeze, frames: 10...15, strength: 1)
             let events = isAffected && [.blank, .frozen].contains(kind) ? [event] : []
@@ -62,12 +62,12 @@ struct ConfoundTests {
     private func outputs(_ content: ReportContent) throws -> Outputs {
         let report = try PlantedScores.report(content)
         let listed = JSONRenderer().summary(of: report).comparisons.first {
-            $0.system == "new" && $0.baseline == "old"
+            $0.variantID == "new" && $0.baseline == "old"
         }
         let comparison = try RunComparison(
-            report, with: report, pairs: [.init(system: "new", baseline: "old")], shared: report)
+            report, with: report, pairs: [.init(variantID: "new", baseline: "old")], shared: report)
         #expect(comparison.findings.first?.verdict == listed?.verdict)
-        let row = try #require(content.systems.firstIndex { $0.id == "new" })
+        let row = try #require(content.variants.firstIndex { $0.id == "new" })
         return Outputs(
             verdict: listed?.verdict, isWithheld: listed?.notTested?.reason == .confounded,
             mark: FirstPage(report).marks()[row],
@@ -79,15 +79,15 @@ struct ConfoundTests {
         var plain = report
         plain.style = .plain(hasIntervals: false, hasMarks: false)
         let table = MainTable(whole: plain)
-        return table.systems.filter { table.cell(table.measures[0], $0).emphasis == .best }.map(\.id)
+        return table.variants.filter { table.cell(table.measures[0], $0).emphasis == .best }.map(\.id)
     }
 
     /// Only “large” has large frames. It beats “third” in spite of that, and may lose to the others because of it.
     @Test func aLoneFormatIsNotBestByDefault() throws {
         let shifts = ["first": 6.0, "second": 4, "large": 2, "third": 0]
-        let systems = shifts.keys.sorted().map { System(id: $0) }
-        let scores = PlantedScores.content(systems, metrics: [Self.flicker], samples: 12) { system, _, _ in
-            shifts[system.id]
+        let variants = shifts.keys.sorted().map { Variant(id: $0) }
+        let scores = PlantedScores.content(variants, metrics: [Self.flicker], samples: 12) { variant, _, _ in
+            shifts[variant.id]
         }
         let report = try PlantedScores.report(
             planting(.size, in: scores) { variant, _ in variant != "large" })
@@ -102,7 +102,7 @@ struct ConfoundTests {
         let scores = PlantedScores.content(
             metrics: ["subject_consistency", "dynamic_degree@flow"], samples: 12
         ) {
-            system, metric, _ in system.id == "old" ? 0 : metric == "subject_consistency" ? 2 : motion
+            variant, metric, _ in variant.id == "old" ? 0 : metric == "subject_consistency" ? 2 : motion
         }
         let findings = try PlantedScores.page(planting(.size, in: scores)).findings
         #expect(findings.contains { $0.kind == .effect })
@@ -111,9 +111,9 @@ struct ConfoundTests {
 
     @Test func aLeadInSpiteOfMostVariantsFormatIsBold() throws {
         let shifts = ["large": 6.0, "a": 4, "b": 3, "c": 2, "large too": 0]
-        let systems = shifts.keys.sorted().map { System(id: $0) }
-        let scores = PlantedScores.content(systems, metrics: [Self.flicker], samples: 12) { system, _, _ in
-            shifts[system.id]
+        let variants = shifts.keys.sorted().map { Variant(id: $0) }
+        let scores = PlantedScores.content(variants, metrics: [Self.flicker], samples: 12) { variant, _, _ in
+            shifts[variant.id]
         }
         let content = planting(.size, in: scores) { variant, _ in !variant.hasPrefix("large") }
         #expect(bold(in: try PlantedScores.report(content)) == ["large"])
@@ -148,7 +148,7 @@ struct ConfoundTests {
     ) throws {
         var content = content { _ in 2 }
         content.timelines = content.scores.map { score in
-            let changes = (1...15).map { $0 % 5 == 0 && score.video.system == "new" ? pause : 4 }
+            let changes = (1...15).map { $0 % 5 == 0 && score.video.variantID == "new" ? pause : 4 }
             let motion = FrameSeries(part: FrameSeries.motionPart, frames: Array(1...15), values: changes)
             return .init(
                 video: score.video, frames: 16, framesPerSecond: 8, events: [],
@@ -212,9 +212,9 @@ struct ConfoundTests {
     }
 
     @Test func theOtherVariantsStayRanked() throws {
-        let systems = PlantedScores.pair + [System(id: "third")]
-        let scores = PlantedScores.content(systems, metrics: [Self.flicker], samples: 12) { system, _, _ in
-            ["old": 0, "new": 4, "third": 2][system.id]
+        let variants = PlantedScores.pair + [Variant(id: "third")]
+        let scores = PlantedScores.content(variants, metrics: [Self.flicker], samples: 12) { variant, _, _ in
+            ["old": 0, "new": 4, "third": 2][variant.id]
         }
         let content = planting(.bars, in: scores)
         #expect(try outputs(content).bold == ["third"])
@@ -226,21 +226,21 @@ struct ConfoundTests {
         (.commandLine, VariantSetting.weights, true),
     ])
     func aSweptSettingIsNoConfound(origin: VariantSetting.Origin, name: String, isWithheld: Bool) throws {
-        var systems = PlantedScores.pair
+        var variants = PlantedScores.pair
         let levels: [String] = name == "fps" ? ["8", "24"] : ["low", "high"]
-        for index in systems.indices {
+        for index in variants.indices {
             let level = levels[index]
-            systems[index].model = "Model"
-            systems[index].settings = [VariantSetting(name, level, origin: origin, level: level)]
+            variants[index].model = "Model"
+            variants[index].settings = [VariantSetting(name, level, origin: origin, level: level)]
         }
-        #expect(try outputs(planting(.rate, in: content(systems) { _ in 2 })).isWithheld == isWithheld)
+        #expect(try outputs(planting(.rate, in: content(variants) { _ in 2 })).isWithheld == isWithheld)
     }
 
     @Test func aStatedProtocolIsNoConfound() throws {
-        var systems = PlantedScores.pair
-        systems[0].protocols = ["consisti2v-256"]
-        systems[1].protocols = [System.nativeProtocol, "consisti2v-256"]
-        #expect(try outputs(planting(.compression, in: content(systems) { _ in 2 })).verdict == .better)
+        var variants = PlantedScores.pair
+        variants[0].protocols = ["consisti2v-256"]
+        variants[1].protocols = [Variant.nativeProtocol, "consisti2v-256"]
+        #expect(try outputs(planting(.compression, in: content(variants) { _ in 2 })).verdict == .better)
     }
 
     @Test(arguments: [
@@ -255,7 +255,7 @@ struct ConfoundTests {
         var content = content(metric: kind == .length ? "subject_consistency" : Self.flicker) { _ in 2 }
         for index in content.scores.indices {
             content.scores[index].basis = ScoreBasis([
-                kind: content.scores[index].video.system == "new" ? new : old
+                kind: content.scores[index].video.variantID == "new" ? new : old
             ])
         }
         #expect(try outputs(content).isWithheld == isWithheld)
@@ -266,14 +266,14 @@ struct ConfoundTests {
             hasBars && variant == "new"
         }
         let rule = StoppingRule(
-            metrics: [Self.flicker], systems: content.systems, seed: 0, order: (0..<256).map { "s\($0)" })
+            metrics: [Self.flicker], variants: content.variants, seed: 0, order: (0..<256).map { "s\($0)" })
         content.stopping = rule
         #expect(StoppingTest(content) { _, _ in true }.isDecided(rule.pairs[0], in: Self.flicker) == !hasBars)
         #expect(try EarlyStopping(PlantedScores.report(content))?.undecided == (hasBars ? 1 : 0))
     }
 
     @Test func theDefectOfASingleModelIsAFindingWithItsName() throws {
-        let page = try PlantedScores.page(planting(.panels, in: content([System(id: "new")]) { _ in 0 }))
+        let page = try PlantedScores.page(planting(.panels, in: content([Variant(id: "new")]) { _ in 0 }))
         #expect(page.findings.first?.kind == .defect)
         #expect(page.findings.first?.plain.contains("“new”") == true)
     }

@@ -8,8 +8,8 @@ import Testing
     /// Spatial conditioning is worth 23 points, temporal conditioning next to nothing, and FrameInit only adds scatter.
     private func content(_ rows: [Ablation] = VerdictContent.fiveVariants, samples: Int = 8) -> ReportContent
     {
-        VerdictContent.make(VerdictContent.variants(rows), samples: samples) { system, _, sample in
-            let toggles = system.toggles ?? Ablation()
+        VerdictContent.make(VerdictContent.variants(rows), samples: samples) { variant, _, sample in
+            let toggles = variant.toggles ?? Ablation()
             let sign = sample.isMultiple(of: 2) ? 1.0 : -1.0
             var value = 0.88 + 0.01 * sign
             if !toggles.frameInit { value += 0.03 * sign + 0.001 * sign * Double(sample / 2) }
@@ -101,16 +101,16 @@ import Testing
 
     @Test func variantsOfDifferentModelsAreNoContrast() {
         let rows = [Ablation(), Ablation(frameInit: false)]
-        let systems = VerdictContent.variants(rows, of: "slow") + VerdictContent.variants(rows, of: "quick")
-        let steps = Design(FactorGuess(systems).systems).steps.filter { $0.component != nil }
+        let variants = VerdictContent.variants(rows, of: "slow") + VerdictContent.variants(rows, of: "quick")
+        let steps = Design(FactorGuess(variants).variants).steps.filter { $0.component != nil }
         #expect(steps.map(\.baseline) == ["slow", "quick"])
         #expect(steps.map(\.variant) == ["slow w/o FrameInit", "quick w/o FrameInit"])
-        #expect(Design(FactorGuess([systems[0], systems[3]]).systems).steps.isEmpty)
+        #expect(Design(FactorGuess([variants[0], variants[3]]).variants).steps.isEmpty)
     }
 
     @Test func theAblationTableComesFirstAndHasNoCosts() throws {
         var content = content()
-        content.costs = [ReportContent.Cost(system: "Model", videos: 8, peakMemory: 3 << 29)]
+        content.costs = [ReportContent.Cost(variantID: "Model", videos: 8, peakMemory: 3 << 29)]
         content.suite.ablationNote =
             "T.Cond. and S.Cond. are switched off at inference, in weights that were trained with both. More."
         content.published = .bundled
@@ -126,7 +126,7 @@ import Testing
 
     @Test func compareSaysWhichIsBetterAndHowItCorrects() throws {
         let report = try Report(content())
-        let pair = RunComparison.Pair(system: "Model", baseline: "Model w/o S.Cond.")
+        let pair = RunComparison.Pair(variantID: "Model", baseline: "Model w/o S.Cond.")
         let comparison = try RunComparison(report, with: report, pairs: [pair])
         #expect(comparison.findings.first?.verdict == .better)
         #expect(comparison.legend.contains { $0.contains("correct") })
@@ -143,8 +143,8 @@ import Testing
 
 @Suite struct FactorialEffectTests {
     /// The yields of the pilot plant in Box, Hunter and Hunter, Statistics for Experimenters, chapter 5, in standard order.
-    private func yield(_ system: System) -> Double {
-        let toggles = system.toggles ?? Ablation()
+    private func yield(_ variant: Variant) -> Double {
+        let toggles = variant.toggles ?? Ablation()
         let index =
             (toggles.frameInit ? 1 : 0) + (toggles.temporalConditioning ? 2 : 0)
             + (toggles.spatialConditioning ? 4 : 0)
@@ -156,9 +156,9 @@ import Testing
     /// Samples differ much from each other. The scatter within them cancels in pairs of samples.
     private var content: ReportContent {
         VerdictContent.make(VerdictContent.variants(Ablation.factorialRows), samples: 64) {
-            system, _, sample in
-            let scatter = sin(yield(system) * Double(1 + sample / 2)) * (sample.isMultiple(of: 2) ? 1 : -1)
-            return yield(system) + Double(sample % 7) + 0.3 * scatter
+            variant, _, sample in
+            let scatter = sin(yield(variant) * Double(1 + sample / 2)) * (sample.isMultiple(of: 2) ? 1 : -1)
+            return yield(variant) + Double(sample % 7) + 0.3 * scatter
         }
     }
 
@@ -192,8 +192,8 @@ import Testing
 
     @Test func anIncompleteDesignHasNoEffects() throws {
         var content = content
-        let last = content.systems.removeLast()
-        content.scores.removeAll { $0.video.system == last.id }
+        let last = content.variants.removeLast()
+        content.scores.removeAll { $0.video.variantID == last.id }
         #expect(try Report(content).comparisons.effects.isEmpty)
     }
 }

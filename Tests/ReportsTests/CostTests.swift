@@ -14,20 +14,20 @@ import Testing
     ) throws
         -> WrittenPage
     {
-        let systems = FirstPageTests.grid(guidance: [2], steps: Self.steps)
-        let stepsOf = Dictionary(uniqueKeysWithValues: zip(systems.map(\.id), Self.steps))
+        let variants = FirstPageTests.grid(guidance: [2], steps: Self.steps)
+        let stepsOf = Dictionary(uniqueKeysWithValues: zip(variants.map(\.id), Self.steps))
         var content = VerdictContent.make(
-            systems, metrics: [VerdictContent.metric(metric)], samples: 24, categories: 2
-        ) { system, _, sample in
-            let steps = stepsOf[system.id] ?? 0
+            variants, metrics: [VerdictContent.metric(metric)], samples: 24, categories: 2
+        ) { variant, _, sample in
+            let steps = stepsOf[variant.id] ?? 0
             return 0.9 - loss(steps) + 0.0008 * sin(Double(steps * (sample + 1)))
         }
-        content.costs = zip(systems, Self.steps).map { system, steps in
+        content.costs = zip(variants, Self.steps).map { variant, steps in
             let stage = Timing(
                 stage: "denoise", seconds: cost(steps),
                 operations: countsOperations ? cost(steps) * 1e12 : nil)
             return ReportContent.Cost(
-                system: system.id, videos: 24, secondsPerVideo: cost(steps), stages: [stage])
+                variantID: variant.id, videos: 24, secondsPerVideo: cost(steps), stages: [stage])
         }
         return try WrittenPage(content)
     }
@@ -46,15 +46,15 @@ import Testing
 
     /// All are equally good. The rival costs most, and the ablation least.
     @Test func anAblationIsEnoughOnlyForItsOwnModel() throws {
-        let systems =
-            VerdictContent.variants([Ablation(), Ablation(frameInit: false)]) + [System(id: "rival")]
-        var content = PlantedScores.content(systems, samples: 24, noise: 0.05)
-        content.costs = zip(systems, [4.0, 1, 9]).map {
-            ReportContent.Cost(system: $0.id, videos: 24, secondsPerVideo: $1, stages: [])
+        let variants =
+            VerdictContent.variants([Ablation(), Ablation(frameInit: false)]) + [Variant(id: "rival")]
+        var content = PlantedScores.content(variants, samples: 24, noise: 0.05)
+        content.costs = zip(variants, [4.0, 1, 9]).map {
+            ReportContent.Cost(variantID: $0.id, videos: 24, secondsPerVideo: $1, stages: [])
         }
         let saving = try #require(PlantedScores.page(content).findings.first { $0.kind == .saving })
-        #expect(saving.claims.map(\.variants) == [[systems[1].id]])
-        #expect(saving.claims.map(\.baselines) == [[systems[0].id]])
+        #expect(saving.claims.map(\.variants) == [[variants[1].id]])
+        #expect(saving.claims.map(\.baselines) == [[variants[0].id]])
         #expect(try WrittenPage(content).files["assets/first-page.svg"]?.contains("against cost") == false)
     }
 

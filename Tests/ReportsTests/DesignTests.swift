@@ -6,7 +6,8 @@ import Testing
 @Suite("Factors in reports")
 struct DesignTests {
     /// Every combination of some values of guidance and of steps.
-    private func systems(guidance: [Double], steps: [Int] = [], rows: [Ablation] = [Ablation()]) -> [System] {
+    private func variants(guidance: [Double], steps: [Int] = [], rows: [Ablation] = [Ablation()]) -> [Variant]
+    {
         func factor(_ name: String, _ level: String) -> VariantSetting {
             var setting = VariantSetting(name, level, origin: .plan)
             setting.level = level
@@ -19,52 +20,52 @@ struct DesignTests {
         return combinations.flatMap { settings in
             rows.map { row in
                 let name = "Model (\(settings.map { "\($0.name) \($0.value)" }.joined(separator: ", ")))"
-                var system = System(id: row.title(of: name), toggles: row)
-                system.model = "Model"
-                system.settings = settings
-                return system
+                var variant = Variant(id: row.title(of: name), toggles: row)
+                variant.model = "Model"
+                variant.settings = settings
+                return variant
             }
         }
     }
 
     @Test func aSettingOfOneModelIsNotFixedForAll() {
-        let systems = ["frames", "num_frames"].enumerated().map { index, name in
-            var system = System(id: "model\(index)")
-            system.settings = [VariantSetting("width", "64"), VariantSetting(name, "\(16 + index)")]
-            return system
+        let variants = ["frames", "num_frames"].enumerated().map { index, name in
+            var variant = Variant(id: "model\(index)")
+            variant.settings = [VariantSetting("width", "64"), VariantSetting(name, "\(16 + index)")]
+            return variant
         }
-        let fixed = SettingsSummary(systems, Design(systems)).fixed
+        let fixed = SettingsSummary(variants, Design(variants)).fixed
         #expect(fixed == ["width 64", "frames 16 (model0)", "num_frames 17 (model1)"])
     }
 
     @Test func theTitleGivesASettingOnlyToTheModelThatHasIt() throws {
-        let content = PlantedScores.content(systems(guidance: [1, 2]) + [System(id: "Baseline")])
+        let content = PlantedScores.content(variants(guidance: [1, 2]) + [Variant(id: "Baseline")])
         let text = MarkdownRenderer().render(try PlantedScores.report(content).document)
         let title = text.prefix { !$0.isNewline }
         #expect(title.contains("guidance of Model"))
         #expect(!title.contains("Baseline"))
     }
 
-    private func guidance(of system: System) -> Double { Double(system.settings?[0].value ?? "") ?? 0 }
+    private func guidance(of variant: Variant) -> Double { Double(variant.settings?[0].value ?? "") ?? 0 }
 
     /// Scores that peak at a guidance of 4, with a little noise.
-    private func report(_ systems: [System], samples: Int = 16) throws -> Report {
+    private func report(_ variants: [Variant], samples: Int = 16) throws -> Report {
         try Report(
-            VerdictContent.make(systems, samples: samples) { system, _, sample in
-                guard system.isControl != true else { return 1 }
-                let distance = abs(guidance(of: system) - 4)
+            VerdictContent.make(variants, samples: samples) { variant, _, sample in
+                guard variant.isControl != true else { return 1 }
+                let distance = abs(guidance(of: variant) - 4)
                 return 0.9 - 0.02 * distance + 0.001 * sin(Double(sample) * (1 + distance))
             })
     }
 
     @Test func anOrderedFactorComparesNeighboursInNumericOrder() {
-        let design = Design(systems(guidance: [10, 1, 7.5, 4]))
+        let design = Design(variants(guidance: [10, 1, 7.5, 4]))
         #expect(design.factors.map { $0.levels.map(\.name) } == [["1", "4", "7.5", "10"]])
         #expect(Set(design.steps.map { "\($0.from) \($0.to)" }) == ["1 4", "4 7.5", "7.5 10"])
     }
 
     @Test func plannedComparisonsDifferInOneFactor() throws {
-        let design = Design(systems(guidance: [1, 4, 7.5], steps: [10, 50], rows: Ablation.paperRows))
+        let design = Design(variants(guidance: [1, 4, 7.5], steps: [10, 50], rows: Ablation.paperRows))
         // Guidance: 2 × 2 × 4. Steps: 3 × 1 × 4. Components: 3 × 2 × 3.
         #expect(design.families.map(\.count) == [16, 12, 18])
         for step in design.steps {
@@ -75,28 +76,28 @@ struct DesignTests {
     }
 
     @Test func theNumberOfTestsIsLinearInThatOfTheVariants() throws {
-        let report = try report(systems(guidance: (0..<200).map { 1 + Double($0) / 8 }), samples: 4)
+        let report = try report(variants(guidance: (0..<200).map { 1 + Double($0) / 8 }), samples: 4)
         #expect(report.comparisons.contrasts.count == 199)
         #expect(report.comparisons.all.count < 400)
     }
 
     @Test func oneFactorGetsACurveAndTwoAHeatMap() throws {
-        func figures(_ systems: [System]) throws -> [String] {
-            try report(systems).document.blocks.compactMap {
+        func figures(_ variants: [Variant]) throws -> [String] {
+            try report(variants).document.blocks.compactMap {
                 if case .figure(let path, _, _) = $0 { path } else { nil }
             }
         }
-        #expect(try figures(systems(guidance: [1, 4, 7.5])).contains("assets/by-guidance-quality.svg"))
+        #expect(try figures(variants(guidance: [1, 4, 7.5])).contains("assets/by-guidance-quality.svg"))
         #expect(
-            try figures(systems(guidance: [1, 4], steps: [10, 50])).contains { $0.contains("heat-map") })
+            try figures(variants(guidance: [1, 4], steps: [10, 50])).contains { $0.contains("heat-map") })
     }
 
     @Test func theControlIsNeverTheWinner() throws {
-        var still = System(id: "still")
+        var still = Variant(id: "still")
         still.isControl = true
-        let report = try report(systems(guidance: [1, 4, 7.5]) + [still])
+        let report = try report(variants(guidance: [1, 4, 7.5]) + [still])
         #expect(report.allFindings[0].hasPrefix("guidance 4 is significantly best"))
         #expect(report.allFindings[0].contains("A still image scores even better"))
-        #expect(!report.comparisons.all.contains { [$0.system, $0.baseline].contains("still") })
+        #expect(!report.comparisons.all.contains { [$0.variantID, $0.baseline].contains("still") })
     }
 }

@@ -7,11 +7,11 @@ struct DoubtTests {
     /// Gives all videos of some variants a freeze from their first frame to their last.
     ///
     /// - Parameter change: of the pixels from frame to frame, which makes the freeze a zoom.
-    private func freeze(_ frozen: [System], in content: inout ReportContent, change: Double = 0) {
+    private func freeze(_ frozen: [Variant], in content: inout ReportContent, change: Double = 0) {
         let motion = FrameSeries(
             part: FrameSeries.motionPart, frames: Array(1...15), values: Array(repeating: change, count: 15))
         content.timelines = content.scores.map(\.video).uniqued().map { video in
-            let isFrozen = frozen.contains { $0.id == video.system }
+            let isFrozen = frozen.contains { $0.id == video.variantID }
             return .init(
                 video: video, frames: 16, framesPerSecond: 8,
                 events: isFrozen ? [VideoEvent(.freeze, frames: 1...15, strength: 1.88)] : [],
@@ -20,8 +20,8 @@ struct DoubtTests {
     }
 
     private func frozenPair(change: Double) -> ReportContent {
-        var content = PlantedScores.content(samples: 12) { system, _, _ in system.id == "new" ? 5 : 0 }
-        freeze([content.systems[1]], in: &content, change: change)
+        var content = PlantedScores.content(samples: 12) { variant, _, _ in variant.id == "new" ? 5 : 0 }
+        freeze([content.variants[1]], in: &content, change: change)
         return content
     }
 
@@ -44,7 +44,7 @@ struct DoubtTests {
     @Test func theTerminalOmitsADoubtThatWasForeseen() throws {
         var content = PlantedScores.content(metrics: ["clipsim"], samples: 12)
         for index in content.scores.indices {
-            content.scores[index].basis = ScoreBasis([.prompts: content.scores[index].video.system])
+            content.scores[index].basis = ScoreBasis([.prompts: content.scores[index].video.variantID])
         }
         let report = try PlantedScores.report(content)
         let finding = try #require(FirstPage(report).findings.first { $0.kind == .unlike })
@@ -57,19 +57,19 @@ struct DoubtTests {
     /// The forecast names “small too” as well, which then loses in spite of its size.
     @Test func aForeseenFormatIsOneTopicWhicheverVariantsItAffects() throws {
         let shifts = ["large": 2.0, "small": 4, "small too": 0]
-        let systems = shifts.keys.sorted().map { System(id: $0) }
+        let variants = shifts.keys.sorted().map { Variant(id: $0) }
         let formats = Dictionary(
-            uniqueKeysWithValues: systems.map {
+            uniqueKeysWithValues: variants.map {
                 ($0.id, ScoreBasis([.size: $0.id == "large" ? "256×256" : "128×128"]))
             })
-        var content = PlantedScores.content(systems, metrics: ["temporal_flickering"], samples: 12) {
-            system, _, _ in shifts[system.id]
+        var content = PlantedScores.content(variants, metrics: ["temporal_flickering"], samples: 12) {
+            variant, _, _ in shifts[variant.id]
         }
         for index in content.scores.indices {
-            content.scores[index].basis = formats[content.scores[index].video.system] ?? ScoreBasis()
+            content.scores[index].basis = formats[content.scores[index].video.variantID] ?? ScoreBasis()
         }
         let foreseen = Doubt.foreseen(
-            among: systems, formats: formats, metrics: content.metrics, allowed: Allowances())
+            among: variants, formats: formats, metrics: content.metrics, allowed: Allowances())
         let finding = try #require(PlantedScores.page(content).findings.first { $0.kind == .unlike })
         #expect(finding.brief(after: Set(foreseen.map(\.topic))) == nil)
     }
@@ -77,10 +77,10 @@ struct DoubtTests {
     /// The rival is worse than the full model, so its flaw costs it only the verdict against the ablation.
     @Test func aPairThatIsNotComparedRaisesNoDoubt() throws {
         let own = VerdictContent.variants([Ablation(), Ablation(frameInit: false)])
-        let rival = System(id: "rival")
+        let rival = Variant(id: "rival")
         let shifts = [own[0].id: 10.0, rival.id: 5]
-        var content = PlantedScores.content(own + [rival], samples: 16) { system, _, _ in
-            shifts[system.id] ?? 0
+        var content = PlantedScores.content(own + [rival], samples: 16) { variant, _, _ in
+            shifts[variant.id] ?? 0
         }
         freeze([rival], in: &content)
         let report = try PlantedScores.report(content)
@@ -95,24 +95,24 @@ struct DoubtTests {
 
     /// The odd one is the later variant of one pair, and the earlier one of the other.
     @Test func variantsThatAreAlikeStandOnOneSide() throws {
-        let systems = ["first", "odd", "last"].map { System(id: $0) }
-        var content = PlantedScores.content(systems, metrics: ["clipsim"], samples: 12)
+        let variants = ["first", "odd", "last"].map { Variant(id: $0) }
+        var content = PlantedScores.content(variants, metrics: ["clipsim"], samples: 12)
         for index in content.scores.indices {
-            let isOdd = content.scores[index].video.system == "odd"
+            let isOdd = content.scores[index].video.variantID == "odd"
             content.scores[index].basis = ScoreBasis([.prompts: isOdd ? "a dog" : "a cat"])
         }
         let sides = try #require(PlantedScores.report(content).doubts.first).split(separator: " from ")
         #expect(
-            sides.map { side in systems.map(\.id).filter { side.contains("“\($0)”") } } == [
+            sides.map { side in variants.map(\.id).filter { side.contains("“\($0)”") } } == [
                 ["odd"], ["first", "last"],
             ])
     }
 
     @Test func aChartDrawsNoVerdictThatIsWithheld() throws {
         let own = VerdictContent.variants([Ablation(), Ablation(frameInit: false)])
-        let rival = System(id: "rival")
-        var content = PlantedScores.content(own + [rival], samples: 16) { system, _, _ in
-            system == own[1] ? -5 : system == rival ? 5 : 0
+        let rival = Variant(id: "rival")
+        var content = PlantedScores.content(own + [rival], samples: 16) { variant, _, _ in
+            variant == own[1] ? -5 : variant == rival ? 5 : 0
         }
         freeze([rival], in: &content)
         let chart = try #require(WrittenPage(content).files["assets/first-page.svg"])
@@ -131,7 +131,7 @@ struct DoubtTests {
 
     @Test func aChartCountsTheComparisonsThatItOmits() throws {
         let own = VerdictContent.variants(Ablation.paperRows)
-        let rivals = (1...4).map { System(id: "rival \($0)") }
+        let rivals = (1...4).map { Variant(id: "rival \($0)") }
         let page = try WrittenPage(PlantedScores.content(own + rivals, samples: 16))
         #expect(try #require(page.files["assets/first-page.svg"]).contains("6 of 7"))
     }

@@ -18,9 +18,9 @@ import Testing
     {
         var own = Self.designs[design % 4]
         own[0].isBaseline = design >= 4 ? true : nil
-        let content = PlantedScores.content(own + [System(id: "rival")], samples: 16, categories: 2) {
-            system, _, _ in
-            own.firstIndex(of: system).map { -0.5 * Double($0) } ?? standing
+        let content = PlantedScores.content(own + [Variant(id: "rival")], samples: 16, categories: 2) {
+            variant, _, _ in
+            own.firstIndex(of: variant).map { -0.5 * Double($0) } ?? standing
         }
         let page = try WrittenPage(content)
         #expect(page.files["assets/first-page.svg"]?.contains(#/>[^<]*rival[^<]*</text>/#) == true)
@@ -31,9 +31,9 @@ import Testing
 
     @Test func twoRivalsDisplaceNoComponent() throws {
         let own = VerdictContent.variants(Ablation.paperRows)
-        let rivals = [System(id: "first rival"), System(id: "second rival")]
-        let content = PlantedScores.content(own + rivals, samples: 16, categories: 2) { system, _, _ in
-            own.firstIndex(of: system).map { -0.5 * Double($0) } ?? -5
+        let rivals = [Variant(id: "first rival"), Variant(id: "second rival")]
+        let content = PlantedScores.content(own + rivals, samples: 16, categories: 2) { variant, _, _ in
+            own.firstIndex(of: variant).map { -0.5 * Double($0) } ?? -5
         }
         let page = try WrittenPage(content)
         let chart = try #require(page.files["assets/first-page.svg"])
@@ -45,7 +45,7 @@ import Testing
     @Test(arguments: [true, false]) func theSmallModelNeverHasThePublishedName(isPlain: Bool) throws {
         var own = VerdictContent.variants(Ablation.paperRows, of: "ConsistI2V")
         for index in own.indices { own[index].isSmallModel = true }
-        let report = try PlantedScores.report(PlantedScores.content(own + [System(id: "rival")], samples: 8))
+        let report = try PlantedScores.report(PlantedScores.content(own + [Variant(id: "rival")], samples: 8))
         let results = SelectedResults(report, style: isPlain ? .plainWithoutMarks : report.style)
         let table = try results.files(ofTable: "main", in: .markdown).text
         let rows = table.split(separator: "\n").filter { $0.hasPrefix("|") }.joined()
@@ -54,13 +54,13 @@ import Testing
     }
 
     @Test func aDifferenceIsNotMarkedForTheWeightsOfItsModels() throws {
-        let systems = zip(["a", "b", "toy"], [Provenance.official, .official, .demo]).map { id, kind in
+        let variants = zip(["a", "b", "toy"], [Provenance.official, .official, .demo]).map { id, kind in
             let weights = WeightIdentity(provenance: kind, name: id, sha256: id)
-            return System(
+            return Variant(
                 id: id, generator: GeneratorIdentity(id: id, version: 1, settings: [:], weights: [weights]),
                 seeds: [0])
         }
-        let report = try PlantedScores.report(PlantedScores.content(systems, samples: 8))
+        let report = try PlantedScores.report(PlantedScores.content(variants, samples: 8))
         let table = try SelectedResults(report, Selection()).files(ofTable: "differences", in: .markdown).text
         #expect(table.contains("toy"))
         #expect(!table.contains("‡"))
@@ -68,7 +68,7 @@ import Testing
 
     @Test func aPlainAblationHasNoRivalUnlessItIsChosen() throws {
         let own = VerdictContent.variants(Ablation.paperRows)
-        let report = try PlantedScores.report(PlantedScores.content(own + [System(id: "rival")], samples: 8))
+        let report = try PlantedScores.report(PlantedScores.content(own + [Variant(id: "rival")], samples: 8))
         func rows(_ table: String, _ selection: Selection = Selection()) throws -> Int {
             try SelectedResults(report, selection).printed(table).column(0).count
         }
@@ -79,24 +79,25 @@ import Testing
 
     /// Each backbone has samples of its own.
     @Test(arguments: [0.0, 3]) func variantsAreComparedWithinEachBlock(secondGain: Double) throws {
-        let systems = ["wan", "cog"].flatMap { backbone in
+        let variants = ["wan", "cog"].flatMap { backbone in
             ["base", "ours"].map { model in
-                var system = System(id: "\(model) (backbone \(backbone))")
-                system.model = model
-                system.settings = [VariantSetting("backbone", backbone, level: backbone)]
-                return system
+                var variant = Variant(id: "\(model) (backbone \(backbone))")
+                variant.model = model
+                variant.settings = [VariantSetting("backbone", backbone, level: backbone)]
+                return variant
             }
         }
-        let content = PlantedScores.content(systems, metrics: ["clipsim"], samples: 24) { system, _, sample in
-            let isFirstBlock = system.id.contains("wan")
+        let content = PlantedScores.content(variants, metrics: ["clipsim"], samples: 24) {
+            variant, _, sample in
+            let isFirstBlock = variant.id.contains("wan")
             guard isFirstBlock == (sample < 12) else { return nil }
-            guard system.model == "ours" else { return 0 }
+            guard variant.model == "ours" else { return 0 }
             return isFirstBlock ? 4 : secondGain
         }
         let report = try PlantedScores.report(content)
         let page = FirstPage(report)
-        let ids = systems.map(\.id)
-        #expect(report.ranking?.systems.blocks == [[ids[0], ids[1]], [ids[2], ids[3]]])
+        let ids = variants.map(\.id)
+        #expect(report.ranking?.variants.blocks == [[ids[0], ids[1]], [ids[2], ids[3]]])
         #expect(page.marks() == [nil, .better, nil, secondGain > 0 ? .better : .equivalent])
         #expect(page.findings.map(\.kind) == [.effect, secondGain > 0 ? .effect : .equivalent])
         #expect(

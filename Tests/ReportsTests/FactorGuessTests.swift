@@ -5,12 +5,12 @@ import Testing
 
 @Suite("Factors from the names of models")
 struct FactorGuessTests {
-    private func systems(_ names: String) -> [System] {
-        names.components(separatedBy: "|").map { System(id: $0) }
+    private func makeVariants(_ names: String) -> [Variant] {
+        names.components(separatedBy: "|").map { Variant(id: $0) }
     }
 
-    private func factors(_ systems: [System]) -> String {
-        Design(FactorGuess(systems).systems).factors.map {
+    private func factors(_ variants: [Variant]) -> String {
+        Design(FactorGuess(variants).variants).factors.map {
             "\($0.name) \($0.kind.rawValue) \($0.levels.map(\.name).joined(separator: "/"))"
         }.joined(separator: "; ")
     }
@@ -39,8 +39,8 @@ struct FactorGuessTests {
         ("steps_1000|steps_2000|steps_3000", "step checkpoint 1000/2000/3000"),
     ])
     func unambiguousNamesAreRead(names: String, expected: String) {
-        #expect(factors(systems(names)) == expected)
-        #expect(FactorGuess(systems(names)).notes.count == 1)
+        #expect(factors(makeVariants(names)) == expected)
+        #expect(FactorGuess(makeVariants(names)).notes.count == 1)
     }
 
     @Test(arguments: [
@@ -49,24 +49,24 @@ struct FactorGuessTests {
         "full|wo_a|no_a",
     ])
     func otherNamesStayModels(names: String) {
-        let guess = FactorGuess(systems(names))
-        let baselines = guess.systems.count { $0.isGuessedBaseline == true }
-        #expect(guess.systems.map(\.model) == systems(names).map(\.model))
-        #expect(guess.systems.map(\.settings) == systems(names).map(\.settings))
+        let guess = FactorGuess(makeVariants(names))
+        let baselines = guess.variants.count { $0.isGuessedBaseline == true }
+        #expect(guess.variants.map(\.model) == makeVariants(names).map(\.model))
+        #expect(guess.variants.map(\.settings) == makeVariants(names).map(\.settings))
         #expect(guess.notes.count == baselines)
     }
 
     @Test func aStatedBaselineIsTheFullModelOnlyIfNoOtherCouldBe() {
-        var variants = systems("mine|wo_a")
+        var variants = makeVariants("mine|wo_a")
         variants[0].isBaseline = true
         #expect(factors(variants) == "a component on/off")
-        #expect(factors(variants + systems("seine")) == "")
+        #expect(factors(variants + makeVariants("seine")) == "")
     }
 
     @Test func aSecondGuessChangesNothingAndExtendsASeries() {
-        let recorded = FactorGuess(systems("step_1|step_2|step_3|full|wo_a|x=1|x=2")).systems
-        #expect(FactorGuess(recorded).systems == recorded)
-        #expect(factors(Array(recorded.prefix(3)) + systems("step_4")) == "step checkpoint 1/2/3/4")
+        let recorded = FactorGuess(makeVariants("step_1|step_2|step_3|full|wo_a|x=1|x=2")).variants
+        #expect(FactorGuess(recorded).variants == recorded)
+        #expect(factors(Array(recorded.prefix(3)) + makeVariants("step_4")) == "step checkpoint 1/2/3/4")
     }
 
     @Test(arguments: [
@@ -74,24 +74,24 @@ struct FactorGuessTests {
         ("full|wo_cfg|wo_baseline_loss", []),
     ])
     func aBaselineIsGuessedFromItsName(names: String, expected: [String]) {
-        let guess = FactorGuess(systems(names))
-        #expect(guess.systems.filter { $0.isGuessedBaseline == true }.map(\.id) == expected)
+        let guess = FactorGuess(makeVariants(names))
+        #expect(guess.variants.filter { $0.isGuessedBaseline == true }.map(\.id) == expected)
         #expect(guess.notes.count { $0.contains("--baseline") } == expected.count)
     }
 
     @Test func recordedFactorsAreNotGuessedAgain() throws {
-        var content = VerdictContent.make(systems("full|wo_a"), samples: 2) { _, _, _ in 0.5 }
+        var content = VerdictContent.make(makeVariants("full|wo_a"), samples: 2) { _, _, _ in 0.5 }
         #expect(try Report(content).design.factors.count == 1)
         content.hasRecordedFactors = true
         #expect(try Report(content).design.factors.isEmpty)
     }
 
     /// The score of a variant falls by 0.02 without the first component and by 0.06 without the third.
-    private func report(_ systems: [System], rows: [Ablation]) throws -> Report {
-        let toggles = Dictionary(uniqueKeysWithValues: zip(systems.map(\.id), rows))
+    private func report(_ variants: [Variant], rows: [Ablation]) throws -> Report {
+        let toggles = Dictionary(uniqueKeysWithValues: zip(variants.map(\.id), rows))
         return try Report(
-            VerdictContent.make(systems, samples: 16) { system, _, sample in
-                let row = toggles[system.id] ?? Ablation()
+            VerdictContent.make(variants, samples: 16) { variant, _, sample in
+                let row = toggles[variant.id] ?? Ablation()
                 let position = Double(Ablation.factorialRows.firstIndex(of: row) ?? 0)
                 let loss = (row.frameInit ? 0 : 0.02) + (row.spatialConditioning ? 0 : 0.06)
                 return 0.9 - loss + 0.002 * sin(Double(sample) * (1 + position))
@@ -105,9 +105,9 @@ struct FactorGuessTests {
             let absent = zip(["frameinit", "tcond", "scond"], Ablation.Component.allCases).filter { !row[$1] }
             return absent.isEmpty ? "full" : "wo_" + absent.map(\.0).joined(separator: "_")
         }
-        let folders = try report(names.reversed().map { System(id: $0) }, rows: rows.reversed())
+        let folders = try report(names.reversed().map { Variant(id: $0) }, rows: rows.reversed())
 
-        #expect(folders.content.systems.map(\.id) == names)
+        #expect(folders.content.variants.map(\.id) == names)
         #expect(FirstPage(folders).marks() == FirstPage(generated).marks())
         #expect(folders.allFindings == generated.allFindings)
         #expect(folders.allFindings.dropFirst(2).first?.hasPrefix("S.Cond matters most") == true)
@@ -118,18 +118,18 @@ struct FactorGuessTests {
     }
 
     @Test func marksAndStoppingFollowAStatedBaseline() throws {
-        var models = systems("a|b|c")
+        var models = makeVariants("a|b|c")
         models[1].isBaseline = true
         let means = ["a": 0.8, "b": 0.85, "c": 0.9]
         let report = try Report(
-            VerdictContent.make(models, samples: 16) { system, _, sample in
-                means[system.id, default: 0] + 0.002 * sin(Double(sample) * means[system.id, default: 0])
+            VerdictContent.make(models, samples: 16) { variant, _, sample in
+                means[variant.id, default: 0] + 0.002 * sin(Double(sample) * means[variant.id, default: 0])
             })
         let table = MainTable(whole: report)
-        #expect(table.systems.map(\.id) == ["b", "a", "c"])
-        #expect(table.systems.map { table.mark(table.measures[0], $0) } == [nil, .worse, .better])
+        #expect(table.variants.map(\.id) == ["b", "a", "c"])
+        #expect(table.variants.map { table.mark(table.measures[0], $0) } == [nil, .worse, .better])
 
-        let rule = StoppingRule(metrics: ["quality"], systems: models, seed: 0, order: [])
+        let rule = StoppingRule(metrics: ["quality"], variants: models, seed: 0, order: [])
         #expect(rule.pairs.map { $0.variant + $0.baseline } == ["ab", "cb"])
     }
 }

@@ -15,8 +15,8 @@ struct FindingWordsTests {
     @Test func equivalentAndOpenMetricsAreBothNamed() throws {
         let variants = VerdictContent.variants([Ablation(), Ablation(frameInit: false)])
         let content = PlantedScores.content(variants, metrics: Self.metrics, samples: 24, noise: 0.01) {
-            system, metric, sample in
-            metric == "clipsim" && system == variants[1] ? 15 * sin(Double(sample * sample)) : 0
+            variant, metric, sample in
+            metric == "clipsim" && variant == variants[1] ? 15 * sin(Double(sample * sample)) : 0
         }
         let finding = try PlantedScores.page(content).findings[0]
         #expect(finding.claims.count { $0.kind == .equivalent } == 7)
@@ -28,7 +28,7 @@ struct FindingWordsTests {
     /// - Parameter change: of the pixels from frame to frame.
     @Test(arguments: [(0.0, "Frozen", "zoom"), (2.5, "zoom", "Frozen")])
     func aSteadyZoomIsNoFreeze(change: Double, said: String, unsaid: String) throws {
-        var content = PlantedScores.content([System(id: "model")], samples: 8)
+        var content = PlantedScores.content([Variant(id: "model")], samples: 8)
         let motion = FrameSeries(
             part: FrameSeries.motionPart, frames: Array(1...15), values: Array(repeating: change, count: 15))
         content.timelines = content.scores.prefix(3).map { score in
@@ -49,7 +49,7 @@ struct FindingWordsTests {
 
     @Test(arguments: [true, false]) func blankFramesAreNoCopies(areBlank: Bool) throws {
         var content = VerdictContent.make(
-            [System(id: "model")], metrics: [VerdictContent.metric("psnr")], samples: 8
+            [Variant(id: "model")], metrics: [VerdictContent.metric("psnr")], samples: 8
         ) { _, _, _ in 62 }
         let events = areBlank ? [VideoEvent(.blank, frames: 0...4, strength: 0.6)] : []
         content.timelines = content.scores.map {
@@ -62,7 +62,7 @@ struct FindingWordsTests {
 
     @Test(arguments: [3, 12]) func equalCategoriesGetOneSentenceAndANarrowTable(categories: Int) throws {
         var content = PlantedScores.content(
-            [System(id: "model")], metrics: Self.metrics, samples: 48, categories: categories)
+            [Variant(id: "model")], metrics: Self.metrics, samples: 48, categories: categories)
         content.mainMetrics = Self.metrics
         let page = try WrittenPage(content)
         #expect(page.text.contains("no category differs significantly"))

@@ -19,7 +19,7 @@ import Testing
             String(String(number).map { Character(UnicodeScalar($0.asciiValue! + 17)) }) + "X"
         }
 
-        mutating func systems(_ design: Int) -> [System] {
+        mutating func variants(_ design: Int) -> [Variant] {
             switch design % 8 {
             case 0: VerdictContent.variants(pick([Ablation.paperRows, Ablation.paperRows.reversed()]))
             case 1: VerdictContent.variants(Ablation.factorialRows)
@@ -29,11 +29,11 @@ import Testing
             case 3:
                 FirstPageTests.grid(
                     guidance: pick([[1, 4], [1, 4, 7.5]]), steps: pick([[10, 50], [10, 20, 50]]))
-            case 4: (1...pick([3, 18])).map { System(id: "step_\($0 * 500)") }
-            case 5: (0..<pick([1, 2, 2, 3, 4])).map { System(id: Self.word($0)) }
+            case 4: (1...pick([3, 18])).map { Variant(id: "step_\($0 * 500)") }
+            case 5: (0..<pick([1, 2, 2, 3, 4])).map { Variant(id: Self.word($0)) }
             case 6:
                 (0..<pick([2, 7])).map {
-                    System(id: "a model with a long name of many words \(Self.word($0))")
+                    Variant(id: "a model with a long name of many words \(Self.word($0))")
                 }
             default: ["slow", "quick"].flatMap { VerdictContent.variants(Ablation.paperRows, of: $0) }
             }
@@ -41,8 +41,8 @@ import Testing
 
         /// Effects are absent, tiny, borderline or large, and videos are sometimes missing.
         mutating func report(_ design: Int) throws -> Report {
-            let systems = systems(design)
-            let metrics = (0..<pick(systems.count > 4 ? [1, 3] : [1, 3, 3, 22])).map {
+            let variants = variants(design)
+            let metrics = (0..<pick(variants.count > 4 ? [1, 3] : [1, 3, 3, 22])).map {
                 VerdictContent.metric("m" + Self.word($0).lowercased(), $0 % 3 == 1 ? .lower : .higher)
             }
             let samples = pick([3, 7, 9, 10, 12])
@@ -52,13 +52,15 @@ import Testing
             for metric in metrics {
                 let size = pick([0, 0.003, 0.03, 0.2])
                 scatter[metric.id] = pick([0.002, 0.002, 0.06])
-                for system in systems { levels[[system.id, metric.id]] = 0.6 + size * pick([-1, 0, 0, 1]) }
+                for variant in variants {
+                    levels[[variant.id, metric.id]] = 0.6 + size * pick([-1, 0, 0, 1])
+                }
             }
             var content = VerdictContent.make(
-                systems, metrics: metrics, samples: samples, categories: pick([1, 2, 12])
+                variants, metrics: metrics, samples: samples, categories: pick([1, 2, 12])
             ) {
-                system, metric, _ in
-                let value = levels[[system.id, metric.id]]! + scatter[metric.id]! * uniform()
+                variant, metric, _ in
+                let value = levels[[variant.id, metric.id]]! + scatter[metric.id]! * uniform()
                 return uniform() < missing ? nil : value
             }
             if uniform() < 0.3 { VerdictContent.addDistance(to: &content) { _ in 100 + 50 * uniform() } }
@@ -77,7 +79,7 @@ import Testing
         #expect(page.findings.count <= factors * (factors + 1) / 2 + 4, "\(page.text)")
         for line in page.findings { #expect(line.split(separator: " ").count <= 100, "\(line)") }
         #expect(
-            page.findings.isEmpty == (report.content.systems.count == 1 && page.findings.isEmpty),
+            page.findings.isEmpty == (report.content.variants.count == 1 && page.findings.isEmpty),
             "\(page.text)")
         #expect(
             page.tables.count == 1 + ["## By category", "## Main effects"].count { page.text.contains($0) })
@@ -120,8 +122,8 @@ import Testing
             return tested
         }
         var content = report.content
-        content.systems.removeAll { ![variant, baseline].contains($0.id) }
-        content.scores.removeAll { ![variant, baseline].contains($0.video.system) }
+        content.variants.removeAll { ![variant, baseline].contains($0.id) }
+        content.scores.removeAll { ![variant, baseline].contains($0.video.variantID) }
         return try #require(
             Report(content).comparisons.assessment(of: variant, against: baseline, in: metric))
     }
@@ -130,14 +132,14 @@ import Testing
     @Test func noiseIsRarelyAFindingAboutACategory() throws {
         var simulation = Simulation(random: SplitMix64(seed: 7))
         let metrics = ["one", "two"].map { VerdictContent.metric($0) }
-        let systems = VerdictContent.variants(Array(Ablation.paperRows.prefix(3)))
+        let variants = VerdictContent.variants(Array(Ablation.paperRows.prefix(3)))
         var count = 0
         for run in 0..<100 {
             let content = VerdictContent.make(
-                systems, metrics: metrics, samples: 12 + 8 * (run % 2), categories: 2 + run % 3
+                variants, metrics: metrics, samples: 12 + 8 * (run % 2), categories: 2 + run % 3
             ) {
-                system, _, _ in
-                0.9 + (system.toggles == Ablation() ? 0.01 : 0.05) * log(simulation.uniform())
+                variant, _, _ in
+                0.9 + (variant.toggles == Ablation() ? 0.01 : 0.05) * log(simulation.uniform())
             }
             let page = FirstPage(try Report(content, bootstrap: ClusterBootstrap(resamples: 20)))
             count += page.findings.count { $0.kind == .category }

@@ -5,21 +5,21 @@ import Statistics
 import Testing
 
 @Suite struct FirstPageTests {
-    static func grid(guidance: [Double], steps: [Int]) -> [System] {
+    static func grid(guidance: [Double], steps: [Int]) -> [Variant] {
         guidance.flatMap { scale in
             steps.map { count in
                 let levels: KeyValuePairs = ["guidance": NumberFormat.short(scale), "steps": "\(count)"]
-                var system = System(id: "Model (guidance \(levels[0].value), steps \(count))")
-                system.model = "Model"
-                system.settings = levels.map { VariantSetting($0.key, $0.value, level: $0.value) }
-                return system
+                var variant = Variant(id: "Model (guidance \(levels[0].value), steps \(count))")
+                variant.model = "Model"
+                variant.settings = levels.map { VariantSetting($0.key, $0.value, level: $0.value) }
+                return variant
             }
         }
     }
 
     /// Differs between models and samples, and is a tenth of the default margin at most.
-    private func noise(_ system: System, _ sample: Int) -> Double {
-        0.0008 * sin(Double(system.id.utf8.reduce(0) { ($0 * 31 + Int($1)) % 997 } * (sample + 1)))
+    private func noise(_ variant: Variant, _ sample: Int) -> Double {
+        0.0008 * sin(Double(variant.id.utf8.reduce(0) { ($0 * 31 + Int($1)) % 997 } * (sample + 1)))
     }
 
     private func ablation(
@@ -29,7 +29,7 @@ import Testing
         VerdictContent.make(
             VerdictContent.variants(rows), metrics: metrics, samples: samples, categories: categories
         ) {
-            system, _, sample in 0.9 - loss(system.toggles!, sample) + noise(system, sample)
+            variant, _, sample in 0.9 - loss(variant.toggles!, sample) + noise(variant, sample)
         }
     }
 
@@ -73,7 +73,7 @@ import Testing
         let summary = WrittenPage.tables(in: try #require(page.files["tables/summary.md"]))
         #expect(summary.flatMap { $0[0].dropFirst() } == Array(names))
         // Commands accept these names, too.
-        #expect(names.map { content.system(called: $0)?.id } == content.systems.map(\.id))
+        #expect(names.map { content.variant(called: $0)?.id } == content.variants.map(\.id))
     }
 
     @Test func anInteractionQualifiesTheAverage() throws {
@@ -92,10 +92,11 @@ import Testing
     @Test func aLargeUncertainEffectWithoutAnotherComponentIsNamed() throws {
         let metrics = ["quality", "steady"].map { VerdictContent.metric($0) }
         let variants = VerdictContent.variants(Ablation.factorialRows)
-        let content = VerdictContent.make(variants, metrics: metrics, samples: 12) { system, metric, sample in
-            let lacksBoth = !system.toggles!.spatialConditioning && !system.toggles!.temporalConditioning
+        let content = VerdictContent.make(variants, metrics: metrics, samples: 12) {
+            variant, metric, sample in
+            let lacksBoth = !variant.toggles!.spatialConditioning && !variant.toggles!.temporalConditioning
             let loss = metric == metrics[0] && lacksBoth && sample < 3 ? 0.4 : 0
-            return 0.9 - loss + noise(system, sample)
+            return 0.9 - loss + noise(variant, sample)
         }
         let findings = try WrittenPage(content).findings.map(rounded)
         #expect(
@@ -107,8 +108,8 @@ import Testing
 
     @Test func settingsInteractToo() throws {
         let content = VerdictContent.make(Self.grid(guidance: [1, 4], steps: [10, 50]), samples: 12) {
-            system, _, sample in
-            (system.id.hasSuffix("guidance 4, steps 10)") ? 0.7 : 0.9) + noise(system, sample)
+            variant, _, sample in
+            (variant.id.hasSuffix("guidance 4, steps 10)") ? 0.7 : 0.9) + noise(variant, sample)
         }
         let findings = try WrittenPage(content).findings
         #expect(
@@ -145,20 +146,22 @@ import Testing
     @Test func failuresAndAStaticWinnerBeatEquivalence() throws {
         let metrics = ["subject_consistency", "other"].map { VerdictContent.metric($0) }
         var content = VerdictContent.make(
-            ["old", "new"].map { System(id: $0) }, metrics: metrics, samples: 20
+            ["old", "new"].map { Variant(id: $0) }, metrics: metrics, samples: 20
         ) {
-            system, metric, sample in
-            sample == 0 && system.id == "old"
-                ? nil : 0.9 + (system.id == "new" && metric.id != "other" ? 0.08 : 0) + noise(system, sample)
+            variant, metric, sample in
+            sample == 0 && variant.id == "old"
+                ? nil
+                : 0.9 + (variant.id == "new" && metric.id != "other" ? 0.08 : 0) + noise(variant, sample)
         }
         content.failures = [
             .init(
-                video: .init(sample: "s0", category: "all", system: "old"), stage: "decode", reason: "cut off"
+                video: .init(sample: "s0", category: "all", variantID: "old"), stage: "decode",
+                reason: "cut off"
             )
         ]
         content.timelines = content.scores.map(\.video).uniqued().map { video in
             let motion = FrameSeries(
-                part: FrameSeries.motionPart, frames: [1], values: [video.system == "new" ? 0.1 : 5])
+                part: FrameSeries.motionPart, frames: [1], values: [video.variantID == "new" ? 0.1 : 5])
             return .init(
                 video: video, frames: 2, framesPerSecond: 8, events: [],
                 series: [FrameSeries.motionMetric: motion])
@@ -169,9 +172,9 @@ import Testing
     }
 
     @Test func manyCheckpointsShowTheFirstTheBestAndTheLast() throws {
-        let content = VerdictContent.make((1...50).map { System(id: "step_\($0 * 100)") }, samples: 12) {
-            system, _, sample in
-            0.9 - 0.0001 * abs(Double(system.id.dropFirst(5))! - 3100) + noise(system, sample)
+        let content = VerdictContent.make((1...50).map { Variant(id: "step_\($0 * 100)") }, samples: 12) {
+            variant, _, sample in
+            0.9 - 0.0001 * abs(Double(variant.id.dropFirst(5))! - 3100) + noise(variant, sample)
         }
         let page = try WrittenPage(content)
         let steps = page.tables[0].dropFirst().map(\.[0])
@@ -195,10 +198,10 @@ import Testing
     }
 
     @Test func anUntestedCellIsMarked() throws {
-        let systems = VerdictContent.variants(Ablation.paperRows)
-        let content = VerdictContent.make(systems, samples: 9) { system, _, sample in
-            let position = systems.firstIndex(of: system)!
-            return position == 3 && sample > 3 ? nil : 0.9 - 0.03 * Double(position) + noise(system, sample)
+        let variants = VerdictContent.variants(Ablation.paperRows)
+        let content = VerdictContent.make(variants, samples: 9) { variant, _, sample in
+            let position = variants.firstIndex(of: variant)!
+            return position == 3 && sample > 3 ? nil : 0.9 - 0.03 * Double(position) + noise(variant, sample)
         }
         let page = try WrittenPage(Report(content), formats: [.markdown, .tables])
         #expect(page.tables[0].joined().count { $0.contains("°") } == 1)

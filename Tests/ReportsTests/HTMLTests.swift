@@ -12,9 +12,9 @@ import Testing
                 return .init(
                     sample: sample, category: videos.first?.category ?? "", prompt: "a <b>cat</b>",
                     input: "assets/inputs/\(sample).png",
-                    clips: content.systems.compactMap { system in
-                        videos.first { $0.system == system.id }.map {
-                            .init(system: system.id, seed: $0.seed, path: "videos/50% \(sample).mp4")
+                    clips: content.variants.compactMap { variant in
+                        videos.first { $0.variantID == variant.id }.map {
+                            .init(variantID: variant.id, seed: $0.seed, path: "videos/50% \(sample).mp4")
                         }
                     })
             })
@@ -67,7 +67,7 @@ import Testing
         #expect(clips[0]["marks"] as? [String] == ["", ""], "the top of the page warns for all numbers")
         let value = try #require((clips[1]["values"] as? [Any])?.first as? Double)
         let score = content.scores.first {
-            $0.video.sample == "animal-1" && $0.video.system == "no-frameinit"
+            $0.video.sample == "animal-1" && $0.video.variantID == "no-frameinit"
                 && $0.metric == "subject_consistency"
         }
         // Foundation's reader of untyped JSON loses a last bit that its writer keeps.
@@ -81,7 +81,7 @@ import Testing
         var content = SampleContent.small
         let odd = "</script><img src=x onerror=alert(1)>\"'&"
         content.title = odd
-        content.systems[0].title = odd
+        content.variants[0].title = odd
         content.scores = content.scores.map { score in
             var score = score
             score.video.sample += odd
@@ -91,8 +91,8 @@ import Testing
         let page = try page(content, gallery: gallery(content))
         #expect(!page.contains("<img src=x"))
         #expect(page.components(separatedBy: "</script>").count == 4)
-        let systems = try #require(try record(page)["systems"] as? [[String: Any]])
-        #expect(systems[0]["title"] as? String == odd)
+        let variants = try #require(try record(page)["systems"] as? [[String: Any]])
+        #expect(variants[0]["title"] as? String == odd)
         #expect(
             page.contains("<title>&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;&quot;&#39;&amp;</title>"))
     }

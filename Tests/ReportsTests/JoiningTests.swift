@@ -8,33 +8,33 @@ import Testing
     /// A run that scored one folder of finished videos in one metric.
     private func run(_ metric: String, folder: String, value: Double) -> ReportContent {
         var content = SampleContent.demo
-        var system = System(id: "videos")
-        (system.folder, system.contents) = (folder, folder)
-        content.systems = [system]
+        var variant = Variant(id: "videos")
+        (variant.folder, variant.contents) = (folder, folder)
+        content.variants = [variant]
         content.metrics = [SampleContent.metric(metric, metric, .higher, weights: nil)]
         content.suite.categories = [.init(name: "all", samples: 3)]
         content.scores = (0..<3).map { place in
             .init(
-                video: .init(sample: "\(place)", category: "all", system: "videos"), metric: metric,
+                video: .init(sample: "\(place)", category: "all", variantID: "videos"), metric: metric,
                 value: value)
         }
         (content.costs, content.curves, content.setValues, content.failures) = ([], [], [], [])
         return content
     }
 
-    /// Joins runs whose systems were given names that tell them apart.
+    /// Joins runs whose variants were given names that tell them apart.
     private func joined(_ runs: [ReportContent]) throws -> ReportContent? {
         let names = ReportContent.names(
             of: runs.map { run in
                 let parts = (run.provenance.reference ?? "runs/all:1").split(separator: ":")
-                return ReportContent.RunSystem(
-                    run.systems[0], store: String(parts[0]), run: Int64(parts[1]) ?? 0, experiment: nil)
+                return ReportContent.RunVariant(
+                    run.variants[0], store: String(parts[0]), run: Int64(parts[1]) ?? 0, experiment: nil)
             }, areScoredAlike: { _, _ in true })
         return try ReportContent.joined(
             zip(runs, names).map { run, name in
                 var run = run
-                run.systems[0].id = name
-                for place in run.scores.indices { run.scores[place].video.system = name }
+                run.variants[0].id = name
+                for place in run.scores.indices { run.scores[place].video.variantID = name }
                 return run
             })
     }
@@ -42,8 +42,8 @@ import Testing
     @Test func modelsWithoutACommonMetricStayApart() throws {
         let joined = try #require(
             try self.joined([run("a", folder: "/x/mine", value: 1), run("b", folder: "/x/theirs", value: 2)]))
-        #expect(joined.systems.map(\.id) == ["mine", "theirs"] && joined.metrics.map(\.id) == ["a", "b"])
-        #expect(Set(joined.scores.map { "\($0.video.system) \($0.metric)" }) == ["mine a", "theirs b"])
+        #expect(joined.variants.map(\.id) == ["mine", "theirs"] && joined.metrics.map(\.id) == ["a", "b"])
+        #expect(Set(joined.scores.map { "\($0.video.variantID) \($0.metric)" }) == ["mine a", "theirs b"])
     }
 
     @Test func onlyRunsWithValuesMustAgreeInWeights() throws {
@@ -85,11 +85,11 @@ import Testing
     }
 
     /// Two runs of one generator with other steps.
-    @Test func systemsWithTheSamePartsAreNoAblation() throws {
+    @Test func variantsWithTheSamePartsAreNoAblation() throws {
         var content = SampleContent.demo
-        for place in content.systems.indices {
-            content.systems[place].title = "ConsistI2V (\(place))"
-            content.systems[place].toggles = Ablation()
+        for place in content.variants.indices {
+            content.variants[place].title = "ConsistI2V (\(place))"
+            content.variants[place].toggles = Ablation()
         }
         let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
         #expect(!text.contains("## Ablation"))
@@ -98,32 +98,32 @@ import Testing
     }
 
     @Test func reportsForOthersNameNoPathsOfThisMachine() {
-        #expect(run("a", folder: "/x/mine", value: 1).withoutPaths.systems.map(\.folder) == ["mine"])
+        #expect(run("a", folder: "/x/mine", value: 1).withoutPaths.variants.map(\.folder) == ["mine"])
     }
 
     @Test func galleriesAreJoined() {
-        func gallery(_ system: String, _ path: String) -> Gallery {
+        func gallery(_ variantID: String, _ path: String) -> Gallery {
             Gallery(items: [
                 .init(
                     sample: "s", category: "c", prompt: nil, input: nil,
-                    clips: [.init(system: system, seed: nil, path: path)])
+                    clips: [.init(variantID: variantID, seed: nil, path: path)])
             ])
         }
         var both = gallery("videos", "a.mp4")
         for _ in 0..<2 { both.add(gallery("theirs", "b.mp4")) }
-        #expect(both.items.count == 1 && both.items[0].clips.map(\.system) == ["videos", "theirs"])
+        #expect(both.items.count == 1 && both.items[0].clips.map(\.variantID) == ["videos", "theirs"])
     }
 
     @Test func foldersOfOneNameAreToldApart() throws {
         let joined = try #require(
             try self.joined([run("a", folder: "/x/out", value: 1), run("a", folder: "/y/out", value: 1)]))
-        #expect(joined.systems.map(\.id) == ["x-out", "y-out"])
+        #expect(joined.variants.map(\.id) == ["x-out", "y-out"])
     }
 
-    @Test func laterMetricsOfTheSameVideosJoinTheirSystem() throws {
+    @Test func laterMetricsOfTheSameVideosJoinTheirVariant() throws {
         let joined = try #require(
             try self.joined([run("a", folder: "/x/mine", value: 1), run("b", folder: "/x/mine", value: 2)]))
-        #expect(joined.systems.map(\.id) == ["videos"] && joined.scores.count == 6)
+        #expect(joined.variants.map(\.id) == ["videos"] && joined.scores.count == 6)
     }
 
     @Test func runsOfSetsAloneAreJoinedOnlyOverTheSameSamples() throws {
@@ -134,6 +134,6 @@ import Testing
         }
         #expect(try self.joined(runs) == nil)
         runs[1].suite.samplesHash = runs[0].suite.samplesHash
-        #expect(try self.joined(runs)?.systems.map(\.id) == ["mine", "theirs"])
+        #expect(try self.joined(runs)?.variants.map(\.id) == ["mine", "theirs"])
     }
 }

@@ -9,9 +9,9 @@ struct LargeLossTests {
     /// The second removal costs samples 1 to 4 from 11 to 14 points, and leaves the others alone. The first costs all samples 3.
     private let content = PlantedScores.content(
         VerdictContent.variants(Array(Ablation.paperRows.prefix(3))), metrics: [metric], samples: 16, noise: 0
-    ) { system, _, sample in
-        guard system.toggles?.frameInit == false else { return 0 }
-        let isHarmed = system.toggles?.temporalConditioning == false && (1...4).contains(sample)
+    ) { variant, _, sample in
+        guard variant.toggles?.frameInit == false else { return 0 }
+        let isHarmed = variant.toggles?.temporalConditioning == false && (1...4).contains(sample)
         return isHarmed ? -13 - Double(sample) : -3
     }
 
@@ -27,9 +27,9 @@ struct LargeLossTests {
     }
 
     @Test func equivalenceElsewhereDoesNotHeadThem() throws {
-        let systems = VerdictContent.variants([Ablation(), Ablation(frameInit: false)])
-        let content = PlantedScores.content(systems, metrics: [Self.metric, "clipsim"], samples: 16) {
-            system, metric, sample in system == systems[1] && metric == Self.metric && sample < 3 ? -12 : 0
+        let variants = VerdictContent.variants([Ablation(), Ablation(frameInit: false)])
+        let content = PlantedScores.content(variants, metrics: [Self.metric, "clipsim"], samples: 16) {
+            variant, metric, sample in variant == variants[1] && metric == Self.metric && sample < 3 ? -12 : 0
         }
         let finding = try #require(PlantedScores.page(content).findings.first { $0.kind == .undecided })
         #expect(finding.claims.contains { $0.kind == .equivalent })
@@ -38,7 +38,7 @@ struct LargeLossTests {
 
     @Test func aComparisonListsThemWithItsTies() throws {
         let report = try PlantedScores.report(content)
-        let pair = RunComparison.Pair(system: content.systems[2].id, baseline: content.systems[1].id)
+        let pair = RunComparison.Pair(variantID: content.variants[2].id, baseline: content.variants[1].id)
         let extremes = try #require(
             try RunComparison(report, with: report, pairs: [pair]).findings.first?.extremes)
         #expect(extremes.largest.map(\.sample) == ["s4", "s3", "s2", "s1"])

@@ -7,7 +7,7 @@ import Testing
 
 /// Means, tests, marks and the first sentence speak of the same samples.
 @Suite struct LeadersTests {
-    /// Systems with a value for each of their samples, in one metric.
+    /// Variants with a value for each of their samples, in one metric.
     private func content(
         _ values: KeyValuePairs<String, [Double]>, metric: String = "clipsim"
     ) -> ReportContent {
@@ -15,24 +15,24 @@ import Testing
             categories: ["Pet": values.map(\.value.count).max() ?? 0], metrics: [])
         (content.curves, content.costs, content.pictures, content.published) = ([], [], [], nil)
         content.metrics = [SampleContent.metric(metric, "CLIPSIM", .higher, weights: nil)]
-        content.systems = values.map { .init(id: $0.key, title: $0.key, seeds: []) }
-        content.scores = values.flatMap { system, values in
+        content.variants = values.map { .init(id: $0.key, title: $0.key, seeds: []) }
+        content.scores = values.flatMap { variantID, values in
             values.enumerated().map { sample, value in
                 .init(
-                    video: .init(sample: "s\(sample)", category: "Pet", system: system), metric: metric,
+                    video: .init(sample: "s\(sample)", category: "Pet", variantID: variantID), metric: metric,
                     value: value)
             }
         }
         return content
     }
 
-    /// The first table's row of the metric: a cell for each system.
+    /// The first table's row of the metric: a cell for each variant.
     private func cells(_ report: Report) throws -> [Table.Cell] {
         let table = try #require(
             report.document.blocks.lazy.compactMap { if case .table(let table) = $0 { table } else { nil } }
                 .first)
         let row = try #require(table.rows.first { $0[0].spans.first?.plain.hasPrefix("CLIPSIM") == true })
-        return Array(row.dropFirst().prefix(report.content.systems.count))
+        return Array(row.dropFirst().prefix(report.content.variants.count))
     }
 
     /// On the twenty samples that all three have, A is better; on the other eighty, B is, and by more.
@@ -45,9 +45,9 @@ import Testing
         ])
     }
 
-    @Test func aSystemThatLacksSamplesTakesNoneFromTheOthers() throws {
+    @Test func aVariantThatLacksSamplesTakesNoneFromTheOthers() throws {
         let report = try Report(example())
-        let means = ["A", "B", "C"].map { report.aggregates.group(system: $0, metric: "clipsim") }
+        let means = ["A", "B", "C"].map { report.aggregates.group(variantID: $0, metric: "clipsim") }
         #expect(means.map { $0?.summary.count } == [100, 100, 20])
         for (mean, expected) in zip(means, [0.58, 0.88, 0.7]) {
             #expect(abs((mean?.summary.mean ?? 0) - expected) < 1e-12)
@@ -68,20 +68,20 @@ import Testing
     @Test func aTenthMayBeMissing() throws {
         let full = (0..<20).map { 0.5 + 0.01 * Double($0) }
         let ranked = content(["A": full, "B": full.map { $0 + 0.1 }, "C": Array(full.prefix(18))])
-        #expect(ranked.rankedSystems.ranked == ["A", "B", "C"])
+        #expect(ranked.rankedVariants.ranked == ["A", "B", "C"])
         let report = try Report(ranked)
         // Means are about the eighteen, and a test is about all samples of its pair.
         #expect(report.aggregates.all.filter { $0.category == nil }.map(\.summary.count) == [18, 18, 18])
         #expect(report.comparisons.all.map(\.count) == [20, 18, 18])
         #expect(
-            content(["A": full, "B": full, "C": Array(full.prefix(17))]).rankedSystems.ranked == ["A", "B"])
-        // Of two systems, the one with fewer samples is compared and not ranked.
+            content(["A": full, "B": full, "C": Array(full.prefix(17))]).rankedVariants.ranked == ["A", "B"])
+        // Of two variants, the one with fewer samples is compared and not ranked.
         let two = try Report(content(["A": full, "B": Array(full.prefix(10))]))
-        #expect(two.content.rankedSystems.ranked == ["A"] && two.comparisons.all.map(\.count) == [10])
+        #expect(two.content.rankedVariants.ranked == ["A"] && two.comparisons.all.map(\.count) == [10])
         #expect(try cells(two).allSatisfy { $0.emphasis == .none })
-        // One system with more samples does not make the others incomplete.
+        // One variant with more samples does not make the others incomplete.
         let more = content(["A": Array(full.prefix(10)), "B": Array(full.prefix(10)), "C": full])
-        #expect(more.rankedSystems.ranked.count == 3)
+        #expect(more.rankedVariants.ranked.count == 3)
     }
 
     /// 97.9, 97.3 and 94.9: the third does not differ significantly from the first, the second does.
@@ -126,7 +126,7 @@ import Testing
         let names = ["A", "B", "C", "D", "E"].prefix(2 + seed % 4)
         var scores = content(["A": [Double](repeating: 0, count: samples)])
         scores.metrics[0].direction = seed % 3 == 0 ? .lower : .higher
-        scores.systems = names.map { .init(id: $0, title: $0, seeds: []) }
+        scores.variants = names.map { .init(id: $0, title: $0, seeds: []) }
         scores.scores = names.flatMap { name -> [ReportContent.Score] in
             let (level, spread) = (uniform() * 0.3, uniform() * 0.4)
             let missing = uniform() < 0.3 ? uniform() : uniform() * 0.1
@@ -134,16 +134,17 @@ import Testing
                 uniform() < missing
                     ? nil
                     : .init(
-                        video: .init(sample: "s\(sample)", category: "Pet", system: name), metric: "clipsim",
+                        video: .init(sample: "s\(sample)", category: "Pet", variantID: name),
+                        metric: "clipsim",
                         value: level + spread * uniform())
             }
         }
         let report = try Report(scores)
         let sign = scores.metrics[0].direction == .higher ? 1.0 : -1.0
         let means = names.map {
-            sign * (report.aggregates.group(system: $0, metric: "clipsim")?.summary.mean ?? -.infinity)
+            sign * (report.aggregates.group(variantID: $0, metric: "clipsim")?.summary.mean ?? -.infinity)
         }
-        let ranked = Set(scores.rankedSystems.ranked)
+        let ranked = Set(scores.rankedVariants.ranked)
         let marks = try cells(report).map(\.emphasis)
         /// By how much one is better than another, where that is significant.
         func lead(_ one: String, _ other: String) -> Double {
@@ -167,14 +168,14 @@ import Testing
         }
     }
 
-    /// In a report of both systems, in a comparison of two systems of that run, and in one of two runs.
+    /// In a report of both variants, in a comparison of two variants of that run, and in one of two runs.
     @Test func oneDifferenceHasOnePValue() throws {
         let values = (0..<12).map { 0.5 + 0.01 * Double($0 % 5) }
         let better = values.enumerated().map { $1 + 0.02 * Double($0 % 4) - 0.005 }
         func pValue(_ one: ReportContent, _ other: ReportContent) throws -> Double? {
             try RunComparison(
                 try Report(one), with: try Report(other),
-                pairs: [.init(system: "B", baseline: "A")]
+                pairs: [.init(variantID: "B", baseline: "A")]
             ).findings.first { $0.category == nil }?.pValue
         }
         for content in [
@@ -189,44 +190,44 @@ import Testing
         #expect(try pValue(content(["B": better]), content(["A": values])) == both)
     }
 
-    @Test func aSingleSystemHasMeansAndNoRanking() throws {
+    @Test func aSingleVariantHasMeansAndNoRanking() throws {
         let report = try Report(content(["A": [0.25, 0.75]]))
         #expect(report.ranking == nil)
         #expect(report.comparisons.all.isEmpty && report.aggregates.common.isEmpty)
-        #expect(report.aggregates.group(system: "A", metric: "clipsim")?.summary.mean == 0.5)
+        #expect(report.aggregates.group(variantID: "A", metric: "clipsim")?.summary.mean == 0.5)
         #expect(try cells(report).map(\.emphasis) == [.none])
     }
 
     /// Each has all of its samples, and none is told to lack the other's.
-    @Test func systemsWithSamplesOfTheirOwnStandSideBySide() throws {
+    @Test func variantsWithSamplesOfTheirOwnStandSideBySide() throws {
         var apart = content(["A": [0.5, 0.6, 0.7], "B": [0.8, 0.9]])
-        for place in apart.scores.indices where apart.scores[place].video.system == "B" {
+        for place in apart.scores.indices where apart.scores[place].video.variantID == "B" {
             apart.scores[place].video.sample += " of B"
         }
         apart.suite.categories[0].samples = 5
         let report = try Report(apart)
         #expect(report.findingsText == "No difference was tested: the models have different videos.")
         #expect(try cells(report).map { $0.suffix.contains("n=") || $0.emphasis != .none } == [false, false])
-        #expect(report.ranking?.systems.apart == [])
+        #expect(report.ranking?.variants.apart == [])
         #expect(report.aggregates.all.allSatisfy { $0.isComplete })
         let text = MarkdownRenderer().render(report.document)
         #expect(text.contains("(different videos)") && !text.contains(" of 5 samples"))
         // Beside two that share theirs, a third has other ones.
-        apart.systems.append(.init(id: "C", title: "C", seeds: []))
-        apart.scores += apart.scores.filter { $0.video.system == "A" }.map { score in
+        apart.variants.append(.init(id: "C", title: "C", seeds: []))
+        apart.scores += apart.scores.filter { $0.video.variantID == "A" }.map { score in
             var score = score
-            score.video.system = "C"
+            score.video.variantID = "C"
             return score
         }
-        #expect(apart.rankedSystems.apart.map(\.reason) == ["other samples"])
+        #expect(apart.rankedVariants.apart.map(\.reason) == ["other samples"])
     }
 
     @Test func anAblationSaysWhatElseCouldExplainALoss() throws {
         let values = (0..<10).map { 0.9 + 0.001 * Double($0 % 5) }
         var ablation = content(
             ["Ours": values, "Ours w/o S.Cond.": values.map { $0 - 0.1 }], metric: "subject_consistency")
-        ablation.systems[0].toggles = Ablation()
-        ablation.systems[1].toggles = Ablation(spatialConditioning: false)
+        ablation.variants[0].toggles = Ablation()
+        ablation.variants[1].toggles = Ablation(spatialConditioning: false)
         #expect(
             try Report(ablation).allFindings.last
                 == "CLIPSIM can favour static videos. Add dynamic_degree@flow to --metrics."
@@ -255,7 +256,7 @@ import Testing
             content.scores += still.scores.map { score in
                 var score = score
                 score.metric = "dynamic_degree"
-                score.value = score.video.system == "A" ? motion.one : motion.other
+                score.value = score.video.variantID == "A" ? motion.one : motion.other
                 return score
             }
             return try Report(content).findingsText

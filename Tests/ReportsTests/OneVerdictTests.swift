@@ -7,13 +7,13 @@ import Testing
     private func report(loss: Double, noise: Double = 0.1, seed: Int = 0) throws -> Report {
         let metrics = ["subject_consistency", "temporal_flickering", "dynamic_degree"]
         return try PlantedScores.report(
-            PlantedScores.content(metrics: metrics, samples: 16, noise: noise, seed: seed) { system, _, _ in
-                system.id == "new" ? -loss : 0
+            PlantedScores.content(metrics: metrics, samples: 16, noise: noise, seed: seed) { variant, _, _ in
+                variant.id == "new" ? -loss : 0
             })
     }
 
     private func gate(_ report: Report, margin: String? = nil) throws -> RegressionGate {
-        let pair = RunComparison.Pair(system: "new", baseline: "old")
+        let pair = RunComparison.Pair(variantID: "new", baseline: "old")
         return RegressionGate(
             try RunComparison(report, with: report, pairs: [pair], margins: margin.flatMap { Margins($0) }))
     }

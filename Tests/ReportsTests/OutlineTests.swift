@@ -15,8 +15,8 @@ import Testing
     func everyComponentHasItsLine(rows: [Ablation], samples: Int) throws {
         for noise in [0.01, 3] {
             let content = PlantedScores.content(VerdictContent.variants(rows), samples: samples, noise: noise)
-            { system, _, _ in
-                system.toggles!.spatialConditioning ? 0 : -9
+            { variant, _, _ in
+                variant.toggles!.spatialConditioning ? 0 : -9
             }
             let subjects = try PlantedScores.page(content).findings.compactMap { finding in
                 Self.components.first(where: finding.plain.hasPrefix)
@@ -29,8 +29,8 @@ import Testing
         // FrameInit adds 2 points, or 10 without the other two components.
         let content = PlantedScores.content(
             VerdictContent.variants(Ablation.factorialRows), samples: 16, noise: 0.01
-        ) { system, _, _ in
-            let toggles = system.toggles!
+        ) { variant, _, _ in
+            let toggles = variant.toggles!
             guard !toggles.frameInit else { return 0 }
             return toggles.spatialConditioning || toggles.temporalConditioning ? -2 : -10
         }
@@ -58,7 +58,7 @@ import Testing
     }
 
     @Test func theVideosAreTypicalOfDifferentCategories() throws {
-        var content = PlantedScores.content([System(id: "mine")], samples: 15, categories: 3, noise: 0) {
+        var content = PlantedScores.content([Variant(id: "mine")], samples: 15, categories: 3, noise: 0) {
             _, _, sample in Double(sample)
         }
         content.timelines = content.scores.map { score in
@@ -91,10 +91,10 @@ import Testing
     @Test(arguments: [0.0, 10]) func aLargeUndecidedChangeSaysHowFewSamplesHaveIt(
         spread: Double
     ) throws {
-        let content = PlantedScores.content(Self.chain, samples: 16, noise: 0.01) { system, _, sample in
+        let content = PlantedScores.content(Self.chain, samples: 16, noise: 0.01) { variant, _, sample in
             let loss =
-                system.toggles!.spatialConditioning ? 0 : 4 + (sample.isMultiple(of: 2) ? spread : -spread)
-            return system.toggles!.frameInit ? 0 : -1 - loss
+                variant.toggles!.spatialConditioning ? 0 : 4 + (sample.isMultiple(of: 2) ? spread : -spread)
+            return variant.toggles!.frameInit ? 0 : -1 - loss
         }
         #expect(
             try PlantedScores.page(content).marks() == [
@@ -103,9 +103,9 @@ import Testing
     }
 
     @Test func aModelWithoutATestLeavesTheOthersEquivalent() throws {
-        let content = PlantedScores.content(PlantedScores.pair + [System(id: "short")], samples: 16) {
-            system, _, sample in
-            system.id == "short" && sample > 2 ? nil : 0
+        let content = PlantedScores.content(PlantedScores.pair + [Variant(id: "short")], samples: 16) {
+            variant, _, sample in
+            variant.id == "short" && sample > 2 ? nil : 0
         }
         let answer = try #require(try PlantedScores.page(content).findings.last)
         #expect(answer.plain.contains("The tested pairs are equivalent"))
@@ -116,8 +116,8 @@ import Testing
         for seed in 0..<6 {
             let content = PlantedScores.content(
                 Self.chain, metrics: ["a", "b", "c"], samples: 16, noise: 4, seed: seed
-            ) { system, _, _ in
-                -2.5 * Double(Self.chain.firstIndex(of: system)!)
+            ) { variant, _, _ in
+                -2.5 * Double(Self.chain.firstIndex(of: variant)!)
             }
             let table = try #require(try PlantedScores.report(content).table(titled: "Paired differences"))
             for cell in table.cellTexts.joined() where cell.contains(#/, -[0-9.]+\] undecided/#) {
@@ -129,9 +129,9 @@ import Testing
     }
 
     @Test func theChartOfMeansHasATitleAndAnAxis() throws {
-        let systems = ["a", "b", "c"].map { System(id: $0) }
-        let content = PlantedScores.content(systems, metrics: ["clipsim"], samples: 8) { system, _, _ in
-            system.id == "a" ? -17 : 3
+        let variants = ["a", "b", "c"].map { Variant(id: $0) }
+        let content = PlantedScores.content(variants, metrics: ["clipsim"], samples: 8) { variant, _, _ in
+            variant.id == "a" ? -17 : 3
         }
         let chart = try #require(try WrittenPage(content).files["assets/first-page.svg"])
         #expect(chart.contains(">CLIPSIM by model<"))

@@ -20,7 +20,7 @@ import Testing
     @Test func namesCannotBreakTheTypesetting() throws {
         var content = SampleContent.small
         content.title = "50% of $x_1^2 & #3 {a} ~ \\end{document} [b] \\\\"
-        content.systems[0].title = "[h] *bold* & 100%\u{2028}next"
+        content.variants[0].title = "[h] *bold* & 100%\u{2028}next"
         content.provenance.command = "i2vbench run \\end{verbatim} \\input{x}"
         let text = LaTeXRenderer().render(try Report(content).document)
         #expect(text.contains("50\\% of \\$x\\_1\\textasciicircum{}2 \\& \\#3 \\{a\\} \\textasciitilde{}"))
@@ -58,7 +58,7 @@ import Testing
         for place in content.scores.indices where content.scores[place].video.sample == "food-1" {
             content.scores[place].video.sample = formula
         }
-        content.systems[0].title = "Übergröße & <b>"
+        content.variants[0].title = "Übergröße & <b>"
         try Report(content).write(to: folder, formats: [.csv, .tables])
         let workbook = try ArchiveReader.texts(inZip: folder.appendingPathComponent("scores.xlsx")).values
             .joined()

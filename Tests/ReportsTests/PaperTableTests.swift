@@ -5,7 +5,7 @@ import Reports
 import Testing
 
 @Suite struct PaperTableTests {
-    /// A run on a suite of two systems: values of a metric in categories, one video each.
+    /// A run on a suite of two variants: values of a metric in categories, one video each.
     static func run(
         _ suite: String, number: String = "1", metric: String = "object_consistency",
         values: [(category: String, ours: Double, other: Double)], extra: [ReportContent.SetValue] = [],
@@ -17,7 +17,7 @@ import Testing
             categories: Dictionary(grouping: values, by: \.category).map {
                 .init(name: $0.key, samples: $0.value.count)
             }.sorted { $0.name < $1.name }, protocolSettings: settings)
-        content.systems = [
+        content.variants = [
             .init(id: "ours", title: "Ours", seeds: [0], weights: .official),
             .init(id: "seine", title: "SEINE", seeds: []),
         ]
@@ -28,10 +28,10 @@ import Testing
             content.metrics.append(SampleContent.metric(id, id, .lower, weights: nil))
         }
         content.scores = values.enumerated().flatMap { place, value in
-            [("ours", 0 as UInt64?, value.ours), ("seine", nil, value.other)].map { system, seed, number in
+            [("ours", 0 as UInt64?, value.ours), ("seine", nil, value.other)].map { variantID, seed, number in
                 .init(
                     video: .init(
-                        sample: "s\(place)", category: value.category, system: system, seed: seed),
+                        sample: "s\(place)", category: value.category, variantID: variantID, seed: seed),
                     metric: metric, value: number, terms: 16)
             }
         }
@@ -77,7 +77,7 @@ import Testing
         #expect(text(table.rows[1][1]) == NumberFormat.missing)
         #expect(text(table.rows[3][1]) == "75.99")
         #expect(text(table.rows[0][3]) == "65.00" && text(table.rows[5][7]) == "32.06")
-        // Two samples cannot tell systems apart.
+        // Two samples cannot tell variants apart.
         #expect(table.rows.allSatisfy { row in row.allSatisfy { $0.emphasis == .none } })
         #expect(text(table.rows[5][1]).hasPrefix("63.24 ["))
     }
@@ -101,8 +101,8 @@ import Testing
 
     @Test func runsOnTwoSuitesShareTheirRows() throws {
         let fvd = "fvd@i3d-tats"
-        func value(_ system: String, _ number: Double) -> ReportContent.SetValue {
-            .init(system: system, metric: fvd, value: number, videos: 1, vectors: 1, standardError: 2.5)
+        func value(_ variantID: String, _ number: Double) -> ReportContent.SetValue {
+            .init(variantID: variantID, metric: fvd, value: number, videos: 1, vectors: 1, standardError: 2.5)
         }
         let one = try Self.run(
             "ucf-101", metric: "clipsim", values: [("A", 0.25, 0.26)], extra: [value("ours", 170)])
@@ -132,7 +132,7 @@ import Testing
         let large = try Self.run(
             "i2v-bench", number: "2", metric: "subject_consistency", values: values,
             settings: [.init("size", "256×256")])
-        // Too few samples to tell systems apart.
+        // Too few samples to tell variants apart.
         let few = try Self.run(
             "i2v-bench", metric: "subject_consistency", values: Array(values.prefix(3)))
         #expect(
@@ -141,24 +141,24 @@ import Testing
         #expect(alone.rows[0].contains { $0.emphasis == .best })
         let both = try table(PaperDocument([small, large]), "I2V-Bench")
         #expect(both.rows.allSatisfy { row in row.allSatisfy { $0.emphasis == .none } })
-        // Beside a single system, those of the other run keep their marks.
+        // Beside a single variant, those of the other run keep their marks.
         let lone = try Self.run(
             "i2v-bench", number: "2", metric: "subject_consistency", values: values,
             settings: [.init("size", "256×256")]
         ) {
-            $0.systems.removeLast()
-            $0.scores.removeAll { $0.video.system == "seine" }
+            $0.variants.removeLast()
+            $0.scores.removeAll { $0.video.variantID == "seine" }
         }
         let most = try table(PaperDocument([small, lone]), "I2V-Bench")
         #expect(most.rows[0].contains { $0.emphasis == .best } && text(most.rows[2][0]) == "Ours (runs/a:2)")
         #expect(most.rows[2].allSatisfy { $0.emphasis == .none })
     }
 
-    /// The samples that both systems have are compared, and marked as the report's other tables mark them.
+    /// The samples that both variants have are compared, and marked as the report's other tables mark them.
     @Test func oursRankAsInTheirReport() throws {
         let values = (0..<12).map { ("Pet", 0.9 - 0.01 * Double($0), 0.5) }
         let short = try Self.run("i2v-bench", metric: "subject_consistency", values: values) {
-            $0.scores.removeAll { $0.video.system == "seine" && $0.video.sample == "s0" }
+            $0.scores.removeAll { $0.video.variantID == "seine" && $0.video.sample == "s0" }
         }
         let cell = try table(PaperDocument([short]), "I2V-Bench").rows[0][5]
         #expect(cell.emphasis == .best && text(cell).hasPrefix("84.00"))

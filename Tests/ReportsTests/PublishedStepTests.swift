@@ -16,9 +16,9 @@ import Testing
         ]
         content.scores = []
         content.suite.categories[0].samples = 62
-        content.setValues = zip(content.systems, values).map { system, value in
+        content.setValues = zip(content.variants, values).map { variant, value in
             ReportContent.SetValue(
-                system: system.id, metric: "fvd@i3d-tats", value: value, videos: 64, vectors: vectors)
+                variantID: variant.id, metric: "fvd@i3d-tats", value: value, videos: 64, vectors: vectors)
         }
         return MarkdownRenderer().render(try Report(content).document).split(separator: "\n").map(String.init)
     }

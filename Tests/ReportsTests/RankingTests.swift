@@ -7,17 +7,17 @@ import Testing
 /// Numbers of different protocols, or of real weights and demo ones, stand side by side and are never ranked.
 @Suite struct RankingTests {
     /// One metric; every row's videos are a little better than those of the row before.
-    private func content(_ systems: [System], metrics: Int = 1) -> ReportContent {
+    private func content(_ variants: [Variant], metrics: Int = 1) -> ReportContent {
         var content = SampleContent.make(categories: ["Pet": 10], metrics: [])
         content.scores = []
-        content.systems = systems
+        content.variants = variants
         content.metrics = (0..<metrics).map {
             SampleContent.metric("m\($0)", "Metric \($0)", .higher, weights: nil)
         }
-        for (place, system) in systems.enumerated() {
+        for (place, variant) in variants.enumerated() {
             for sample in 0..<10 {
                 let video = ReportContent.VideoKey(
-                    sample: "s\(sample)", category: "Pet", system: system.id, seed: system.seeds.first)
+                    sample: "s\(sample)", category: "Pet", variantID: variant.id, seed: variant.seeds.first)
                 for metric in 0..<metrics {
                     let scatter = Double(sample * (metric + place + 1) % 5)
                     let value = 0.5 + 0.05 * Double(place) + 0.01 * scatter
@@ -31,14 +31,14 @@ import Testing
     }
 
     private let rule = "consisti2v-256"
-    private var ours: System {
+    private var ours: Variant {
         .init(id: "ours", title: "Ours", seeds: [0], weights: .official, protocols: ["native", rule])
     }
-    private func imported(_ title: String, _ name: String? = nil) -> System {
+    private func imported(_ title: String, _ name: String? = nil) -> Variant {
         .init(id: title, title: title, seeds: [], protocols: name.map { [$0] })
     }
 
-    /// Titles of the systems with bold numbers in a table of the document.
+    /// Titles of the variants with bold numbers in a table of the document.
     private func bold(_ content: ReportContent, table number: Int = 0) throws -> [String] {
         let tables = try Report(content).document.blocks.compactMap { block -> Table? in
             if case .table(let table) = block { table } else { nil }
@@ -49,46 +49,46 @@ import Testing
         }.map { table.columns[$0].title }
     }
 
-    @Test func aSystemWithFewSamplesKeepsNoOtherFromBeingRanked() throws {
+    @Test func aVariantWithFewSamplesKeepsNoOtherFromBeingRanked() throws {
         var content = content([imported("One"), imported("Two"), imported("Short")])
-        content.scores.removeAll { $0.video.system == "Short" && $0.video.sample > "s2" }
-        let ranking = content.rankedSystems
+        content.scores.removeAll { $0.video.variantID == "Short" && $0.video.sample > "s2" }
+        let ranking = content.rankedVariants
         #expect(ranking.ranked == ["One", "Two"])
         #expect(ranking.apart.map(\.reason) == ["3 of 10 samples"])
         #expect(try bold(content) == ["Two"])
         // Where all have few, none is at fault.
         content.scores.removeAll { $0.video.sample > "s2" }
-        #expect(content.rankedSystems.ranked.count == 3)
-        // Six are enough for two systems and not for three, but no system has fewer than the others.
+        #expect(content.rankedVariants.ranked.count == 3)
+        // Six are enough for two variants and not for three, but no variant has fewer than the others.
         var even = self.content([imported("One"), imported("Two"), imported("Three")])
         even.scores.removeAll { $0.video.sample > "s5" }
-        #expect(even.rankedSystems.ranked.count == 3)
+        #expect(even.rankedVariants.ranked.count == 3)
     }
 
     @Test func aProtocolIsOnlyRankedWithItself() throws {
         let native = imported("Native")
         let (one, two) = (imported("One", rule), imported("Two", rule))
         #expect(try bold(content([native, one])).isEmpty)
-        #expect(content([native, one]).rankedSystems.ranked.isEmpty)
+        #expect(content([native, one]).rankedVariants.ranked.isEmpty)
         // What was made at the protocol's size and length compares with either side, not both at once.
         #expect(try bold(content([ours, one])) == ["One"])
         #expect(try bold(content([ours, native])) == ["Native"])
         #expect(try bold(content([ours, one, two, native])) == ["Two"])
         #expect(try bold(content([ours, one, native])).isEmpty)
-        #expect(content([ours, one, two, native]).rankedSystems.ranked == ["ours", "One", "Two"])
+        #expect(content([ours, one, two, native]).rankedVariants.ranked == ["ours", "One", "Two"])
     }
 
     @Test func modelsAreRankedWhateverTheirWeights() throws {
-        func made(_ title: String, _ weights: Provenance) -> System {
+        func made(_ title: String, _ weights: Provenance) -> Variant {
             .init(id: title, title: title, seeds: [0], weights: weights)
         }
         #expect(try bold(content([made("A", .demo), made("B", .demo), imported("C")])) == ["C"])
         let mixed = content([made("A", .demo), made("B", .synthetic), made("C", .official)])
-        #expect(mixed.rankedSystems.ranked == ["A", "B", "C"])
+        #expect(mixed.rankedVariants.ranked == ["A", "B", "C"])
         #expect(try Report(mixed).comparisons.all.count == 3)
     }
 
-    @Test func realVideosAreNoSystem() throws {
+    @Test func realVideosAreNoVariant() throws {
         var real = imported("real clips")
         real.isReal = true
         #expect(try bold(content([ours, imported("SEINE"), real])) == ["SEINE"])
@@ -110,7 +110,7 @@ import Testing
         #expect(markdown.contains(note))
         let record = try JSONRenderer().read(try JSONRenderer().render(report))
         #expect(record.ranking?.ranked == [] && record.ranking?.apart.count == 3)
-        #expect(record.content.systems[1].protocols == [rule])
+        #expect(record.content.variants[1].protocols == [rule])
         let plain = try Report(content([ours, imported("One", rule)]))
         #expect(try JSONRenderer().read(try JSONRenderer().render(plain)).ranking == nil)
         #expect(!MarkdownRenderer().render(plain.document).contains("ranked"))
@@ -127,11 +127,11 @@ import Testing
     }
 
     @Test func runsAreComparedOnlyUnderOneProtocol() throws {
-        func run(_ systems: [System], _ change: (inout ReportContent) -> Void = { _ in })
+        func run(_ variants: [Variant], _ change: (inout ReportContent) -> Void = { _ in })
             throws
             -> Report
         {
-            var content = content(systems)
+            var content = content(variants)
             change(&content)
             return try Report(content)
         }
@@ -143,8 +143,8 @@ import Testing
         var demo = ours
         demo.weights = .demo
         let some = try RunComparison(try run([ours, one]), with: try run([demo, native]))
-        #expect(some.pairs == [.init(system: "Ours", baseline: "Ours")])
-        #expect(some.apart.map(\.system) == ["SEINE"])
+        #expect(some.pairs == [.init(variantID: "Ours", baseline: "Ours")])
+        #expect(some.apart.map(\.variantID) == ["SEINE"])
         #expect(try some.json.contains("\"apart\""))
         #expect(MarkdownRenderer().render(some.document).contains("“SEINE”: converted to the protocol"))
         #expect(throws: ReportError.self) {
@@ -158,7 +158,7 @@ import Testing
             try PaperTableTests.run(
                 "i2v-bench", number: number, metric: "subject_consistency", values: values, change: change)
         }
-        let converted = try run("1") { $0.systems[0].protocols = [rule] }
+        let converted = try run("1") { $0.variants[0].protocols = [rule] }
         let table = try #require(PaperDocument([converted]).tables.first)
         #expect(table.rows.allSatisfy { row in row.allSatisfy { $0.emphasis == .none } })
         let text = MarkdownRenderer().render(Document([.table(table)])).withoutPadding

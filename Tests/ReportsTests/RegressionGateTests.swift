@@ -13,12 +13,12 @@ private func report(_ models: KeyValuePairs<String, [Double?]>, direction: Direc
     content.suite = .init(
         id: "videos", version: "1", title: "Mine",
         categories: [.init(name: "all", samples: models[0].value.count)])
-    content.systems = models.map { .init(id: $0.key, title: $0.key, seeds: [], weights: nil) }
+    content.variants = models.map { .init(id: $0.key, title: $0.key, seeds: [], weights: nil) }
     content.metrics = [SampleContent.metric("clipsim", "CLIPSIM", direction, weights: nil)]
     content.scores = models.flatMap { model, values in
         values.enumerated().map { sample, value in
             let video = ReportContent.VideoKey(
-                sample: "s\(sample)", category: "all", system: model, seed: nil)
+                sample: "s\(sample)", category: "all", variantID: model, seed: nil)
             return value.map { .init(video: video, metric: "clipsim", value: $0) }
                 ?? .init(video: video, metric: "clipsim", status: .failed, cause: "broken")
         }
@@ -46,7 +46,7 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
     {
         let run = try report(["new": new, "old": old], direction: direction)
         return RegressionGate(
-            try RunComparison(run, with: run, pairs: [.init(system: "new", baseline: "old")])
+            try RunComparison(run, with: run, pairs: [.init(variantID: "new", baseline: "old")])
         )
     }
 
@@ -54,14 +54,14 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
         var content = try report(["new": scores(), "old": scores()]).content
         content.timelines = content.scores.map(\.video).map { video in
             let change = FrameSeries(
-                part: FrameSeries.motionPart, frames: [1], values: [video.system == "new" ? 5 : 20])
+                part: FrameSeries.motionPart, frames: [1], values: [video.variantID == "new" ? 5 : 20])
             return .init(
                 video: video, frames: 2, framesPerSecond: 8, events: [],
                 series: [FrameSeries.motionMetric: change])
         }
         let run = try Report(content)
         let gate = RegressionGate(
-            try RunComparison(run, with: run, pairs: [.init(system: "new", baseline: "old")]))
+            try RunComparison(run, with: run, pairs: [.init(variantID: "new", baseline: "old")]))
         #expect(gate.checks.map(\.outcome) == [.undecided])
         #expect(gate.checks[0].reason?.contains("much less change") == true)
     }
@@ -73,12 +73,12 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
 
     @Test func differentSeedsAreNotCalledDifferentSamples() throws {
         var content = try report(["new": scores(), "old": scores()]).content
-        for index in content.systems.indices { content.systems[index].seeds = [UInt64(index)] }
+        for index in content.variants.indices { content.variants[index].seeds = [UInt64(index)] }
         for index in content.scores.indices {
-            content.scores[index].video.seed = content.scores[index].video.system == "new" ? 0 : 1
+            content.scores[index].video.seed = content.scores[index].video.variantID == "new" ? 0 : 1
         }
         let run = try Report(content)
-        let comparison = try RunComparison(run, with: run, pairs: [.init(system: "new", baseline: "old")])
+        let comparison = try RunComparison(run, with: run, pairs: [.init(variantID: "new", baseline: "old")])
         #expect(comparison.findings.isEmpty)
         #expect(comparison.reasonForNoFindings.contains("with different seeds"))
         #expect(RegressionGate(comparison).checks[0].reason?.contains("with different seeds") == true)

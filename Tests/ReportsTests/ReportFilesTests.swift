@@ -43,7 +43,7 @@ import Testing
 
     @Test func chartsAreWellFormed() throws {
         var content = SampleContent.demo
-        content.systems[1].title = "a <b> & \"c\" \u{1} 🌆"
+        content.variants[1].title = "a <b> & \"c\" \u{1} 🌆"
         let charts = try Report(content).charts
         #expect(charts.count == SampleContent.metrics.count + 2)
         for chart in charts {

@@ -22,11 +22,11 @@ import Testing
         ]
         content.metrics[0].weights = .official
         for (index, value) in [180, 245.79, 224.16, 604.48].enumerated() {
-            content.systems[index].weights = .official
-            content.systems[index].settings = [VariantSetting("steps", "50", origin: .commandLine)]
+            content.variants[index].weights = .official
+            content.variants[index].settings = [VariantSetting("steps", "50", origin: .commandLine)]
             content.setValues.append(
                 ReportContent.SetValue(
-                    system: content.systems[index].id, metric: Self.fvd,
+                    variantID: content.variants[index].id, metric: Self.fvd,
                     .init(value: value, videos: 2048, vectors: 2048)))
         }
         return content
@@ -59,7 +59,7 @@ import Testing
     func standInWeightsGiveNoDifference(weights: Provenance, ofMetric: Bool) throws {
         var content = content()
         if ofMetric { content.metrics[0].weights = weights }
-        for index in content.systems.indices where !ofMetric { content.systems[index].weights = weights }
+        for index in content.variants.indices where !ofMetric { content.variants[index].weights = weights }
         let page = try WrittenPage(sweep(content))
         #expect(page.tables[0][0] == ["Metric", "Variant", "Ours", "Published"])
         #expect(page.findings[1].contains("cannot tell"))
@@ -74,7 +74,7 @@ import Testing
         }
         #expect(try obstacles { _ in } == [])
         #expect(try obstacles { $0.metrics[0].weights = .unverified } == [])
-        #expect(try obstacles { $0.systems[0].weights = .custom } == [.weights(.custom)])
+        #expect(try obstacles { $0.variants[0].weights = .custom } == [.weights(.custom)])
         #expect(try obstacles { $0.setValues[0].result.videos = 2000 } == [.missingVideos])
         #expect(
             try obstacles { $0.setValues[0].result.videos = 4096 } == [.setSize(found: 4096, published: 2048)]
@@ -86,16 +86,16 @@ import Testing
         #expect(try obstacles { $0.provenance.suiteStatus = .outdated } == [.status(.outdated)])
         let fewer = try obstacles { $0.suite.categories[0].samples = 16 }
         #expect(fewer?.first == .samples(found: 16, published: 2048, testSet: "UCF-101"))
-        let faster = try obstacles { $0.systems[0].settings?[0].value = "25" }
+        let faster = try obstacles { $0.variants[0].settings?[0].value = "25" }
         #expect(faster == [.setting(name: "steps", found: "25", published: "50")])
         // Other data get the usual page.
         #expect(try obstacles { $0.suite.id = "folder" } == nil)
     }
 
     @Test(arguments: [1, 5]) func aVBenchTotalSaysWhetherItIsComparable(seeds: Int) throws {
-        let system = System(id: "mine", seeds: Array(0..<UInt64(seeds)), weights: .custom)
+        let variant = Variant(id: "mine", seeds: Array(0..<UInt64(seeds)), weights: .custom)
         var content = PlantedScores.content(
-            [system], metrics: VBenchTotals.dimensions.map(\.metric), samples: 4)
+            [variant], metrics: VBenchTotals.dimensions.map(\.metric), samples: 4)
         #expect(
             try WrittenPage(content).text.contains(
                 "**Not comparable with the leaderboard.** Samples: not VBench's."))

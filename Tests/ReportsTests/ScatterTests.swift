@@ -8,8 +8,8 @@ import Testing
 @Suite struct ScatterTests {
     private func content(_ values: [String: [Double]], seeds: [UInt64] = [0]) -> ReportContent {
         var content = SampleContent.make(categories: ["Pet": 4], metrics: [])
-        content.systems = Array(content.systems.prefix(1))
-        content.systems[0].seeds = seeds
+        content.variants = Array(content.variants.prefix(1))
+        content.variants[0].seeds = seeds
         content.metrics = values.keys.sorted().map {
             SampleContent.metric($0, $0, .higher, weights: nil)
         }
@@ -17,7 +17,7 @@ import Testing
             list.enumerated().map { place, value in
                 .init(
                     video: .init(
-                        sample: "s\(place / seeds.count)", category: "Pet", system: "full",
+                        sample: "s\(place / seeds.count)", category: "Pet", variantID: "full",
                         seed: seeds[place % seeds.count]), metric: metric, value: value)
             }
         }
@@ -35,13 +35,13 @@ import Testing
         #expect(pearson > 0.98 && pearson < 1)
     }
 
-    /// Two systems that differ in both metrics, with no relation within either.
+    /// Two variants that differ in both metrics, with no relation within either.
     @Test func aDifferenceBetweenVariantsIsNoCorrelation() throws {
         var content = content(["a": [1, 2, 1, 2], "b": [1, 1, 2, 2]])
-        content.systems.append(SampleContent.system("other", "Other", (true, true, true)))
+        content.variants.append(SampleContent.variant("other", "Other", (true, true, true)))
         content.scores += content.scores.map { score in
             var score = score
-            score.video.system = "other"
+            score.video.variantID = "other"
             score.value = score.value.map { $0 + 100 }
             return score
         }

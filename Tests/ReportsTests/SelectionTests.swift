@@ -53,14 +53,14 @@ extension TableStyle {
 struct SelectionTests {
     /// Four models whose means in `up` and `down` fall from a to d, far apart.
     private static func content(samples: Int = 12, lacking: String? = nil) -> ReportContent {
-        let systems = ["a", "b", "c", "d"].map { System(id: $0) }
+        let variants = ["a", "b", "c", "d"].map { Variant(id: $0) }
         var metrics = [VerdictContent.metric("up"), VerdictContent.metric("down", .lower)]
         for index in metrics.indices { metrics[index].family = .motion }
-        return VerdictContent.make(systems, metrics: metrics, samples: samples, categories: 2) {
-            system, _, sample in
-            let rank = Double(systems.firstIndex(of: system) ?? 0)
+        return VerdictContent.make(variants, metrics: metrics, samples: samples, categories: 2) {
+            variant, _, sample in
+            let rank = Double(variants.firstIndex(of: variant) ?? 0)
             let noise = 0.002 * sin(Double(sample) * (rank + 1))
-            return system.id == lacking && sample > 5
+            return variant.id == lacking && sample > 5
                 ? nil : 0.9 - 0.1 * rank + 0.004 * Double(sample) + noise
         }
     }
@@ -102,9 +102,9 @@ struct SelectionTests {
     func noTableOrChartHasAHiddenVariantOrAnOldName(style: TableStyle) throws {
         var content = SampleContent.small
         content.published = nil
-        for index in content.systems.indices { content.systems[index].title = "Usual\(index)" }
-        var selection = Selection(variants: [content.systems[1].id, content.systems[0].id])
-        selection.names.variants = [content.systems[0].id: "Ours", content.systems[1].id: "Other"]
+        for index in content.variants.indices { content.variants[index].title = "Usual\(index)" }
+        var selection = Selection(variants: [content.variants[1].id, content.variants[0].id])
+        selection.names.variants = [content.variants[0].id: "Ours", content.variants[1].id: "Other"]
         let results = SelectedResults(try Report(content), selection, style: style)
 
         let tables = try results.tableNames.map { try results.files(ofTable: $0, in: .markdown) }
@@ -113,7 +113,7 @@ struct SelectionTests {
         #expect(charts.count > 3)
         for file in tables + charts {
             #expect(!file.text.contains("Usual"), "\(file.text)")
-            for hidden in content.systems.dropFirst(2) {
+            for hidden in content.variants.dropFirst(2) {
                 #expect(!file.text.contains(hidden.id), "\(file.text)")
             }
         }
@@ -125,7 +125,7 @@ struct SelectionTests {
             let results = SelectedResults(report)
             let registry = ExcerptRegistry(
                 ResultOutline(
-                    systems: report.content.systems, metrics: content.metrics,
+                    variants: report.content.variants, metrics: content.metrics,
                     categories: content.suite.categories.count))
             let tables = registry.tables.filter(registry.isPossible).flatMap(\.names)
             let figures = registry.figures.filter(registry.isPossible).flatMap(\.names)
@@ -169,7 +169,7 @@ struct SelectionTests {
     }
 
     @Test func aTableThatCannotFitIsNotSplit() throws {
-        let content = VerdictContent.make(["a", "b"].map { System(id: $0) }, samples: 14, categories: 14) {
+        let content = VerdictContent.make(["a", "b"].map { Variant(id: $0) }, samples: 14, categories: 14) {
             _, _, _ in 0.5
         }
         let results = SelectedResults(try Report(content))
@@ -208,7 +208,7 @@ struct SelectionTests {
         let values = ["a": [0.1, 0.2, 0.3, 0.4, 0.5], "b": [0.4, 0.1, 0.5, 0.3, 0.2]]
         for ids in [["a", "b"], ["b", "a"]] {
             let metrics = ids.map { VerdictContent.metric($0) }
-            let content = VerdictContent.make([System(id: "m")], metrics: metrics, samples: 5) {
+            let content = VerdictContent.make([Variant(id: "m")], metrics: metrics, samples: 5) {
                 values[$1.id]?[$2]
             }
             let choice = SampleChoice(
@@ -221,10 +221,12 @@ struct SelectionTests {
 
     @Test func aFigureShowsTheSeedOfItsLabel() throws {
         var content = Self.content()
-        for index in 0..<3 { content.systems[index].seeds = [0, 1, 2] }
+        for index in 0..<3 { content.variants[index].seeds = [0, 1, 2] }
         let seeds: [String: [UInt64?]] = ["a": [0, 1, 2], "b": [0, 1], "c": [1, 2], "d": [nil]]
-        let videos = seeds.flatMap { system, seeds in
-            seeds.map { ReportContent.VideoKey(sample: "s0", category: "kind-0", system: system, seed: $0) }
+        let videos = seeds.flatMap { variantID, seeds in
+            seeds.map {
+                ReportContent.VideoKey(sample: "s0", category: "kind-0", variantID: variantID, seed: $0)
+            }
         }
         let choice = SampleChoice(SelectedResults(try Report(content)), videos: videos)
         let named = try #require(choice.sample(named: "s0 (seed 2)"))
@@ -236,9 +238,9 @@ struct SelectionTests {
     }
 
     @Test func eightSeriesBetween94And99DifferInShapeAndPosition() throws {
-        let systems = (0..<8).map { System(id: "model\($0)") }
-        let content = VerdictContent.make(systems, samples: 4, categories: 2) { system, _, _ in
-            0.94 + 0.05 * Double(systems.firstIndex(of: system) ?? 0) / 7
+        let variants = (0..<8).map { Variant(id: "model\($0)") }
+        let content = VerdictContent.make(variants, samples: 4, categories: 2) { variant, _, _ in
+            0.94 + 0.05 * Double(variants.firstIndex(of: variant) ?? 0) / 7
         }
         let chart = try #require(
             SelectedResults(try Report(content)).charts.first { $0.name == "categories-quality" })
@@ -256,18 +258,18 @@ struct SelectionTests {
     }
 
     @Test func aCaptionKeepsALevelThatHasTheSeparatorOfSubtitles() throws {
-        let systems = [("1", "1"), ("1", "2"), ("2", "1"), ("2", "2")].flatMap { cfg, steps in
+        let variants = [("1", "1"), ("1", "2"), ("2", "1"), ("2", "2")].flatMap { cfg, steps in
             ["a · b", "a · c"].map { style in
-                var system = System(id: "M (\(cfg), \(steps), \(style))")
-                system.model = "M"
-                system.settings = [
+                var variant = Variant(id: "M (\(cfg), \(steps), \(style))")
+                variant.model = "M"
+                variant.settings = [
                     VariantSetting("cfg", cfg, level: cfg), VariantSetting("steps", steps, level: steps),
                     VariantSetting("style", style, level: style),
                 ]
-                return system
+                return variant
             }
         }
-        let results = SelectedResults(try PlantedScores.report(PlantedScores.content(systems, samples: 2)))
+        let results = SelectedResults(try PlantedScores.report(PlantedScores.content(variants, samples: 2)))
         let chart = try #require(results.charts.first { $0.name == "heat-map-subject-consistency" })
         let text = try chart.figure.files(in: .markdown, ExcerptOptions(name: "map")).text
         let caption = try #require(text.split(separator: "Stronger colour").last)

@@ -19,7 +19,7 @@ import Testing
         let scores = values.enumerated().flatMap { model, values in
             values.enumerated().map { sample, value in
                 ReportContent.Score(
-                    video: .init(sample: "s\(sample)", category: "c", system: "m\(model)"), metric: "m",
+                    video: .init(sample: "s\(sample)", category: "c", variantID: "m\(model)"), metric: "m",
                     value: value)
             }
         }
@@ -27,7 +27,7 @@ import Testing
             title: "T",
             suite: .init(
                 id: "s", version: "1", title: "S", categories: [.init(name: "c", samples: values[0].count)]),
-            systems: values.indices.map { System(id: "m\($0)", title: "Model \($0)", seeds: []) },
+            variants: values.indices.map { Variant(id: "m\($0)", title: "Model \($0)", seeds: []) },
             metrics: [
                 .init(id: "m", version: 1, title: "M", direction: .higher, scale: scale, source: "here")
             ],
@@ -74,7 +74,7 @@ import Testing
         content.provenance.weights = []
         content.suite.id = "folder"
         for place in content.metrics.indices { content.metrics[place].weights = .official }
-        for place in content.systems.indices { content.systems[place].weights = .demo }
+        for place in content.variants.indices { content.variants[place].weights = .demo }
         let text = MarkdownRenderer().render(try Report(content).document)
         #expect(text.contains("**Made with demo weights (the model).**"))
         #expect(text.contains("draws only toy scenes"))
@@ -89,9 +89,9 @@ import Testing
                 content.scores[place].metric == "subject_consistency" ? (isPet ? 0.9 : 0.6) : 0.5
         }
         content.metrics.append(SampleContent.metric("fvd", "FVD", .lower, weights: nil))
-        content.setValues = [.init(system: "full", metric: "fvd", value: 1, videos: 3, vectors: 3)]
+        content.setValues = [.init(variantID: "full", metric: "fvd", value: 1, videos: 3, vectors: 3)]
         let text = try file("categories", of: content)
-        #expect(text.ranges(of: "| Pet | 2 | 90.00 | 50.00 |").count == content.systems.count)
+        #expect(text.ranges(of: "| Pet | 2 | 90.00 | 50.00 |").count == content.variants.count)
         #expect(text.contains("| **All** | **3** | 80.00 | 50.00 |"))
         #expect(text.ranges(of: "Not shown by category: FVD.").count == 1)
     }
@@ -146,7 +146,7 @@ import Testing
 
     @Test func plusMinusIsHalfTheInterval() throws {
         let one = content([around(0.5, step: 0.01)])
-        let interval = try #require(try Report(one).aggregates.group(system: "m0", metric: "m")?.interval)
+        let interval = try #require(try Report(one).aggregates.group(variantID: "m0", metric: "m")?.interval)
         let half = NumberFormat.fixed((interval.upper - interval.lower) / 2, decimals: 2, scale: 100)
         #expect(try summaryCells(one) == ["50.00 ±\(half)"])
     }
@@ -174,7 +174,9 @@ import Testing
         content.suite.id = "folder"
         content.suite.title = "testset"
         content.metrics.append(SampleContent.metric("fvd@i3d-tats", "FVD", .lower, weights: nil))
-        content.setValues = [.init(system: "full", metric: "fvd@i3d-tats", value: 1, videos: 32, vectors: 32)]
+        content.setValues = [
+            .init(variantID: "full", metric: "fvd@i3d-tats", value: 1, videos: 32, vectors: 32)
+        ]
         let document = PaperDocument([try Report(content)], withPublished: false).document
         let csv = TablesCSV().files(document).map { $0.path + $0.text }.joined()
         for text in [MarkdownRenderer().render(document), LaTeXRenderer().render(document), csv] {

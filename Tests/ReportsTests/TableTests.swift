@@ -15,19 +15,19 @@ import Testing
         }
     }
 
-    /// A content with one metric where every system has the given values, one sample each.
+    /// A content with one metric where every variant has the given values, one sample each.
     private func content(
         _ values: [[Double?]], direction: Direction = .higher,
         weights: [Provenance?]? = nil
     ) -> ReportContent {
         let samples = values.map(\.count).max() ?? 0
-        let systems = values.indices.map { row in
-            System(id: "v\(row)", title: "Row \(row)", seeds: [0], weights: weights?[row])
+        let variants = values.indices.map { row in
+            Variant(id: "v\(row)", title: "Row \(row)", seeds: [0], weights: weights?[row])
         }
         let scores = values.indices.flatMap { row in
             values[row].enumerated().compactMap { column, value -> ReportContent.Score? in
                 let video = ReportContent.VideoKey(
-                    sample: "s\(column)", category: "c", system: "v\(row)", seed: 0)
+                    sample: "s\(column)", category: "c", variantID: "v\(row)", seed: 0)
                 return value.map { .init(video: video, metric: "m", value: $0) }
             }
         }
@@ -35,7 +35,7 @@ import Testing
             title: "T",
             suite: .init(
                 id: "s", version: "1", title: "S", categories: [.init(name: "c", samples: samples)]),
-            systems: systems,
+            variants: variants,
             metrics: [
                 .init(id: "m", version: 1, title: "M", direction: direction, scale: 100, source: "here")
             ], scores: scores,
@@ -126,14 +126,14 @@ import Testing
 
     @Test func seedsOfOneSampleFormOneCluster() throws {
         var content = content([[0.1, 0.9, 0.5]])
-        content.systems[0].seeds = [0, 1]
+        content.variants[0].seeds = [0, 1]
         content.scores += content.scores.map { score in
             var copy = score
             copy.video.seed = 1
             return copy
         }
         let report = try Report(content)
-        let group = try #require(report.aggregates.group(system: "v0", metric: "m"))
+        let group = try #require(report.aggregates.group(variantID: "v0", metric: "m"))
         #expect(group.summary.count == 6 && group.samples == 3 && group.isComplete)
         #expect(
             group.interval == ClusterBootstrap().interval(ofMean: [[0.1, 0.1], [0.9, 0.9], [0.5, 0.5]]))
@@ -174,17 +174,17 @@ import Testing
     @Test func contradictionsAreNamed() {
         #expect(error { _ in } == nil)
         #expect(
-            error { $0.systems[1].id = $0.systems[0].id } == .duplicate(kind: "system", id: "full"))
+            error { $0.variants[1].id = $0.variants[0].id } == .duplicate(kind: "system", id: "full"))
         #expect(error { $0.scores[0].metric = "nope" }?.description.contains("“nope”") == true)
         #expect(error { $0.scores[0].video.category = "Nowhere" }?.description.contains("“Nowhere”") == true)
         #expect(error { $0.scores[0].value = .nan }?.description.contains("found nan") == true)
         #expect(error { $0.scores[0].value = nil }?.description.contains("no value") == true)
         #expect(error { $0.scores[0].status = .failed } != nil)
         #expect(error { $0.scores.append($0.scores[0]) } != nil)
-        #expect(error { $0.costs[0].system = "other" } != nil)
+        #expect(error { $0.costs[0].variantID = "other" } != nil)
         #expect(error { $0.curves[0].values[1] = .infinity }?.description.contains("inf") == true)
         #expect(error { $0.costs[0].secondsPerVideo = .nan }?.description.contains("nan") == true)
-        #expect(error { $0.curves[0].video.system = "other" } != nil)
+        #expect(error { $0.curves[0].video.variantID = "other" } != nil)
     }
 }
 
@@ -200,9 +200,9 @@ import Testing
     /// What `score` makes: one set of finished videos, official weights, no costs.
     @Test func finishedVideosNeedNoWarningAndNoAblation() throws {
         var content = SampleContent.small
-        content.systems = [.init(id: "full", title: "my videos")]
+        content.variants = [.init(id: "full", title: "my videos")]
         for index in content.metrics.indices { content.metrics[index].weights = .official }
-        content.scores = content.scores.filter { $0.video.system == "full" }
+        content.scores = content.scores.filter { $0.video.variantID == "full" }
         content.curves = []
         content.costs = []
         content.failures = []

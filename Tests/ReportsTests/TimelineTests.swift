@@ -8,17 +8,17 @@ import Testing
 struct TimelineTests {
     /// A report of one metric that is the mean of its per-frame values, in videos of 20 frames at 4 frames per second.
     private func report(
-        _ systems: [System], samples: Int = 6, events: (System, Int) -> [VideoEvent]? = { _, _ in [] },
-        value: (System, _ sample: Int, _ frame: Int) -> Double
+        _ variants: [Variant], samples: Int = 6, events: (Variant, Int) -> [VideoEvent]? = { _, _ in [] },
+        value: (Variant, _ sample: Int, _ frame: Int) -> Double
     ) throws -> Report {
         var timelines: [ReportContent.Timeline] = []
-        var content = VerdictContent.make(systems, samples: samples) { system, metric, sample in
-            let values = (0..<20).map { value(system, sample, $0) }
+        var content = VerdictContent.make(variants, samples: samples) { variant, metric, sample in
+            let values = (0..<20).map { value(variant, sample, $0) }
             timelines.append(
                 ReportContent.Timeline(
-                    video: .init(sample: "s\(sample)", category: "all", system: system.id), frames: 20,
+                    video: .init(sample: "s\(sample)", category: "all", variantID: variant.id), frames: 20,
                     framesPerSecond: 4,
-                    events: events(system, sample),
+                    events: events(variant, sample),
                     series: [metric.id: FrameSeries(part: "per_frame", frames: Array(0..<20), values: values)]
                 ))
             return values.reduce(0, +) / 20
@@ -32,7 +32,7 @@ struct TimelineTests {
     @Test func theContrastTakesAbsoluteValuesBeforeTheMean() throws {
         // Frames 0–2 against 17–19: a slope of 0.01 changes the value by 0.17.
         let slopes = [0.01, -0.01, 0.01, -0.02]
-        let report = try report([System(id: "a")], samples: 4) { _, sample, frame in
+        let report = try report([Variant(id: "a")], samples: 4) { _, sample, frame in
             0.5 + slopes[sample] * Double(frame)
         }
         let drift = try #require(report.drifts.first)
@@ -46,7 +46,7 @@ struct TimelineTests {
 
     @Test(arguments: [(81, 16.0), (16, 6.0), (50, 7.0)])
     func everyFrameCountsInOnePoint(frames: Int, rateOfOther: Double) throws {
-        var content = VerdictContent.make([System(id: "a"), System(id: "b")], samples: 1) { _, _, _ in 0.5 }
+        var content = VerdictContent.make([Variant(id: "a"), Variant(id: "b")], samples: 1) { _, _, _ in 0.5 }
         for jump in 1..<frames {
             let motion = FrameSeries(
                 part: FrameSeries.motionPart, frames: Array(1..<frames),
@@ -70,7 +70,7 @@ struct TimelineTests {
         let trials = 100
         for _ in 0..<trials {
             let slopes = (0..<10).map { _ in Double.random(in: -0.02...0.01, using: &random) }
-            let report = try report([System(id: "a")], samples: 10) { _, sample, frame in
+            let report = try report([Variant(id: "a")], samples: 10) { _, sample, frame in
                 0.5 + slopes[sample] * Double(frame)
             }
             func covers(_ estimate: Drift.Estimate, _ truth: Double) -> Bool {
@@ -85,31 +85,32 @@ struct TimelineTests {
 
     @Test(arguments: [["new", "baseline"], ["old", "new"], ["new", "old"]])
     func theVideoThatLostMostComesFirstWithItsFrame(names: [String]) throws {
-        let report = try report(names.map { System(id: $0) }) { system, sample, frame in
+        let report = try report(names.map { Variant(id: $0) }) { variant, sample, frame in
             // The lowest score of all belongs to a sample that is as hard for the other model.
             let usual = 0.5 + 0.05 * Double(sample) - 0.01 * Double(frame)
-            return usual - (system.id == "new" && frame == 7 ? [4: 0.5, 2: 0.2][sample] ?? 0 : 0)
+            return usual - (variant.id == "new" && frame == 7 ? [4: 0.5, 2: 0.2][sample] ?? 0 : 0)
         }
-        #expect(report.worstVideos.map { "\($0.video.system) \($0.video.sample)" } == ["new s4", "new s2"])
+        #expect(
+            report.worstVideos.map { "\($0.video.variantID) \($0.video.sample)" } == ["new s4", "new s2"])
         #expect(report.worstVideos.map(\.frame) == [7, 7])
         #expect(report.worstVideos.map(\.earlierFrame) == [6, 6])
     }
 
     @Test func variantsAreComparedWithTheFullModelOnly() throws {
         let variants = VerdictContent.variants([Ablation(frameInit: false), Ablation()])
-        let report = try report(variants) { system, sample, _ in
-            system.toggles == Ablation() ? 0.5 : [0.4, 0.7][sample % 2]
+        let report = try report(variants) { variant, sample, _ in
+            variant.toggles == Ablation() ? 0.5 : [0.4, 0.7][sample % 2]
         }
         #expect(report.worstVideos.map(\.video.sample) == ["s0", "s2", "s4"])
-        #expect(Set(report.worstVideos.map(\.video.system)) == [variants[0].id])
+        #expect(Set(report.worstVideos.map(\.video.variantID)) == [variants[0].id])
     }
 
     @Test func aFreezeThatImprovesTheScoreIsListedAndNotItsCounterpart() throws {
         let freeze = VideoEvent(.freeze, frames: 9...19, strength: 2.75)
         let report = try report(
-            [System(id: "a"), System(id: "b")], events: { $0.id == "b" && $1 == 3 ? [freeze] : [] },
-            value: { system, sample, _ in system.id == "b" && sample == 3 ? 0.9 : 0.5 })
-        #expect(report.worstVideos.map(\.video.system) == ["b"])
+            [Variant(id: "a"), Variant(id: "b")], events: { $0.id == "b" && $1 == 3 ? [freeze] : [] },
+            value: { variant, sample, _ in variant.id == "b" && sample == 3 ? 0.9 : 0.5 })
+        #expect(report.worstVideos.map(\.video.variantID) == ["b"])
         #expect(report.worstVideos.map(\.frame) == [9])
         let text = markdown(report)
         #expect(
@@ -122,7 +123,7 @@ struct TimelineTests {
 
     @Test func eventsThatWereNotLookedForAreNoZero() throws {
         let report = try report(
-            [System(id: "a"), System(id: "b")], events: { system, _ in system.id == "a" ? [] : nil }
+            [Variant(id: "a"), Variant(id: "b")], events: { variant, _ in variant.id == "a" ? [] : nil }
         ) {
             _, sample, _ in Double(sample) / 10
         }

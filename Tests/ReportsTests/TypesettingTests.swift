@@ -80,7 +80,7 @@ import Testing
         var selection = Selection()
         let names = ["[a]_b 50% & #1", "*x^2 {\\y} ~$", "猫 Кот α ą é «þ» 🙂"]
         selection.names.variants = Dictionary(
-            uniqueKeysWithValues: zip(report.content.systems.map(\.id), names))
+            uniqueKeysWithValues: zip(report.content.variants.map(\.id), names))
 
         var pages: [String] = []
         var tooWide: [String] = []
@@ -141,7 +141,8 @@ import Testing
         content.scores += (0..<120).map { place in
             .init(
                 video: .init(
-                    sample: "extra-\(place)", category: "Category_\(place) & more", system: "full", seed: 0),
+                    sample: "extra-\(place)", category: "Category_\(place) & more", variantID: "full", seed: 0
+                ),
                 metric: content.metrics[0].id, value: 0.5)
         }
         content.provenance.command =

@@ -11,8 +11,8 @@ import Testing
 
     private func content(samples: Int, difference: Double, seed: Int) -> ReportContent {
         PlantedScores.content(metrics: Self.metrics, samples: samples, noise: 0.7, seed: seed) {
-            system, _, _ in
-            system.id == "new" ? difference : 0
+            variant, _, _ in
+            variant.id == "new" ? difference : 0
         }
     }
 
@@ -54,16 +54,16 @@ import Testing
     /// FVD with a score for each sample, whose differences have a standard deviation of 1.
     private func distances(samples: Int, difference: Double, seed: Int) -> ReportContent {
         var content = PlantedScores.content(samples: samples, noise: 100, seed: seed)
-        let noise = Dictionary(grouping: content.scores, by: \.video.system)
+        let noise = Dictionary(grouping: content.scores, by: \.video.variantID)
         content.scores = []
         content.metrics = [
             MetricInfo(id: "fvd", version: 1, title: "FVD", direction: .lower, scale: 1, source: "planted")
                 .withRegisteredTraits
         ]
-        content.setValues = PlantedScores.pair.map { system in
-            let shift = system.id == "new" ? difference : 0
+        content.setValues = PlantedScores.pair.map { variant in
+            let shift = variant.id == "new" ? difference : 0
             var scores: [String: Double] = [:]
-            for score in noise[system.id] ?? [] { scores[score.video.sample] = (score.value ?? 0) + shift }
+            for score in noise[variant.id] ?? [] { scores[score.video.sample] = (score.value ?? 0) + shift }
             let mean = scores.values.sorted().reduce(0, +) / Double(samples)
             var result = SetValue(value: 100 * mean, videos: samples, vectors: samples)
             let spread: Double = 10 * (shift + 1)
@@ -71,7 +71,7 @@ import Testing
                 result.value - spread, result.value + spread, result.value, result.value,
             ]
             result.blocks = [BlockValues(value: result.value, without: without, sizes: [14, 14, 14, 14])]
-            var value = ReportContent.SetValue(system: system.id, metric: "fvd", result, pairing: "same")
+            var value = ReportContent.SetValue(variantID: variant.id, metric: "fvd", result, pairing: "same")
             value.sampleScores = SampleScores(.energyDistance, values: scores, groups: [:])
             return value
         }
@@ -95,8 +95,8 @@ import Testing
     }
 
     @Test func aDifferenceInThePrintedIntervalIsNotRuledOut() throws {
-        let content = PlantedScores.content(samples: 10) { system, _, sample in
-            system.id == "new" && sample == 0 ? -3 : 0
+        let content = PlantedScores.content(samples: 10) { variant, _, sample in
+            variant.id == "new" && sample == 0 ? -3 : 0
         }
         let report = try PlantedScores.report(content)
         let bound = try #require(FirstPage(report).claims.compactMap(\.bound).first)
@@ -144,8 +144,8 @@ import Testing
         let metrics = Array((Self.metrics + ["clipsim"]).prefix(count))
         func content(samples: Int, seed: Int) -> ReportContent {
             PlantedScores.content(metrics: metrics, samples: samples, noise: 4, seed: seed) {
-                system, metric, _ in
-                system.id == "new" && metric == metrics[0] ? 2 : 0
+                variant, metric, _ in
+                variant.id == "new" && metric == metrics[0] ? 2 : 0
             }
         }
         let (pilots, shown) = try repeatUndecided(seeds: 400, expecting: .better, content)
@@ -154,8 +154,8 @@ import Testing
     }
 
     @Test func aFewLargeLossesGiveNoEstimateForAnyDifference() throws {
-        let content = PlantedScores.content(samples: 14, noise: 0.01) { system, _, sample in
-            system.id == "new" && sample < 3 ? -15 : 0
+        let content = PlantedScores.content(samples: 14, noise: 0.01) { variant, _, sample in
+            variant.id == "new" && sample < 3 ? -15 : 0
         }
         #expect(try samplesNeeded(in: PlantedScores.report(content)) == [nil])
     }
@@ -166,8 +166,8 @@ import Testing
             let losses = (0..<samples).map { _ in Double(random.next() % 1000) < 1000 * rate ? -12.0 : 0 }
             let metrics = Self.metrics + ["clipsim"]
             return PlantedScores.content(metrics: metrics, samples: samples, noise: 0.3, seed: seed) {
-                system, metric, sample in
-                system.id == "new" && metric == metrics[0] ? losses[sample] : 0
+                variant, metric, sample in
+                variant.id == "new" && metric == metrics[0] ? losses[sample] : 0
             }
         }
         let (pilots, shown) = try repeatUndecided(seeds: 60, expecting: .worse, content)
@@ -176,8 +176,8 @@ import Testing
     }
 
     @Test func oneSampleGivesNoEstimate() throws {
-        let content = PlantedScores.content(samples: 16, noise: 0.01) { system, _, sample in
-            system.id == "new" && sample == 0 ? -15 : 0
+        let content = PlantedScores.content(samples: 16, noise: 0.01) { variant, _, sample in
+            variant.id == "new" && sample == 0 ? -15 : 0
         }
         #expect(try PlantedScores.page(content).claims.compactMap(\.samplesNeeded) == [])
     }

@@ -9,13 +9,13 @@ import Testing
     /// Two videos of different length: VBench weighs the frames of subject consistency, not its videos.
     @Test func filesAreAsVBenchWritesThem() throws {
         var content = SampleContent.make(categories: ["Pet": 2], metrics: [])
-        content.systems = Array(content.systems.prefix(1))
+        content.variants = Array(content.variants.prefix(1))
         content.metrics = ["subject_consistency", "dynamic_degree", "scene_consistency@vbench", "clipsim"].map
         {
             SampleContent.metric($0, $0, .higher, weights: nil)
         }
         let videos = (1...2).map {
-            ReportContent.VideoKey(sample: "pet-\($0)", category: "Pet", system: "full", seed: 0)
+            ReportContent.VideoKey(sample: "pet-\($0)", category: "Pet", variantID: "full", seed: 0)
         }
         content.scores = [
             .init(video: videos[0], metric: "subject_consistency", value: 0.5, terms: 3),
@@ -55,10 +55,10 @@ import Testing
     @Test func theMeanIsThatOfTheListedVideos() throws {
         var content = SampleContent.make(categories: ["Pet": 16], metrics: [])
         content.metrics = [SampleContent.metric("temporal_flickering", "Flicker", .higher, weights: nil)]
-        content.scores = content.systems.flatMap { system in
-            (system.id == "full" ? 1...16 : 2...16).map {
+        content.scores = content.variants.flatMap { variant in
+            (variant.id == "full" ? 1...16 : 2...16).map {
                 .init(
-                    video: .init(sample: "pet-\($0)", category: "Pet", system: system.id, seed: 0),
+                    video: .init(sample: "pet-\($0)", category: "Pet", variantID: variant.id, seed: 0),
                     metric: "temporal_flickering", value: $0 == 1 ? 0 : 1)
             }
         }
@@ -80,9 +80,9 @@ import Testing
             return try JSONSerialization.jsonObject(with: Data(text.replacing("NaN", with: "null").utf8))
         }
         let expected = try #require(try read("eval_results") as? [String: [Any]])
-        let video = ReportContent.VideoKey(sample: "s", category: "Pet", system: "full", seed: 0)
+        let video = ReportContent.VideoKey(sample: "s", category: "Pet", variantID: "full", seed: 0)
         var content = SampleContent.make(categories: ["Pet": 1], metrics: [])
-        content.systems = Array(content.systems.prefix(1))
+        content.variants = Array(content.variants.prefix(1))
         (content.curves, content.costs, content.published) = ([], [], nil)
         for (dimension, metric) in VBenchFiles.dimensions where expected[dimension] != nil {
             content.metrics.append(SampleContent.metric(metric, metric, .higher, weights: nil))

@@ -36,7 +36,7 @@ import Testing
                 for (seed, clips) in values(dimension.name, sample).enumerated() {
                     var score = ReportContent.Score(
                         video: .init(
-                            sample: "\(dimension.name) \(sample)", category: "all", system: "model",
+                            sample: "\(dimension.name) \(sample)", category: "all", variantID: "model",
                             seed: UInt64(seed)),
                         metric: id, value: clips.reduce(0, +) / Double(clips.count))
                     score.clips = mode == .long ? clips : nil
@@ -47,7 +47,7 @@ import Testing
         var content = SampleContent.make(
             categories: ["all": samples * dimensions.count],
             metrics: ids.map { SampleContent.metric($0, $0, .higher, weights: .official) })
-        content.systems = [System.imported("model", seeds: Array(0..<12))]
+        content.variants = [Variant.imported("model", seeds: Array(0..<12))]
         content.scores = scores
         content.curves = []
         content.costs = []

@@ -49,7 +49,7 @@ import Testing
         let totals = try #require(VBenchTotals.all(in: report.content, report.aggregates).first)
         let total = try #require(totals.total)
         let expected = VBenchTotals.combined(.total) { metric in
-            report.aggregates.group(system: totals.system, metric: metric)?.summary.mean ?? .nan
+            report.aggregates.group(variantID: totals.variantID, metric: metric)?.summary.mean ?? .nan
         }
         #expect(abs(total.value - expected) < 1e-12 && totals.missing.isEmpty)
         let interval = try #require(total.interval)
@@ -80,7 +80,7 @@ import Testing
         #expect(totals.missing == ["dynamic_degree"] && totals.total == nil)
     }
 
-    /// The difference of a system to itself is 0 in every sample, so its interval is empty.
+    /// The difference of a variant to itself is 0 in every sample, so its interval is empty.
     @Test func comparisonsHaveTheTotals() throws {
         let report = try report()
         let comparison = try RunComparison(report, with: report)
@@ -96,7 +96,7 @@ import Testing
         let report = try report()
         let totals = try #require(VBenchTotals.all(in: report.content, report.aggregates).first)
         for part in VBenchTotals.Part.allCases {
-            let terms = VBenchTotals.terms(of: part, system: totals.system, report.aggregates)
+            let terms = VBenchTotals.terms(of: part, variantID: totals.variantID, report.aggregates)
             let sum = terms.reduce(0) { $0 + ($1.adds ?? .nan) }
             #expect(
                 abs(

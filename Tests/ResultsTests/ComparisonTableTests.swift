@@ -14,27 +14,27 @@ struct ComparisonTableTests {
     ///
     /// A score is 50, plus 10 for each row, plus twice the seed, plus 4 for cars.
     private static func report(suite: String) throws -> Report {
-        var systems: [System] = []
+        var variants: [Variant] = []
         for cfg in ["4", "7.5"] {
             for steps in ["4", "25"] {
-                var system = System(id: "M (cfg \(cfg), num-inference-steps \(steps))", seeds: [0, 1, 2])
-                system.model = "M"
-                system.settings = [
+                var variant = Variant(id: "M (cfg \(cfg), num-inference-steps \(steps))", seeds: [0, 1, 2])
+                variant.model = "M"
+                variant.settings = [
                     VariantSetting("cfg", cfg, level: cfg),
                     VariantSetting("num-inference-steps", steps, level: steps),
                 ]
-                systems.append(system)
+                variants.append(variant)
             }
         }
-        systems.append(System(id: "Rival", seeds: [0]))
-        systems[4].settings = [VariantSetting("cfg", "7.5"), VariantSetting("num-inference-steps", "25")]
+        variants.append(Variant(id: "Rival", seeds: [0]))
+        variants[4].settings = [VariantSetting("cfg", "7.5"), VariantSetting("num-inference-steps", "25")]
 
         var scores: [ReportContent.Score] = []
-        for (row, system) in systems.enumerated() {
-            for seed in system.seeds {
+        for (row, variant) in variants.enumerated() {
+            for seed in variant.seeds {
                 for (category, base) in [("cats", 50), ("cars", 54)] {
                     let video = ReportContent.VideoKey(
-                        sample: category, category: category, system: system.id, seed: seed)
+                        sample: category, category: category, variantID: variant.id, seed: seed)
                     let points: Int = base + 10 * row + 2 * Int(seed)
                     scores.append(.init(video: video, metric: "clipsim", value: Double(points) / 100))
                 }
@@ -48,8 +48,8 @@ struct ComparisonTableTests {
             suite: .init(
                 id: suite, version: "1", title: "Set",
                 categories: ["cats", "cars"].map { .init(name: $0, samples: 1) }),
-            systems: systems, metrics: [metric], scores: scores,
-            costs: [.init(system: systems[3].id, videos: 6, secondsPerVideo: 12.34)],
+            variants: variants, metrics: [metric], scores: scores,
+            costs: [.init(variantID: variants[3].id, videos: 6, secondsPerVideo: 12.34)],
             provenance: .init(weights: [], codeVersion: "", machine: "", seeds: [], date: "", command: ""))
         content.hasRecordedFactors = true
         return try Report(content, bootstrap: ClusterBootstrap(resamples: 100))

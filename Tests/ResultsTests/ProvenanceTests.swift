@@ -28,7 +28,7 @@ struct ProvenanceTests {
         let metric = try #require(content.metrics.first)
         let found = try explanation(bench, "summary:full/\(metric.id)", check: true)
         #expect(found.videos.count == 8 && found.videos.allSatisfy { $0.file == .unchanged })
-        let values = content.scores.filter { $0.video.system == "full" && $0.metric == metric.id }
+        let values = content.scores.filter { $0.video.variantID == "full" && $0.metric == metric.id }
             .compactMap(\.value)
         let mean = values.reduce(0, +) / Double(values.count)
         #expect(abs(try #require(found.value) - mean) <= 1e-12)
@@ -46,7 +46,7 @@ struct ProvenanceTests {
             odd.videos.count == 4 && odd.videos.allSatisfy { $0.category == "odd" && $0.file == .unchecked })
         let single = try explanation(bench, "videos:bare/\(metric.id)/sample 2/1")
         #expect(single.videos.count == 1 && single.value == single.videos[0].value)
-        #expect(single.generator.system == "bare" && single.recomputed == nil)
+        #expect(single.generator.variantID == "bare" && single.recomputed == nil)
     }
 
     /// “sample 10” stands before “sample 2” in the report, and behind it in the run.
@@ -56,10 +56,10 @@ struct ProvenanceTests {
         defer { withExtendedLifetime(bench) {} }
         try bench.run()
         let metrics = try StoredRun(store: try bench.open(), run: 1).report().content.metrics
-        for system in ["full", "bare"] {
+        for variantID in ["full", "bare"] {
             for metric in metrics {
                 #expect(
-                    try explanation(bench, "summary:\(system)/\(metric.id)").agreement == .identical)
+                    try explanation(bench, "summary:\(variantID)/\(metric.id)").agreement == .identical)
             }
         }
     }
@@ -83,26 +83,26 @@ struct ProvenanceTests {
     @Test("Rows may hold slashes, and what is not there is named with its nearest names")
     func addresses() throws {
         var content = try Self.content()
-        content.systems[0].title = "w/o A"
-        content.systems[1].title = "w/o A, B/C"
+        content.variants[0].title = "w/o A"
+        content.variants[1].title = "w/o A, B/C"
         func meaning(_ text: String) throws -> CellAddress.Meaning {
             try #require(CellAddress(text)).meaning(in: content)
         }
         let metric = content.metrics[0].id
         #expect(
             try meaning("summary:w/o A, B/C/\(metric)")
-                == .mean(system: content.systems[1].id, metric: metric, category: nil))
+                == .mean(variantID: content.variants[1].id, metric: metric, category: nil))
         #expect(
             try meaning("summary:w/o A/\(metric)")
-                == .mean(system: content.systems[0].id, metric: metric, category: nil))
+                == .mean(variantID: content.variants[0].id, metric: metric, category: nil))
         // Variants of an ablation also under the names that tables give them.
-        (content.systems[0].title, content.systems[1].title) = ("Full", "Full w/o T.Cond.")
-        (content.systems[0].toggles, content.systems[1].toggles) = (
+        (content.variants[0].title, content.variants[1].title) = ("Full", "Full w/o T.Cond.")
+        (content.variants[0].toggles, content.variants[1].toggles) = (
             Ablation(), Ablation(temporalConditioning: false)
         )
         #expect(
             try meaning("summary:w/o T.Cond./\(metric)")
-                == .mean(system: content.systems[1].id, metric: metric, category: nil))
+                == .mean(variantID: content.variants[1].id, metric: metric, category: nil))
         #expect(
             try meaning("consisti2v_i2v_bench_scene_consistency:Scenery-City/AnimateAnything")
                 == .published(

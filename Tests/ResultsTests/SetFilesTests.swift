@@ -55,7 +55,7 @@ struct SetFilesTests {
             #expect(read.count == 1 && abs(found.mean[0] - value.value) <= 1e-4)
             #expect(found.origin.videos == 8 && found.origin.vectors == 64)
             #expect(found.origin.weights == "cd34" && found.origin.weightClass == "synthetic")
-            let label = bench.generators[value.system].name
+            let label = bench.generators[value.variantIndex].name
             #expect(found.origin.source == "“\(label)” (synthetic weights) on pattern version 1, run 1")
         }
         _ = try bench.open().prune(to: 0)

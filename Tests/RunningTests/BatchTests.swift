@@ -46,7 +46,7 @@ struct BatchTests {
             bench.generators[index].before = { if $0 == 4 { interruption.request() } }
         }
         let outcome = try bench.run(interruption: interruption)
-        // One batch of each system, and the one that was under way.
+        // One batch of each variant, and the one that was under way.
         #expect(outcome.isInterrupted && outcome.finishedVideos == 9)
         let second = try bench.run()
         #expect(second.isComplete && second.work.generated == 7)

@@ -96,7 +96,7 @@ struct EstimateTests {
     @Test("Making real clips takes time")
     func realClips() throws {
         var configuration = RunConfiguration(.generate(suite: "demo", files: nil))
-        (configuration.metrics, configuration.onlySystems) = (["fvd"], ["real clips"])
+        (configuration.metrics, configuration.onlyVariants) = (["fvd"], ["real clips"])
         configuration.limit = 2
         let estimate = try Self.estimate(configuration, home: Bench().folder)
         #expect(estimate.missingVideos == 2 && estimate.untimed.isEmpty)

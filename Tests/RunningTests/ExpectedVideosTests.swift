@@ -11,12 +11,13 @@ import Testing
     func aModelLacksOnlyTheSamplesOfItsPartners(models: [String], missing: Int) {
         let samples = Set(models.joined()).sorted()
         var units: [RunUnit] = []
-        for (system, own) in models.enumerated() {
+        for (variantIndex, own) in models.enumerated() {
             for sample in samples {
                 let isPresent = own.contains(sample)
                 units.append(
                     RunUnit(
-                        video: Int64(units.count), system: system, sample: String(sample), seed: 0,
+                        video: Int64(units.count), variantIndex: variantIndex, sample: String(sample),
+                        seed: 0,
                         status: isPresent ? .finished : .failed, isAbsent: !isPresent))
             }
         }

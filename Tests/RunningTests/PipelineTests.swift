@@ -80,7 +80,9 @@ struct PipelineTests {
         let present = [Timing(stage: "generate", seconds: 2), Timing(stage: "generate.wait", seconds: 3)]
         for (unit, timings) in zip(try store.units(run: run), [earlier, present]) {
             try store.revise(timings + overhead, video: unit.video, origin: Origin(run: run))
-            let whole = try store.stages(run: run, system: unit.system).first { $0.stage == "generate" }
+            let whole = try store.stages(run: run, variantIndex: unit.variantIndex).first {
+                $0.stage == "generate"
+            }
             #expect(whole?.seconds == 2)
         }
     }

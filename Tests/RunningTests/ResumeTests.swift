@@ -93,7 +93,7 @@ struct ResumeTests {
         bench.sets = [metric]
         let outcome = try bench.run(interruption: interruption)
         #expect(outcome.exitCode == 130)
-        #expect(try bench.open().setScores(run: outcome.run).map(\.system) == [0])
+        #expect(try bench.open().setScores(run: outcome.run).map(\.variantIndex) == [0])
         #expect(try bench.run().isComplete)
         #expect(evaluations.value == 3)
     }

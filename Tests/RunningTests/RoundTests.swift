@@ -7,18 +7,18 @@ import Testing
 
 @Testing.Suite("Generating and scoring in rounds")
 struct RoundTests {
-    /// Two systems; the first half of the samples is of one category.
-    private func rounds(samples: Int, batch: Int = 1, referenceSystem: Int? = nil) -> GenerationRounds {
-        let units = (0..<2).flatMap { system in
-            (0..<samples).map { RunUnit(expected: "\($0)", system: system, seed: 0, video: -1) }
+    /// Two variants; the first half of the samples is of one category.
+    private func rounds(samples: Int, batch: Int = 1, referenceVariantIndex: Int? = nil) -> GenerationRounds {
+        let units = (0..<2).flatMap { variantIndex in
+            (0..<samples).map { RunUnit(expected: "\($0)", variantIndex: variantIndex, seed: 0, video: -1) }
         }
         return GenerationRounds(
             units, category: { (Int($0) ?? 0) < samples / 2 ? "first" : "second" },
-            referenceSystem: referenceSystem,
+            referenceVariantIndex: referenceVariantIndex,
             batch: batch)
     }
 
-    /// The sizes of all rounds, where a system takes `loading` seconds in each round and `video` seconds for each video.
+    /// The sizes of all rounds, where a variant takes `loading` seconds in each round and `video` seconds for each video.
     private func sizes(samples: Int, batch: Int = 1, loading: Double, video: Double) -> [Int] {
         var rounds = rounds(samples: samples, batch: batch)
         var sizes: [Int] = []
@@ -29,11 +29,11 @@ struct RoundTests {
         return sizes
     }
 
-    @Test func aRoundHasEverySystemAndCategoriesTakeTurns() throws {
-        var rounds = rounds(samples: 6, batch: 4, referenceSystem: 1)
+    @Test func aRoundHasEveryVariantAndCategoriesTakeTurns() throws {
+        var rounds = rounds(samples: 6, batch: 4, referenceVariantIndex: 1)
         let next = rounds.next()
         let first = try #require(next)
-        #expect(first.map { $0[0].system } == [1, 0])
+        #expect(first.map { $0[0].variantIndex } == [1, 0])
         #expect(first.map { $0.map(\.sample) } == [["0", "3", "1", "4"], ["0", "3", "1", "4"]])
     }
 
@@ -61,7 +61,7 @@ struct RoundTests {
         }
         let stopped = try bench()
         let interruption = Interruption()
-        // A minute passes with every video. The third round begins with the fourth video of the first system.
+        // A minute passes with every video. The third round begins with the fourth video of the first variant.
         let clock = Counter()
         for index in stopped.generators.indices {
             stopped.generators[index].before = { call in

@@ -22,7 +22,8 @@ struct WorkerScheduleTests {
     private static func order(variants: Int, samples: Int) -> [[RunUnit]] {
         (0..<samples).map { sample in
             (0..<variants).map {
-                RunUnit(expected: "\(sample)", system: $0, seed: 0, video: Int64(sample * variants + $0))
+                RunUnit(
+                    expected: "\(sample)", variantIndex: $0, seed: 0, video: Int64(sample * variants + $0))
             }
         }
     }
@@ -47,9 +48,9 @@ struct WorkerScheduleTests {
                 workers[index].isDone = true
                 continue
             }
-            let loads = workers[index].model != model(unit.system)
+            let loads = workers[index].model != model(unit.variantIndex)
             if loads {
-                workers[index].model = model(unit.system)
+                workers[index].model = model(unit.variantIndex)
                 workers[index].usage = WorkerPool.Usage()
                 result.loads += 1
             }
@@ -83,7 +84,7 @@ struct WorkerScheduleTests {
         }
         #expect(result.loadingFraction <= 0.05)
         #expect(result.videos.map(\.video).sorted() == Array(0..<1800))
-        #expect(Set(result.videos.prefix(400).map(\.system)).count == 6)
+        #expect(Set(result.videos.prefix(400).map(\.variantIndex)).count == 6)
     }
 
     @Test func workersTakeDifferentCheckpoints() {

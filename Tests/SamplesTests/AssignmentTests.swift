@@ -39,7 +39,7 @@ private final class Layout: Sendable {
         var options = InputOptions()
         options.references = references.map(full)
         return try VideoSet(
-            systems: words.map(full), prompts: prompts.map(full), images: images.map(full), by: choice,
+            models: words.map(full), prompts: prompts.map(full), images: images.map(full), by: choice,
             options: options)
     }
 }
@@ -47,7 +47,7 @@ private final class Layout: Sendable {
 extension VideoSet {
     /// The number of units that a test resamples.
     fileprivate var independentUnits: Int { Set(samples.map { $0.group ?? $0.id }).count }
-    fileprivate var videoCounts: [Int] { systems.map(\.videos.count) }
+    fileprivate var videoCounts: [Int] { importedModels.map(\.videos.count) }
 }
 
 extension VideoTable {
@@ -90,7 +90,7 @@ struct SeedAssignmentTests {
             let set = try layout.read(words)
             #expect(set.samples.count == 8, "\(words)")
             #expect(Set(set.videoCounts) == [40], "\(words)")
-            #expect(Set(set.systems.map(\.indices.count)) == [5], "\(words)")
+            #expect(Set(set.importedModels.map(\.indices.count)) == [5], "\(words)")
         }
     }
 
@@ -117,7 +117,7 @@ struct SeedAssignmentTests {
         try layout.writeModels(names)
         for words in Self.spellings.prefix(names[0].contains("/") ? 1 : 2) {
             let stated = try layout.read(layout.read(words).table.offeredPatterns)
-            #expect(stated.systems.map(\.name) == ["A", "B"] && stated.videoCounts == [40, 40])
+            #expect(stated.importedModels.map(\.name) == ["A", "B"] && stated.videoCounts == [40, 40])
             #expect(stated.samples.count == 8)
             #expect(stated.counts.notes.isEmpty)
         }
@@ -143,8 +143,9 @@ struct SeedAssignmentTests {
         for words in [["@cfg3"], ["ours=@cfg{cfg}/{category}/{sample}.mp4"], ["@cfg{cfg}"]] {
             let guessed = try layout.read(words)
             let stated = try layout.read(guessed.table.offeredPatterns)
-            #expect(stated.systems.map(\.name) == guessed.systems.map(\.name))
-            #expect(stated.systems.map { Set($0.videos) } == guessed.systems.map { Set($0.videos) })
+            #expect(stated.importedModels.map(\.name) == guessed.importedModels.map(\.name))
+            #expect(
+                stated.importedModels.map { Set($0.videos) } == guessed.importedModels.map { Set($0.videos) })
             #expect(stated.table.rows.map(\.label?.settings) == guessed.table.rows.map(\.label?.settings))
             #expect(stated.samples.map(\.category) == guessed.samples.map(\.category))
         }
@@ -160,7 +161,7 @@ struct SeedAssignmentTests {
     @Test func aSeedMayFollowAFieldWithoutASeparator() throws {
         try layout.write(["ours", "base"].flatMap { names("flat/W_\($0)#.mp4", "0 1 12") })
         let set = try layout.read(["@flat/{sample}_{model}{seed}.mp4"])
-        #expect(set.systems.map(\.name) == ["base", "ours"])
+        #expect(set.importedModels.map(\.name) == ["base", "ours"])
         #expect(set.samples.count == 8 && set.videoCounts == [24, 24])
     }
 
@@ -215,7 +216,7 @@ struct SeedAssignmentTests {
         for words in [["@out/A", "@out/B", "@out/C"], ["@out/{model}/{sample}_seed{seed}.mp4"]] {
             let set = try layout.read(words)
             #expect(set.samples.map(\.id) == animals)
-            #expect(set.systems.map(\.indices) == [[0, 1], [0, 1], [1]])
+            #expect(set.importedModels.map(\.indices) == [[0, 1], [0, 1], [1]])
             #expect(set.counts.notes.contains { $0.contains("paired by that number") })
         }
     }
@@ -224,7 +225,7 @@ struct SeedAssignmentTests {
         try layout.write(names("out/A/W_seed#.mp4", "1 2") + names("out/B/W_seed#.mp4", "3 4"))
         for words in [["@out/A", "@out/B"], ["@out/{model}/{sample}_seed{seed}.mp4"]] {
             let set = try layout.read(words)
-            #expect(set.systems.map(\.indices) == [[1, 2], [3, 4]])
+            #expect(set.importedModels.map(\.indices) == [[1, 2], [3, 4]])
             #expect(set.counts.notes.contains { $0.contains("use the same seeds") })
         }
     }
@@ -234,7 +235,7 @@ struct SeedAssignmentTests {
         for words in [["@out/A", "@out/B"], ["@out/{model}/{sample}.mp4"]] {
             let set = try layout.read(words)
             #expect(set.samples.map(\.id) == animals)
-            #expect(set.systems.map(\.indices) == [[0, 1, 2, 3, 4], [3]])
+            #expect(set.importedModels.map(\.indices) == [[0, 1, 2, 3, 4], [3]])
         }
     }
 
@@ -250,7 +251,7 @@ struct SeedAssignmentTests {
         for words in Self.spellings.prefix(2) {
             let set = try layout.read(words, prompts: "@list.txt")
             #expect(set.samples.map(\.prompt) == animals.map { "a \($0) moves slowly" }, "\(words)")
-            #expect(Set(set.systems.map(\.indices.count)) == [5], "\(words)")
+            #expect(Set(set.importedModels.map(\.indices.count)) == [5], "\(words)")
         }
     }
 
@@ -259,7 +260,7 @@ struct SeedAssignmentTests {
         try layout.write(["list.csv"], "id,prompt\n" + names("idN,a W moves slowly\n", "0").joined())
         let set = try layout.read(["@out/A", "@out/B"], prompts: "@list.csv")
         #expect(set.samples.map(\.prompt) == names("a W moves slowly", "0"))
-        #expect(set.systems.map(\.indices) == [[0, 1], [0, 1]])
+        #expect(set.importedModels.map(\.indices) == [[0, 1], [0, 1]])
     }
 
     @Test(arguments: [nil, SampleMatching.Choice.name])
@@ -268,7 +269,9 @@ struct SeedAssignmentTests {
         for (index, word) in animals.enumerated() {
             try layout.write(["out/A/\(index).png", "out/B/\(7 - index).png"], word)
         }
-        let ids = try layout.read(["@out/A", "@out/B"], by: choice).systems.map { $0.videos.map(\.sample) }
+        let ids = try layout.read(["@out/A", "@out/B"], by: choice).importedModels.map {
+            $0.videos.map(\.sample)
+        }
         #expect(ids[1] == (choice == nil ? ids[0].reversed() : ids[0]))
     }
 
@@ -283,7 +286,7 @@ struct SeedAssignmentTests {
         try layout.writeModels(Array(names("W_#", "1 2").dropFirst()))
         try layout.write(["list.txt"], names("W: a W moves\n", "0").joined())
         let set = try layout.read(["@out/A"], prompts: "@list.txt")
-        #expect(set.samples.map(\.id) == animals && set.systems[0].indices == [1, 2])
+        #expect(set.samples.map(\.id) == animals && set.importedModels[0].indices == [1, 2])
     }
 
     @Test(arguments: [0, 1, 3]) func aGapInACounterIsNamed(missing: Int) throws {
@@ -307,8 +310,8 @@ struct SeedAssignmentTests {
                 "- model.seed=3\n- cfg=\(job / 2)\n- seed=\(job % 2 + 1)\n")
         }
         let set = try layout.read((0..<4).map { "@m/\($0)" })
-        #expect(set.systems.map(\.name) == ["cfg 0", "cfg 1"])
-        #expect(set.systems.map(\.indices) == [[1, 2], [1, 2]])
+        #expect(set.importedModels.map(\.name) == ["cfg 0", "cfg 1"])
+        #expect(set.importedModels.map(\.indices) == [[1, 2], [1, 2]])
     }
 }
 
@@ -323,7 +326,7 @@ struct TestSetAssignmentTests {
 
     /// By model: the file, sample and number of each video.
     private func pairs(_ found: VideoMatch) -> [Set<String>] {
-        found.table.systems.map {
+        found.table.importedModels.map {
             Set(
                 $0.videos.map {
                     "\($0.file.dropFirst(layout.root.count + "out/A/".count)) \($0.sample) \($0.index)"
@@ -355,7 +358,7 @@ struct TestSetAssignmentTests {
 
     @Test func randomSeedsArePaired() throws {
         try layout.write(names("out/A/W_seed1N#.mp4", "0 1") + names("out/B/W_seed2N#.mp4", "0 1"))
-        #expect(try read(["@out/A", "@out/B"]).table.systems.map(\.indices) == [[0, 1], [0, 1]])
+        #expect(try read(["@out/A", "@out/B"]).table.importedModels.map(\.indices) == [[0, 1], [0, 1]])
     }
 }
 
@@ -394,7 +397,7 @@ struct ModelAssignmentTests {
         try layout.write(
             ["report.html", "assets/previews/0a.mp4", "assets/videos/0b.mp4"].map { "out/runs/x/\($0)" })
         let set = try layout.read(["@out/{model}/**/{sample}.*"])
-        #expect(set.systems.map(\.name) == ["A", "B", "C"])
+        #expect(set.importedModels.map(\.name) == ["A", "B", "C"])
         #expect(set.samples.map(\.id) == ["cat"])
         #expect(set.counts.used == 3)
     }
@@ -403,7 +406,7 @@ struct ModelAssignmentTests {
         try layout.write(["out/cat.mp4", "out/tuned/cat.mp4"])
         let set = try layout.read(["tuned=@out/**/{sample}.mp4", "base=@out/{sample}.mp4"])
         #expect(
-            set.systems.map { $0.videos.map(\.file) } == [
+            set.importedModels.map { $0.videos.map(\.file) } == [
                 [layout.full("@out/tuned/cat.mp4")], [layout.full("@out/cat.mp4")],
             ])
     }
@@ -412,7 +415,7 @@ struct ModelAssignmentTests {
         try layout.write(
             animals.flatMap { word in ["GT", "original", "ours"].map { "page/\(word)/\($0).mp4" } })
         func models(_ words: [String], references: [String] = []) throws -> [String] {
-            try layout.read(words, references: references).systems.map(\.name).sorted()
+            try layout.read(words, references: references).importedModels.map(\.name).sorted()
         }
         let page = "@page/{sample}/{model}.mp4"
         #expect(try models([page]) == ["original", "ours"])

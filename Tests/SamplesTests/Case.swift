@@ -62,11 +62,11 @@ struct Case: Sendable, CustomTestStringConvertible {
             "seeds", .images, ["1_7.mp4", "1_8.mp4", "2_7.mp4"], ["1.png", "2.png"], "words+seed",
             [[0, 0], [1, 0], [2, 1]]),
         Case(
-            "prefixes", .systems, ["ours_3", "ours_4"], ["x-3-hd", "x-4-hd"], "series", [[0, 0], [1, 1]]),
+            "prefixes", .models, ["ours_3", "ours_4"], ["x-3-hd", "x-4-hd"], "series", [[0, 0], [1, 1]]),
         Case(
             "first numbers", .images, ["0", "1", "2"], ["1", "2", "3"], "shift", [[0, 0], [1, 1], [2, 2]]),
         Case("neighbours", .clips, ["0", "1", "2"], ["1", "2", "3"], error: ["1", "2"]),
-        Case("parts of one numbering", .systems, ["0", "2", "4"], ["1", "3", "5"], error: ["0", "1"]),
+        Case("parts of one numbering", .models, ["0", "2", "4"], ["1", "3", "5"], error: ["0", "1"]),
         Case(
             "numbers and titles", .images, ["1-fox in 4k", "2-cat", "3-cow"], ["0", "1", "2"], "shift",
             [[0, 0], [1, 1], [2, 2]]),
@@ -82,9 +82,9 @@ struct Case: Sendable, CustomTestStringConvertible {
             "words+seed",
             [[0, 1], [1, 1], [2, 0]]),
         Case(
-            "other seeds", .systems, ["seed_1/cat", "seed_2/cat"], ["seed_3/cat", "seed_4/cat"], "samples"),
+            "other seeds", .models, ["seed_1/cat", "seed_2/cat"], ["seed_3/cat", "seed_4/cat"], "samples"),
         Case("two classes", .clips, ["a/1", "b/1"], ["1"], error: ["1", "a/1", "b/1"]),
-        Case("other names", .systems, ["cat", "dog"], ["sun", "sea"], error: ["cat", "sea"]),
+        Case("other names", .models, ["cat", "dog"], ["sun", "sea"], error: ["cat", "sea"]),
     ]
 
     /// Places of names that belong together; throws `SampleMatching.Failure`.

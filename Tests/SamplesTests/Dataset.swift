@@ -58,7 +58,7 @@ final class Dataset: Sendable {
     func scored(prompts table: String? = nil, ending: String = "csv") throws -> [Sample] {
         if let table { try write(table, to: "lists/scored.\(ending)") }
         let prompts = table == nil ? nil : "\(root)/lists/scored.\(ending)"
-        return try VideoSet(systems: ["\(root)/set"], prompts: prompts).table.rows.map(\.found)
+        return try VideoSet(models: ["\(root)/set"], prompts: prompts).table.rows.map(\.found)
     }
 
     /// `image|video|prompt|category|objects`, without what a sample lacks.

@@ -9,7 +9,7 @@ struct GeneratedNameTests {
         try SampleMatching([videos, files].map { $0.map { .init($0) } }, for: use).partners
     }
 
-    @Test(arguments: [SampleMatching.Use.images, .prompts, .clips, .systems])
+    @Test(arguments: [SampleMatching.Use.images, .prompts, .clips, .models])
     func theyAreMatchedWithTheFilesOfTheirSamples(use: SampleMatching.Use) throws {
         let videos = ["boat-5d41402a-seed0.mp4", "fox-12345678-seed0.mp4"]
         #expect(try partners(videos, ["fox", "boat"], for: use) == [[1], [0]])
@@ -24,7 +24,7 @@ struct GeneratedNameTests {
         let videos = [
             "pets_cat-6421fb05-5d41402a-seed0.mp4", "wild_life_red_fox-65f10349-7d793037-seed0.mp4",
         ]
-        #expect(try partners(videos, ["red_fox.mp4", "cat.mp4"], for: .systems) == [[1], [0]])
+        #expect(try partners(videos, ["red_fox.mp4", "cat.mp4"], for: .models) == [[1], [0]])
     }
 
     @Test func hashesThatNameTheSamplesStay() throws {

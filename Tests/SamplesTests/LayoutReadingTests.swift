@@ -170,7 +170,7 @@ struct LayoutReadingTests {
         for (name, other) in [("ant", "job-17x"), ("bee", "job-933x"), ("cat", "job-4x")] {
             for path in ["A/\(name)", "B/\(name)", "C/\(other)"] { try data.write(path, to: path + ".mp4") }
         }
-        let set = try VideoSet(systems: models.map { "\(data.root)/\($0)" })
+        let set = try VideoSet(models: models.map { "\(data.root)/\($0)" })
         #expect(set.samples.map(\.id) == ["C/job-4x", "C/job-17x", "C/job-933x", "ant", "bee", "cat"])
     }
 
@@ -184,7 +184,7 @@ struct LayoutReadingTests {
         }
         try data.write("ID,Prompt\nK2,second\nK1,first", to: "set/prompts.csv")
         #expect(
-            try VideoSet(systems: [data.root + "/set/{model}/{sample}_*.mp4"]).samples.map(\.prompt) == [
+            try VideoSet(models: [data.root + "/set/{model}/{sample}_*.mp4"]).samples.map(\.prompt) == [
                 "first", "second",
             ])
     }

@@ -61,7 +61,7 @@ struct SampleMatchingTests {
     }
 
     /// Lists of equal rights mirror each other's pairs.
-    @Test(arguments: (Case.own + Case.table).filter { [.clips, .systems, .joined].contains($0.use) })
+    @Test(arguments: (Case.own + Case.table).filter { [.clips, .models, .joined].contains($0.use) })
     func swappedListsGiveTheSamePairs(_ row: Case) {
         var swapped = row
         swapped.lists.reverse()
@@ -79,11 +79,11 @@ struct SampleMatchingTests {
 
 /// Several videos of a sample in one folder.
 struct SeedTests {
-    /// A system may lack some seeds of a sample.
+    /// A variant may lack some seeds of a sample.
     @Test func missingSeedsSplitNoSample() throws {
         let names = ["cat", "cow", "dog"].flatMap { name in (0..<3).map { "\(name)_seed\($0)" } }
         let lists = [names.filter { !["cat_seed1", "cat_seed2"].contains($0) }, names]
-        let matching = try SampleMatching(lists.map { $0.map { .init($0) } }, for: .systems)
+        let matching = try SampleMatching(lists.map { $0.map { .init($0) } }, for: .models)
         #expect(Set(matching.places.joined().map(\.sample)).count == 3)
     }
 

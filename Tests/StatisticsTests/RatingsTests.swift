@@ -21,9 +21,9 @@ import Testing
         #expect(KrippendorffAlpha([[[1]], [[2]]], scale: .nominal).value == nil)
     }
 
-    /// With two systems and no ties the strength is the share of wins; with ties, ν follows from their share.
-    @Test func strengthsOfTwoSystems() {
-        var counts = BradleyTerry.Counts(systems: 2)
+    /// With two models and no ties the strength is the share of wins; with ties, ν follows from their share.
+    @Test func strengthsOfTwoVariants() {
+        var counts = BradleyTerry.Counts(variantCount: 2)
         (counts.wins[0][1], counts.wins[1][0]) = (30, 10)
         #expect(abs(BradleyTerry(counts).strengths[0] - 0.75) < 1e-6)
         (counts.ties[0][1], counts.ties[1][0]) = (20, 20)
@@ -37,7 +37,7 @@ import Testing
     /// Expected counts of known strengths give them back.
     @Test func strengthsAreFoundAgain() {
         let (strengths, ties) = ([0.5, 0.3, 0.15, 0.05], 0.6)
-        var counts = BradleyTerry.Counts(systems: 4)
+        var counts = BradleyTerry.Counts(variantCount: 4)
         for i in 0..<4 {
             for j in 0..<4 where i != j {
                 let geometric = (strengths[i] * strengths[j]).squareRoot()
@@ -51,9 +51,9 @@ import Testing
         #expect(abs(fitted.ties - ties) < 1e-5)
     }
 
-    /// A system that loses every comparison has no strength, and the others keep theirs.
-    @Test func aSystemWithoutAnyWinHasNone() {
-        var counts = BradleyTerry.Counts(systems: 3)
+    /// A model that loses every comparison has no strength, and the others keep theirs.
+    @Test func aVariantWithoutAnyWinHasNone() {
+        var counts = BradleyTerry.Counts(variantCount: 3)
         (counts.wins[0][1], counts.wins[1][0]) = (20, 20)
         (counts.wins[0][2], counts.wins[1][2]) = (10, 10)
         let strengths = BradleyTerry(counts).strengths

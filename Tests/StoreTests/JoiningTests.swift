@@ -25,11 +25,12 @@ struct JoiningTests {
             hash: "e", name: "e", version: 1, weightsName: "w", weightsHash: "w", provenance: "synthetic",
             arithmetic: "fp32")
         for unit in try store.units(run: run) where samples.contains(unit.sample) {
-            let content = "\(hash) \(unit.system) \(unit.sample)"
+            let content = "\(hash) \(unit.variantIndex) \(unit.sample)"
             try store.finish(
                 video: unit.video,
                 file: VideoFile(
-                    sha256: content, path: "videos/\(unit.system)\(unit.sample).mp4", frames: 16, width: 64,
+                    sha256: content, path: "videos/\(unit.variantIndex)\(unit.sample).mp4", frames: 16,
+                    width: 64,
                     height: 64, framesPerSecond: 8), timings: [Timing(stage: "generate", seconds: 1)])
             let feature = FeatureRecord(
                 address: .init(extractor: "e", preprocessing: "p", kind: .frames, content: content),

@@ -34,7 +34,7 @@ struct OwnRunTests {
         }
         for unit in try store.units(run: run) where unit.status == .finished {
             var score = ScoreRecord(exampleRequest().metrics[0], status: .finished, value: 0.5)
-            score.key = "key of \(unit.system) \(unit.sample)"
+            score.key = "key of \(unit.variantIndex) \(unit.sample)"
             try store.show(score, video: unit.video, run: run)
         }
         try store.finish(run: run, state: failing ? .partial : .finished)
@@ -71,7 +71,7 @@ struct OwnRunTests {
     @Test func aBackupGivesTheValuesOfItsLastRun() throws {
         for (margin, count) in [("1%", 1), ("2%", 2)] {
             let run = try register(margin: margin)
-            let value = SetScore(system: 1, metric: "flicker", count: count, value: 7, details: "{}")
+            let value = SetScore(variantIndex: 1, metric: "flicker", count: count, value: 7, details: "{}")
             try store.save([value], run: run)
             try work(on: run, failing: count == 1)
         }

@@ -15,15 +15,15 @@ final class Scratch {
     var store: String { folder + "/store.sqlite" }
 }
 
-/// A plan of two samples, two systems and one seed.
+/// A plan of two samples, two variants and one seed.
 func exampleRequest(planHash: String = "plan", prompt: String = "a fox") -> RunRequest {
     let samples = ["a", "b"].enumerated().map {
         SampleRecord(
             position: $0, sample: Sample(id: $1, category: "animals", prompt: prompt),
             hash: "sample \($1) \(prompt)", imageHash: "image")
     }
-    let systems = ["full", "bare"].map {
-        System(
+    let variants = ["full", "bare"].map {
+        Variant(
             id: $0,
             generator: GeneratorIdentity(
                 id: "fake", version: 1, settings: ["form": $0],
@@ -36,7 +36,7 @@ func exampleRequest(planHash: String = "plan", prompt: String = "a fox") -> RunR
             name: "demo", version: "1", hash: "suite \(prompt)", title: "Demo", frames: 16, width: 64,
             height: 64,
             framesPerSecond: 8),
-        samples: samples, systems: systems, encoding: "ffv1", arithmetic: "fp32",
+        samples: samples, variants: variants, encoding: "ffv1", arithmetic: "fp32",
         metrics: [
             MetricInfo(id: "flicker", version: 1, title: "Flicker", direction: .higher, source: "this test"),
             MetricInfo(

@@ -16,7 +16,7 @@ struct UnitTests {
     func registering() throws {
         let run = try store.register(exampleRequest())
         let units = try store.units(run: run)
-        #expect(units.map { "\($0.system)\($0.sample)\($0.seed)" } == ["0a0", "0b0", "1a0", "1b0"])
+        #expect(units.map { "\($0.variantIndex)\($0.sample)\($0.seed)" } == ["0a0", "0b0", "1a0", "1b0"])
         #expect(units.allSatisfy { $0.status == .planned && $0.file == nil })
     }
 
@@ -71,7 +71,7 @@ struct UnitTests {
         "A failure comes back as the value that it was",
         arguments: [
             Reason.about("a: b.mp4", .tooShort(for: "I3D", needed: 16, found: 3)),
-            .noVideo(system: "A", number: 2),
+            .noVideo(variantID: "A", number: 2),
             .about("c", "words: more words"), .otherSamples(suite: "S"), .severalClips("a", "b"),
             .crashed(signal: "Aborted"), .changed(expected: "0a", found: "0b"),
             .leftOut(metric: "m", .plain(.notStatic)),
@@ -80,7 +80,7 @@ struct UnitTests {
         let run = try store.register(exampleRequest())
         try store.fail(video: try #require(try store.units(run: run).first).video, cause: reason)
         let unit = try #require(try store.units(run: run).first)
-        #expect(unit.cause == reason && unit.isAbsent == (reason == .noVideo(system: "A", number: 2)))
+        #expect(unit.cause == reason && unit.isAbsent == (reason == .noVideo(variantID: "A", number: 2)))
     }
 
     @Test("Another file is another answer: a run that has ended keeps its own, and no score is copied")

@@ -7,7 +7,7 @@ struct WeightLabelTests {
         var request = exampleRequest()
         let weights = WeightIdentity(provenance: provenance, name: "unet", sha256: "abc")
         let generator = GeneratorIdentity(id: "fake", version: 1, settings: [:], weights: [weights])
-        request.systems = [System(id: "full", generator: generator, seeds: [0])]
+        request.variants = [Variant(id: "full", generator: generator, seeds: [0])]
         request.metrics = [
             MetricInfo(
                 id: "subject", version: 1, title: "Subject", direction: .higher, source: "this test",

@@ -21,7 +21,7 @@ struct DistributionPageSimulation {
 
     private static let samples = 64
     private static let failuresPerVariant = 2
-    private static let variants = Ablation.paperRows.map { System(id: $0.title(of: "Model"), toggles: $0) }
+    private static let variants = Ablation.paperRows.map { Variant(id: $0.title(of: "Model"), toggles: $0) }
     private static let videoMetrics = (0..<6).map {
         MetricInfo(
             id: "metric\($0)", version: 1, title: "Metric \($0)", direction: .higher, scale: 100,
@@ -93,7 +93,7 @@ struct DistributionPageSimulation {
         var scores: [ReportContent.Score] = []
         for (variant, videos) in zip(Self.variants, all[0].videos) {
             for sample in videos.samples {
-                let video = ReportContent.VideoKey(sample: sample, category: "all", system: variant.id)
+                let video = ReportContent.VideoKey(sample: sample, category: "all", variantID: variant.id)
                 scores += Self.videoMetrics.map {
                     .init(video: video, metric: $0.id, value: 0.5 + 0.01 * draws.normal())
                 }
@@ -110,7 +110,7 @@ struct DistributionPageSimulation {
             suite: .init(
                 id: "folder", version: "1", title: "Simulation",
                 categories: [.init(name: "all", samples: samples.count)]),
-            systems: Self.variants, metrics: Self.videoMetrics + setMetrics, scores: scores,
+            variants: Self.variants, metrics: Self.videoMetrics + setMetrics, scores: scores,
             setValues: try all.flatMap { try values(of: $0, groups: groups) },
             provenance: .init(weights: [], codeVersion: "", machine: "", seeds: [], date: "", command: ""))
         content.sampleGroups = groups
@@ -121,7 +121,7 @@ struct DistributionPageSimulation {
         let reference = ReferenceSet.videos(sets.reference)
         let columns = try zip(Self.variants, sets.videos).map { variant, videos in
             let value = ReportContent.SetValue(
-                system: variant.id, metric: sets.metric.descriptor.id,
+                variantID: variant.id, metric: sets.metric.descriptor.id,
                 try sets.metric.evaluate(videos, against: reference),
                 pairing: videos.samples.joined(separator: " "))
             return SharedSets.Column(

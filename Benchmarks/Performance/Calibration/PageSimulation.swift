@@ -25,22 +25,22 @@ struct PageSimulation {
             source: "simulated")
     }
 
-    private static var designs: KeyValuePairs<String, [System]> {
-        func variants(_ rows: [Ablation]) -> [System] {
-            rows.map { System(id: $0.title(of: "Model"), toggles: $0) }
+    private static var designs: KeyValuePairs<String, [Variant]> {
+        func variants(_ rows: [Ablation]) -> [Variant] {
+            rows.map { Variant(id: $0.title(of: "Model"), toggles: $0) }
         }
         let grid = (0..<20).map { index in
-            var system = System(id: "Model (guidance \(index / 4), eta \(index % 4))")
-            system.model = "Model"
-            system.settings = zip(["guidance", "eta"], ["\(index / 4)", "\(index % 4)"]).map {
+            var variant = Variant(id: "Model (guidance \(index / 4), eta \(index % 4))")
+            variant.model = "Model"
+            variant.settings = zip(["guidance", "eta"], ["\(index / 4)", "\(index % 4)"]).map {
                 VariantSetting($0, $1, level: $1)
             }
-            return system
+            return variant
         }
         return [
-            "two models": [System(id: "old"), System(id: "new")], "ablation": variants(Ablation.paperRows),
+            "two models": [Variant(id: "old"), Variant(id: "new")], "ablation": variants(Ablation.paperRows),
             "factorial": variants(Ablation.factorialRows), "5 × 4 grid": grid,
-            "30 checkpoints": (1...30).map { System(id: "step_\($0)000") },
+            "30 checkpoints": (1...30).map { Variant(id: "step_\($0)000") },
         ]
     }
 
@@ -49,18 +49,18 @@ struct PageSimulation {
             "design", "scores", "pages", "with a false claim, %", "stating the effect, %",
         ])
         let pages = simulation.repetitions(134)
-        for (name, systems) in Self.designs {
+        for (name, variants) in Self.designs {
             for scores in Scores.allCases where simulation.includes("\(name), \(scores)") {
                 var draws = simulation.draws("\(name), \(scores)", Self.samples)
                 var falseClaims = Frequency()
                 var found = Frequency()
                 for _ in 0..<pages {
                     falseClaims.add(
-                        try claims(systems, scores, favouring: nil, &draws).contains(
+                        try claims(variants, scores, favouring: nil, &draws).contains(
                             where: \.assertsDifference))
 
-                    let winner = systems[draws.random.index(below: systems.count)].id
-                    let stated = try claims(systems, scores, favouring: winner, &draws).filter {
+                    let winner = variants[draws.random.index(below: variants.count)].id
+                    let stated = try claims(variants, scores, favouring: winner, &draws).filter {
                         $0.finding != nil
                     }
                     found.add(
@@ -75,7 +75,9 @@ struct PageSimulation {
     }
 
     /// - Parameter winner: gains one standard deviation of the differences in the first metric.
-    private func claims(_ systems: [System], _ kind: Scores, favouring winner: String?, _ draws: inout Draws)
+    private func claims(
+        _ variants: [Variant], _ kind: Scores, favouring winner: String?, _ draws: inout Draws
+    )
         throws -> [Claim]
     {
         let perCategory = Self.samples / Self.categories
@@ -84,16 +86,17 @@ struct PageSimulation {
         let ease = names.map { _ in 0.5 + 0.02 * draws.normal() }
 
         var scores: [ReportContent.Score] = []
-        for system in systems {
+        for variant in variants {
             // The errors of all metrics have a correlation of 0.5.
             let shared = errors(kind, &draws)
             for (position, metric) in Self.metrics.enumerated() {
-                let gain = system.id == winner && position == 0 ? 1.0 : 0
+                let gain = variant.id == winner && position == 0 ? 1.0 : 0
                 for (sample, own) in errors(kind, &draws).enumerated() {
                     var error = (own + shared[sample]) / sqrt(2)
                     if kind == .skewed { error = -exp(error) / sqrt(M_E * (M_E - 1)) }
                     let video = ReportContent.VideoKey(
-                        sample: names[sample], category: categories[sample / perCategory], system: system.id)
+                        sample: names[sample], category: categories[sample / perCategory],
+                        variantID: variant.id)
                     let change: Double = Self.deviation * (gain + error / sqrt(2))
                     scores.append(.init(video: video, metric: metric.id, value: ease[sample] + change))
                 }
@@ -105,7 +108,7 @@ struct PageSimulation {
             suite: .init(
                 id: "folder", version: "1", title: "Simulation",
                 categories: categories.map { .init(name: $0, samples: perCategory) }),
-            systems: systems, metrics: Self.metrics, scores: scores,
+            variants: variants, metrics: Self.metrics, scores: scores,
             provenance: .init(weights: [], codeVersion: "", machine: "", seeds: [], date: "", command: ""))
         if kind == .grouped {
             for (sample, name) in names.enumerated() {

@@ -28,8 +28,8 @@ package struct JSONRenderer: Sendable {
         package var worstCases: [WorstCase]?
         package var drift: [Drift]?
         package var bootstrap: Bootstrap
-        /// Which systems are ranked with each other; omitted if all are.
-        package var ranking: RankedSystems?
+        /// Which variants are ranked with each other; omitted if all are.
+        package var ranking: RankedVariants?
         /// VBench-I2V's totals; omitted without most of its dimensions.
         package var vbenchTotals: [VBenchTotals]?
         /// The Quality, Semantic and Total scores of VBench's leaderboard; omitted without most of their dimensions.
@@ -65,7 +65,7 @@ package struct JSONRenderer: Sendable {
     ///
     /// - Parameter page: that of the report, if it is built already.
     package func summary(of report: Report, page: FirstPage? = nil) -> Record {
-        let ranking = report.ranking?.systems
+        let ranking = report.ranking?.variants
         let planned = report.comparisons.contrasts
         let removals = planned.filter { $0.step.component != nil }
         let effects = report.comparisons.effects

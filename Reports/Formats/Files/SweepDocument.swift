@@ -37,8 +37,8 @@ package struct SweepDocument {
     private let paperTables: [String: Int]
     /// False for a copy of the report in a folder without `table-N.md`.
     package var isBesidePaperTables = true
-    /// The systems of all suites, each once, and what they differ in.
-    private let systems: [System]
+    /// The variants of all suites, each once, and what they differ in.
+    private let variants: [Variant]
     private let design: Design
 
     /// With more values for a variant, the table gets a row for each suite and variant.
@@ -53,8 +53,8 @@ package struct SweepDocument {
 
         // An outdated suite may have a variant of the same name with other settings.
         let ordered = parts.filter { $0.status != .outdated } + parts.filter { $0.status == .outdated }
-        let all = ordered.flatMap(\.pages.report.content.systems).uniqued(by: \.id)
-        systems = all.withShortTitles
+        let all = ordered.flatMap(\.pages.report.content.variants).uniqued(by: \.id)
+        variants = all.withShortTitles
         design = Design(all).withShownNames(of: all)
     }
 
@@ -176,7 +176,7 @@ package struct SweepDocument {
         let labels = parts.map(\.context.content.weightsLabel).filter { !$0.isEmpty }
         let notices = labels.uniqued { $0.map(\.plain) }.map(Block.notice)
         let results = table.map { [Block.table($0)] } ?? [.paragraph(["No metric has a value yet."])]
-        let settings = SettingsSummary(parts.flatMap { $0.context.content.systems }, design).paragraph
+        let settings = SettingsSummary(parts.flatMap { $0.context.content.variants }, design).paragraph
         let entries = parts.map { part -> [Span] in
             let context = part.context
             let failed =
@@ -216,11 +216,11 @@ package struct SweepDocument {
     package var table: Table? {
         let columns = parts.flatMap { part in part.context.scoredMetrics.map { (part: part, metric: $0) } }
         guard !columns.isEmpty else { return nil }
-        let levels = LevelColumn.all(systems, design)
+        let levels = LevelColumn.all(variants, design)
         let noun = parts.contains(where: \.context.comparesVariants) ? "variant" : "model"
-        let titles = Dictionary(systems.map { ($0.id, $0.title) }) { first, _ in first }
-        func names(_ system: System) -> [Table.Cell] {
-            [Table.Cell(titles[system.id] ?? system.title)] + levels.map { $0.cell(system) }
+        let titles = Dictionary(variants.map { ($0.id, $0.title) }) { first, _ in first }
+        func names(_ variant: Variant) -> [Table.Cell] {
+            [Table.Cell(titles[variant.id] ?? variant.title)] + levels.map { $0.cell(variant) }
         }
         var table = Table(
             "suites", "Means by test set and \(noun).",
@@ -230,8 +230,8 @@ package struct SweepDocument {
             let ordered = columns.grouped(by: \.metric.id).flatMap(\.self)
             table.columns += Table.numbers(
                 ordered.map { "\($0.metric.titleWithUnit), \($0.part.name)" })
-            table.rows = systems.map { system in
-                names(system) + ordered.map { $0.part.context.cell($0.metric, system) }
+            table.rows = variants.map { variant in
+                names(variant) + ordered.map { $0.part.context.cell($0.metric, variant) }
             }
         } else {
             let metrics = columns.map(\.metric).uniqued(by: \.id)
@@ -244,12 +244,12 @@ package struct SweepDocument {
                 let own = metrics.map { metric in
                     part.context.scoredMetrics.first { $0.id == metric.id } ?? metric
                 }
-                table.rows += part.context.content.systems.map { system in
-                    [Table.Cell(part.name)] + names(system) + own.map { part.context.cell($0, system) }
+                table.rows += part.context.content.variants.map { variant in
+                    [Table.Cell(part.name)] + names(variant) + own.map { part.context.cell($0, variant) }
                 }
             }
         }
-        if systems.contains(where: { $0.isControl == true }) {
+        if variants.contains(where: { $0.isControl == true }) {
             table.note = ["The control repeats the input image and is not ranked."]
         }
         table.add(

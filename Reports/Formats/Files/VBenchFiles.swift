@@ -3,7 +3,7 @@ import Files
 import Foundation
 import Statistics
 
-/// `…_eval_results.json` and `…_full_info.json` in VBench's format, one pair per system. VBench's scripts can read
+/// `…_eval_results.json` and `…_full_info.json` in VBench's format, one pair per variant. VBench's scripts can read
 /// them.
 ///
 /// Results are `{dimension: [score, [{"video_path": …, "video_results": …}, …]]}`, with the means of every movement in
@@ -45,9 +45,9 @@ package struct VBenchFiles: Sendable {
         self.labels = labels
     }
 
-    /// The results of one system by one protocol.
+    /// The results of one variant by one protocol.
     private struct Export {
-        let system: System
+        let variant: Variant
         let mode: VBenchDimension.Mode
         /// Path without an ending.
         let stem: String
@@ -64,23 +64,23 @@ package struct VBenchFiles: Sendable {
                 return (name, metric ?? (mode == .short ? shortMetric : nil))
             }
         }
-        return report.content.systems.enumerated().flatMap { place, system in
+        return report.content.variants.enumerated().flatMap { place, variant in
             zip(modes, metrics).compactMap { mode, metrics -> Export? in
                 let values = metrics.compactMap { name, metric in
-                    // Of all videos, also where tables leave out samples that other systems lack.
-                    let scores = metric.map { report.aggregates.all(system.id, $0) } ?? []
+                    // Of all videos, also where tables leave out samples that other variants lack.
+                    let scores = metric.map { report.aggregates.all(variant.id, $0) } ?? []
                     return VBenchValues(scores, hasVBenchPrompts: report.content.hasVBenchPrompts).map {
                         (name, $0)
                     }
                 }
                 guard !values.isEmpty else { return nil }
-                let stem = Self.name(place, system) + (mode == .long ? "_long" : "")
-                return Export(system: system, mode: mode, stem: stem, values: values)
+                let stem = Self.name(place, variant) + (mode == .long ? "_long" : "")
+                return Export(variant: variant, mode: mode, stem: stem, values: values)
             }
         }
     }
 
-    /// The files of all systems that have one of the dimensions. Throws: errors of encoding.
+    /// The files of all variants that have one of the dimensions. Throws: errors of encoding.
     package func files() throws -> [TablesCSV.File] {
         try exports.flatMap { export in
             [
@@ -92,7 +92,7 @@ package struct VBenchFiles: Sendable {
         }
     }
 
-    /// Writes the ZIP file that VBench's leaderboard takes, for each system with one of its scores.
+    /// Writes the ZIP file that VBench's leaderboard takes, for each variant with one of its scores.
     ///
     /// It has one JSON file, because any other JSON object can break VBench's reader.
     /// Throws: ``ReportError/unwritable(path:reason:)``.
@@ -100,12 +100,12 @@ package struct VBenchFiles: Sendable {
         for export in exports {
             guard
                 report.vbenchScores.contains(where: {
-                    $0.system == export.system.id && $0.mode == export.mode
+                    $0.variantID == export.variant.id && $0.mode == export.mode
                 })
             else { continue }
             let names = VBenchDimension.all.map(\.name)
             let own = Export(
-                system: export.system, mode: export.mode, stem: export.stem,
+                variant: export.variant, mode: export.mode, stem: export.stem,
                 values: export.values.filter { names.contains($0.dimension) })
             let resultsName = "\((export.stem as NSString).lastPathComponent)_eval_results.json"
             var members = [(name: resultsName, text: try results(own))]
@@ -119,7 +119,7 @@ package struct VBenchFiles: Sendable {
     private func warnings(about export: Export) -> [String] {
         var lines = report.content.vbenchCaveats(export.mode, report.aggregates)
         if let coverage = VBenchCoverage(
-            of: export.system.id, export.mode, report.content, report.aggregates, isCompared: false),
+            of: export.variant.id, export.mode, report.content, report.aggregates, isCompared: false),
             !coverage.isComplete
         {
             lines += [VBenchCoverage.warning, "Videos found/expected: \(coverage.text)."]
@@ -131,7 +131,9 @@ package struct VBenchFiles: Sendable {
             lines.append(
                 "The leaderboard counts missing dimensions as 0: \(missing.joined(separator: ", ")).")
         }
-        if let label = export.system.weightsLabel { lines.append("The videos were generated with \(label).") }
+        if let label = export.variant.weightsLabel {
+            lines.append("The videos were generated with \(label).")
+        }
         let used = export.values.map { $0.values.videos[0].score.metric }
         for metric in report.content.metrics where used.contains(metric.id) {
             guard let weights = metric.weights, weights != .official else { continue }
@@ -140,8 +142,8 @@ package struct VBenchFiles: Sendable {
         return lines
     }
 
-    private static func name(_ place: Int, _ system: System) -> String {
-        "vbench/\(place + 1)-\(FileSlug.text(system.title))"
+    private static func name(_ place: Int, _ variant: Variant) -> String {
+        "vbench/\(place + 1)-\(FileSlug.text(variant.title))"
     }
 
     /// The videos under the names by which VBench's own scripts find them, `PROMPT-0.mp4`: paths below the report, with
@@ -149,8 +151,8 @@ package struct VBenchFiles: Sendable {
     package func officialNames() -> [(path: String, file: String)] {
         let prompts = samples.compactMapValues(\.prompt)
         let samples = Dictionary(grouping: prompts, by: \.value)
-        return report.content.systems.enumerated().flatMap { place, system in
-            let own = Dictionary(grouping: videos.filter { $0.key.system == system.id }, by: \.key.sample)
+        return report.content.variants.enumerated().flatMap { place, variant in
+            let own = Dictionary(grouping: videos.filter { $0.key.variantID == variant.id }, by: \.key.sample)
             return own.sorted { $0.key < $1.key }.flatMap { sample, videos in
                 let prompt = prompts[sample].flatMap {
                     samples[$0]?.count == 1 && $0.utf8.count < 240 ? $0 : nil
@@ -159,7 +161,7 @@ package struct VBenchFiles: Sendable {
                 return videos.sorted { $0.key < $1.key }.enumerated().map { index, video in
                     let ending = (video.value as NSString).pathExtension
                     let file = "\(name)-\(index)" + (ending.isEmpty ? "" : ".\(ending)")
-                    return ("\(Self.name(place, system))/\(file)", video.value)
+                    return ("\(Self.name(place, variant))/\(file)", video.value)
                 }
             }
         }
@@ -222,7 +224,7 @@ package struct VBenchFiles: Sendable {
     private func path(_ video: ReportContent.VideoKey) -> String { videos[video] ?? video.sample }
 
     private func information(_ export: Export) -> [JSONObject] {
-        let system = export.system.id
+        let variantID = export.variant.id
         var dimensions: [String: [String]] = [:]
         for (dimension, values) in export.values {
             for sample in Set(values.videos.map(\.score.video.sample)) {
@@ -230,7 +232,8 @@ package struct VBenchFiles: Sendable {
             }
         }
         let videos = Dictionary(
-            grouping: Set(report.content.scores.map(\.video).filter { $0.system == system }), by: \.sample)
+            grouping: Set(report.content.scores.map(\.video).filter { $0.variantID == variantID }),
+            by: \.sample)
         return dimensions.sorted { $0.key < $1.key }.map { sample, dimensions in
             let facts = samples[sample]
             let labels = auxiliaryInformation(of: sample, for: dimensions)

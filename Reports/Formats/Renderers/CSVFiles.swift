@@ -2,7 +2,7 @@ import Analysis
 import Files
 import Statistics
 
-/// `scores.csv`: one row per video, metric, seed and system (RFC 4180).
+/// `scores.csv`: one row per video, metric, seed and variant (RFC 4180).
 package struct CSVRenderer: Sendable {
     package let fileName = "scores.csv"
 
@@ -13,7 +13,7 @@ package struct CSVRenderer: Sendable {
         "status", "value", "unit", "generator_weights", "metric_weights", "reason", "test_set",
     ]
 
-    /// Rows in the order of the report's systems and metrics, then by sample and seed.
+    /// Rows in the order of the report's variants and metrics, then by sample and seed.
     package func render(_ content: ReportContent) -> String { render(all: [content]) }
 
     /// One test set after another.
@@ -22,26 +22,27 @@ package struct CSVRenderer: Sendable {
     }
 
     private func rows(of content: ReportContent) -> [[String]] {
-        let systems = Dictionary(uniqueKeysWithValues: content.systems.enumerated().map { ($1.id, $0) })
+        let variantIndices = Dictionary(
+            uniqueKeysWithValues: content.variants.enumerated().map { ($1.id, $0) })
         let metrics = Dictionary(uniqueKeysWithValues: content.metrics.enumerated().map { ($1.id, $0) })
         func place(_ score: ReportContent.Score) -> (Int, Int, String, UInt64, String) {
             (
-                systems[score.video.system] ?? 0, metrics[score.metric] ?? 0, score.video.sample,
+                variantIndices[score.video.variantID] ?? 0, metrics[score.metric] ?? 0, score.video.sample,
                 score.video.seed ?? 0, score.video.category
             )
         }
         let places = content.scores.map(place)
         return places.indices.sorted { places[$0] < places[$1] }.map { index -> [String] in
             let score = content.scores[index]
-            let system = content.systems[systems[score.video.system] ?? 0]
+            let variant = content.variants[variantIndices[score.video.variantID] ?? 0]
             let metric = content.metrics[metrics[score.metric] ?? 0]
             return [
-                content.suite.nameInPlan ?? content.suite.id, content.suite.version, system.id,
+                content.suite.nameInPlan ?? content.suite.id, content.suite.version, variant.id,
                 score.video.sample,
                 score.video.category,
                 score.video.seed.map(String.init) ?? "", metric.id, "\(metric.version)",
                 score.status.rawValue,
-                score.value.map(NumberFormat.exact) ?? "", metric.unit, system.weights?.rawValue ?? "",
+                score.value.map(NumberFormat.exact) ?? "", metric.unit, variant.weights?.rawValue ?? "",
                 metric.weights?.rawValue ?? "", score.cause?.description ?? "", content.suite.exportedName,
             ]
         }
@@ -73,7 +74,7 @@ package struct TablesCSV: Sendable {
         return [header + ["Source"]] + zip(rows, sources).map { $0 + [$1] }
     }
 
-    /// `aggregates.csv`: a row for every system, metric and category, unscaled; no category means all videos.
+    /// `aggregates.csv`: a row for every variant, metric and category, unscaled; no category means all videos.
     package func aggregates(_ report: Report) -> String {
         let columns = [
             "variant", "metric", "category", "videos", "expected_videos", "samples", "mean",
@@ -81,9 +82,9 @@ package struct TablesCSV: Sendable {
             "standard_error", "test_set",
         ]
         let rows = report.aggregates.all.map { group in
-            let set = report.aggregates.set(group.system, group.metric)
+            let set = report.aggregates.set(group.variantID, group.metric)
             return [
-                group.system, group.metric, group.category ?? "", "\(group.summary.count)",
+                group.variantID, group.metric, group.category ?? "", "\(group.summary.count)",
                 "\(group.expectedVideos)", "\(group.samples)",
             ]
                 + [

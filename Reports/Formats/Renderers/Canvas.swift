@@ -21,7 +21,7 @@ protocol Drawing: Sendable {
     /// Alternative text.
     var description: String { get }
 
-    /// Ids of the systems that it shows; nil for all.
+    /// Ids of the variants that it shows; nil for all.
     var variants: [String]? { get }
     /// The comparisons that it shows; nil if any two variants can be compared in it.
     var contrasts: [VariantContrast]? { get }

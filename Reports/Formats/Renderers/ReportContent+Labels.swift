@@ -4,9 +4,9 @@ extension ReportContent {
     /// The kinds of weights behind the videos and scores.
     var usedWeights: [Records.Provenance?] {
         // The small model's files count as demo weights, but it has a caveat of its own.
-        let hasSmallModel = systems.contains { $0.standIn == .small }
+        let hasSmallModel = variants.contains { $0.standIn == .small }
         let ofFiles = provenance.weights.map(\.weightClass).filter { $0 != .demo || !hasSmallModel }
-        return systems.map(\.namedWeights) + metrics.map(\.weights) + curves.map(\.weights) + ofFiles
+        return variants.map(\.namedWeights) + metrics.map(\.weights) + curves.map(\.weights) + ofFiles
     }
 
     /// Says which numbers come from demo or synthetic weights, and what follows from that; empty if none do.
@@ -32,7 +32,7 @@ extension ReportContent {
 
     /// The generators and metrics that have this kind of weights.
     private func users(of kind: Records.Provenance) -> [String] {
-        let generators = systems.filter { $0.weights != nil }
+        let generators = variants.filter { $0.weights != nil }
         let titles = generators.filter { $0.namedWeights == kind }.map(\.title)
         return (titles.count > 1 && titles.count == generators.count ? ["the model"] : titles)
             + metrics.filter { $0.weights == kind }.map(\.title)
@@ -50,7 +50,7 @@ extension ReportContent {
         switch suite.id {
         case "folder": return "\(suite.title) (custom test set)"
         case "videos":
-            let folders = systems.compactMap(\.folderName).uniqued()
+            let folders = variants.compactMap(\.folderName).uniqued()
             return folders.isEmpty ? suite.title : "videos in \(SettingsSummary.list(folders))"
         default: return "\(suite.title) (test set \(suite.id), version \(suite.version))"
         }

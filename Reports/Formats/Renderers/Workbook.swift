@@ -21,13 +21,14 @@ struct Workbook {
     /// Every mean, then a row for each video with all its scores. Values are unscaled.
     init(_ report: Report) {
         let content = report.content
-        let titles = Dictionary(uniqueKeysWithValues: content.systems.map { ($0.id, $0.title) })
+        let titles = Dictionary(uniqueKeysWithValues: content.variants.map { ($0.id, $0.title) })
         let names = Dictionary(uniqueKeysWithValues: content.metrics.map { ($0.id, $0.title) })
         add(
             "Means", ["system", "metric", "category", "videos", "mean", "lower", "upper"],
             report.aggregates.all.map { group in
                 [
-                    .text(titles[group.system] ?? group.system), .text(names[group.metric] ?? group.metric),
+                    .text(titles[group.variantID] ?? group.variantID),
+                    .text(names[group.metric] ?? group.metric),
                     .text(group.category ?? ""), .number(Double(group.summary.count)),
                     .number(group.summary.mean), Cell(group.interval?.lower), Cell(group.interval?.upper),
                 ]
@@ -47,7 +48,8 @@ struct Workbook {
             "Videos", ["sample", "category", "system", "seed"] + metrics.map(\.title),
             Set(content.scores.map(\.video)).sorted().map { video in
                 [
-                    .text(video.sample), .text(video.category), .text(titles[video.system] ?? video.system),
+                    .text(video.sample), .text(video.category),
+                    .text(titles[video.variantID] ?? video.variantID),
                     seed(video.seed),
                 ] + metrics.map { Cell(scores[.init(video: video, metric: $0.id)] ?? nil) }
             })

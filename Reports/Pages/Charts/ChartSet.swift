@@ -81,7 +81,7 @@ struct ChartSet {
 
     private mutating func overTime(_ measure: FrameMeasure) -> Chart? {
         guard report.drifts.contains(where: { $0.metric == measure.metric.id }) else { return nil }
-        let labels = Self.labels([measure.metric.weights] + report.content.systems.map(\.namedWeights))
+        let labels = Self.labels([measure.metric.weights] + report.content.variants.map(\.namedWeights))
         let chart = DriftChart(measure, report, labels: labels)
         return Chart(chart, path: names.path("drift-" + measure.id))
     }
@@ -89,7 +89,7 @@ struct ChartSet {
     /// A heat map if two settings vary, and a curve if one ordered setting does.
     private mutating func overFactors(_ metric: MetricInfo) -> Chart? {
         let varied = report.design.variedSettings
-        let labels = Self.labels([metric.weights] + report.content.systems.map(\.namedWeights))
+        let labels = Self.labels([metric.weights] + report.content.variants.map(\.namedWeights))
         if varied.count > 1,
             let map = FactorHeatMap(metric, rows: varied[0], columns: varied[1], report, labels: labels)
         {
@@ -109,21 +109,21 @@ struct ChartSet {
 
     /// The values of sets over 1/N, with the lines that end at infinitely many videos.
     private mutating func extrapolation(_ metric: MetricInfo) -> Chart? {
-        let found = report.content.systems.enumerated().compactMap { place, system in
-            report.content.set(system.id, metric.id).map { (place: place, system: system, value: $0) }
+        let found = report.content.variants.enumerated().compactMap { place, variant in
+            report.content.set(variant.id, metric.id).map { (place: place, variant: variant, value: $0) }
         }
-        let series = found.compactMap { place, system, value -> ExtrapolationChart.Series? in
+        let series = found.compactMap { place, variant, value -> ExtrapolationChart.Series? in
             guard !value.points.isEmpty else { return nil }
             let scale = metric.scale
             return .init(
-                title: system.title, place: place,
+                title: variant.title, place: place,
                 points: value.points.map {
                     .init(count: $0.count, value: $0.value * scale, spread: $0.spread.map { $0 * scale })
                 }, intercept: value.limit.map { $0 * scale }, slope: value.slope.map { $0 * scale },
                 interceptError: value.limitError.map { $0 * scale })
         }
         guard !series.isEmpty else { return nil }
-        let labels = Self.labels([metric.weights] + found.map(\.system.namedWeights))
+        let labels = Self.labels([metric.weights] + found.map(\.variant.namedWeights))
         let hasLine = series.contains { $0.intercept != nil }
         let chart = ExtrapolationChart(
             title: "\(metric.title) and the number of videos",
@@ -137,17 +137,18 @@ struct ChartSet {
     }
 
     private mutating func byCategory(_ metric: MetricInfo) -> Chart? {
-        func mean(_ system: System, _ category: String?) -> Double? {
-            report.aggregates.group(system: system.id, metric: metric.id, category: category)?.summary.mean
+        func mean(_ variant: Variant, _ category: String?) -> Double? {
+            report.aggregates.group(variantID: variant.id, metric: metric.id, category: category)?.summary
+                .mean
         }
         let content = report.content
         let isSet = content.setValues.contains { $0.metric == metric.id }
-        let scored = content.systems.filter { mean($0, nil) != nil }
+        let scored = content.variants.filter { mean($0, nil) != nil }
         guard !isSet, !scored.isEmpty, content.suite.categories.count > 1 else { return nil }
         let rows = (content.suite.categories.map(\.name) + [nil]).map { category in
             CategoryChart.Row(
                 title: category.map(report.selection.title) ?? "All videos",
-                values: content.systems.map { mean($0, category).map { $0 * metric.scale } },
+                values: content.variants.map { mean($0, category).map { $0 * metric.scale } },
                 isTotal: category == nil)
         }
         let chart = CategoryChart(
@@ -158,18 +159,18 @@ struct ChartSet {
             description:
                 "Points: \(metric.title) of \(Phrase.quoted(scored.map(\.title))), by category and over all "
                 + "videos. The numbers are in the table above.",
-            series: content.systems.map { scored.contains($0) ? $0.title : "" }, rows: rows,
+            series: content.variants.map { scored.contains($0) ? $0.title : "" }, rows: rows,
             variants: scored.map(\.id))
         return Chart(chart, path: names.path("categories-" + metric.id))
     }
 
-    /// - Parameter curves: of one kind, a system each.
+    /// - Parameter curves: of one kind, a variant each.
     private mutating func overFrames(_ curves: [MeanCurve]) -> Chart {
         let content = report.content
         let first = curves[0]
-        let systems = content.systems.filter { system in curves.contains { $0.system == system.id } }
+        let variants = content.variants.filter { variant in curves.contains { $0.variantID == variant.id } }
         let used = content.curves.filter { $0.id == first.id }.map(\.weights)
-        let chart = DriftChart(curves, content, labels: Self.labels(used + systems.map(\.namedWeights)))
+        let chart = DriftChart(curves, content, labels: Self.labels(used + variants.map(\.namedWeights)))
         return Chart(
             chart, path: names.path("curve-" + first.id),
             caption: "\(first.title): means over \(DriftChart.videos(curves.flatMap(\.counts))) per model.")

@@ -4,7 +4,7 @@ import Statistics
 /// Quality against the cost of a video, for variants that differ in cost.
 struct CostTradeOff {
     struct Entry {
-        var system: System
+        var variant: Variant
         /// Per video.
         var cost: Double
     }
@@ -37,22 +37,22 @@ struct CostTradeOff {
 
     /// nil unless some variant costs clearly less than the baseline.
     init?(_ report: Report, metrics: [MetricInfo]) {
-        let systems = report.content.systems.filter(\.competes)
-        let bySystem = Dictionary(report.content.costs.map { ($0.system, $0) }) { first, _ in first }
-        let costs = systems.compactMap { bySystem[$0.id] }
+        let variants = report.content.variants.filter(\.competes)
+        let byVariant = Dictionary(report.content.costs.map { ($0.variantID, $0) }) { first, _ in first }
+        let costs = variants.compactMap { byVariant[$0.id] }
         let measure: Measure = costs.allSatisfy { $0.operationsPerVideo != nil } ? .operations : .seconds
-        let found = systems.compactMap { system in
-            let cost = bySystem[system.id]
+        let found = variants.compactMap { variant in
+            let cost = byVariant[variant.id]
             let value =
                 measure == .operations ? cost?.operationsPerVideo.map { $0 / 1e12 } : cost?.secondsPerVideo
-            return value.map { Entry(system: system, cost: $0) }
+            return value.map { Entry(variant: variant, cost: $0) }
         }
         let full = report.design.fullModelAmongRivals?.id
-        let id = report.content.baseline(preferring: full ?? found.max { $0.cost < $1.cost }?.system.id)
-        guard let baseline = found.first(where: { $0.system.id == id }) else { return nil }
+        let id = report.content.baseline(preferring: full ?? found.max { $0.cost < $1.cost }?.variant.id)
+        guard let baseline = found.first(where: { $0.variant.id == id }) else { return nil }
         // An ablation is compared with its own model, not with a rival.
         let compared = found.filter {
-            id == full || $0.system.id == id || !report.design.isAblationAmongRivals($0.system.id)
+            id == full || $0.variant.id == id || !report.design.isAblationAmongRivals($0.variant.id)
         }
         entries = compared.sorted { $0.cost < $1.cost }
         self.measure = measure
@@ -60,24 +60,24 @@ struct CostTradeOff {
         self.baseline = baseline
         self.metrics = metrics.filter { $0.direction != .neither }
         guard entries.contains(where: isClearlyCheaper), !self.metrics.isEmpty else { return nil }
-        let parts = ContentBySystem(report.content)
-        cheapest = entries.first { $0.cost < baseline.cost && canReplaceBaseline($0.system, parts) }
+        let parts = ContentByVariant(report.content)
+        cheapest = entries.first { $0.cost < baseline.cost && canReplaceBaseline($0.variant, parts) }
     }
 
     /// False if a model has no cost, as finished videos have none.
     var hasEveryModel: Bool {
-        let models = Set(entries.map { report.design.variant($0.system.id)?.model })
+        let models = Set(entries.map { report.design.variant($0.variant.id)?.model })
         return report.design.variants.allSatisfy { models.contains($0.model) }
     }
 
     func isClearlyCheaper(_ entry: Entry) -> Bool { measure.isCheaper(entry.cost, than: baseline.cost) }
 
     /// That the cheapest variant is no worse, in each metric.
-    var claims: [Claim] { cheapest.map { claims(about: $0.system) } ?? [] }
+    var claims: [Claim] { cheapest.map { claims(about: $0.variant) } ?? [] }
 
     /// The intervals hold for all candidates together.
-    private func claims(about system: System) -> [Claim] {
-        let pair = VariantContrast(system.id, against: baseline.system.id)
+    private func claims(about variant: Variant) -> [Claim] {
+        let pair = VariantContrast(variant.id, against: baseline.variant.id)
         return metrics.compactMap { metric in
             guard let test = report.test(pair, metric), test.excludesChange(withSign: -metric.sign) else {
                 return nil
@@ -87,10 +87,10 @@ struct CostTradeOff {
     }
 
     /// The regression gate also knows that a black or frozen model is no replacement, whatever it scores.
-    private func canReplaceBaseline(_ system: System, _ parts: ContentBySystem) -> Bool {
-        guard claims(about: system).count == metrics.count else { return false }
-        let part = report.narrowed(to: parts.content(of: [baseline.system, system]))
-        let pair = RunComparison.Pair(system: system.title, baseline: baseline.system.title)
+    private func canReplaceBaseline(_ variant: Variant, _ parts: ContentByVariant) -> Bool {
+        guard claims(about: variant).count == metrics.count else { return false }
+        let part = report.narrowed(to: parts.content(of: [baseline.variant, variant]))
+        let pair = RunComparison.Pair(variantID: variant.title, baseline: baseline.variant.title)
         // Models with another protocol cannot be compared, and so are not shown to be as good.
         guard
             let comparison = try? RunComparison(
@@ -102,9 +102,9 @@ struct CostTradeOff {
     var unit: String { measure == .operations ? "TFLOP" : "seconds" }
 
     /// The result with its numbers, without a full stop.
-    func summary(name: (System) -> String) -> String {
+    func summary(name: (Variant) -> String) -> String {
         func text(_ entry: Entry) -> String {
-            "\(name(entry.system)) (\(NumberFormat.significant(entry.cost)) \(unit)"
+            "\(name(entry.variant)) (\(NumberFormat.significant(entry.cost)) \(unit)"
         }
         let reference = text(baseline) + " per video)"
         guard let cheapest else {
@@ -121,17 +121,17 @@ struct CostTradeOff {
     }
 
     func chart(of metric: MetricInfo, path: String) -> Chart {
-        let labels = VariantLabels(report.content.systems, report.design)
+        let labels = VariantLabels(report.content.variants, report.design)
         let roles = ["baseline", "others"] + (cheapest == nil ? [] : ["cheapest that is no worse"])
         let points = entries.map { entry in
-            let mean = report.aggregates.group(system: entry.system.id, metric: metric.id)?.summary.mean
-            let role = entry.system == baseline.system ? 0 : entry.system == cheapest?.system ? 2 : 1
+            let mean = report.aggregates.group(variantID: entry.variant.id, metric: metric.id)?.summary.mean
+            let role = entry.variant == baseline.variant ? 0 : entry.variant == cheapest?.variant ? 2 : 1
             return ScatterChart.Point(
-                name: labels[entry.system.id], colour: role, shape: 0, x: entry.cost,
+                name: labels[entry.variant.id], colour: role, shape: 0, x: entry.cost,
                 y: (mean ?? .nan) * metric.scale)
         }
         let front = ParetoFront.places(points.map { (x: -$0.x, y: metric.sign * $0.y) })
-        let weights = ChartSet.labels([metric.weights] + entries.map(\.system.namedWeights))
+        let weights = ChartSet.labels([metric.weights] + entries.map(\.variant.namedWeights))
         let description =
             "Points: \(unit) per video, \(metric.title). "
             + points.map {
@@ -144,7 +144,7 @@ struct CostTradeOff {
             horizontalTitle: "\(unit.withCapital) per video",
             verticalTitle: metric.titleWithUnit,
             description: description, points: points, front: front, colours: roles, shapes: [],
-            variants: entries.map(\.system.id))
+            variants: entries.map(\.variant.id))
         chart.named = points.indices.filter {
             points[$0].y.isFinite && (points.count <= Self.mostNames || points[$0].colour != 1)
         }
@@ -153,26 +153,26 @@ struct CostTradeOff {
 }
 
 /// The gate searches all that it is given. Asked about each of many variants, it gets only the two that it compares.
-private struct ContentBySystem {
+private struct ContentByVariant {
     @Boxed private var whole: ReportContent
     private let scores: [String: [ReportContent.Score]]
     private let timelines: [String: [ReportContent.Timeline]]
     private let setValues: [String: [ReportContent.SetValue]]
 
     init(_ content: ReportContent) {
-        scores = Dictionary(grouping: content.scores, by: \.video.system)
-        timelines = Dictionary(grouping: content.timelines, by: \.video.system)
-        setValues = Dictionary(grouping: content.setValues, by: \.system)
+        scores = Dictionary(grouping: content.scores, by: \.video.variantID)
+        timelines = Dictionary(grouping: content.timelines, by: \.video.variantID)
+        setValues = Dictionary(grouping: content.setValues, by: \.variantID)
         whole = content
     }
 
-    func content(of systems: [System]) -> ReportContent {
+    func content(of variants: [Variant]) -> ReportContent {
         var part = whole
-        // Without stored sequences, a sequential test needs the positions of its systems among all.
-        if part.stopping == nil || !part.sequences.isEmpty { part.systems = systems }
-        part.scores = systems.flatMap { scores[$0.id] ?? [] }
-        part.timelines = systems.flatMap { timelines[$0.id] ?? [] }
-        part.setValues = systems.flatMap { setValues[$0.id] ?? [] }
+        // Without stored sequences, a sequential test needs the positions of its variants among all.
+        if part.stopping == nil || !part.sequences.isEmpty { part.variants = variants }
+        part.scores = variants.flatMap { scores[$0.id] ?? [] }
+        part.timelines = variants.flatMap { timelines[$0.id] ?? [] }
+        part.setValues = variants.flatMap { setValues[$0.id] ?? [] }
         return part
     }
 }

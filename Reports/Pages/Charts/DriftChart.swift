@@ -52,7 +52,7 @@ struct DriftChart: Drawing {
     let description: String
     let title: String
     let subtitle: ChartSubtitle
-    private let systems: [System]
+    private let variants: [Variant]
     private let countsFrames: Bool
     private var panels: [Panel]
 
@@ -70,7 +70,7 @@ struct DriftChart: Drawing {
             "\(report.content.title(of: drift.variant)): \(NumberFormat.cell(drift.start, of: metric)) at the start, "
                 + "\(NumberFormat.cell(drift.end, of: metric)) at the end."
         }
-        systems = report.content.systems
+        variants = report.content.variants
         title = metric.title + " over time"
         subtitle = ChartSubtitle(
             "means over \(Self.videos(estimates.map(\.videos)))"
@@ -91,14 +91,14 @@ struct DriftChart: Drawing {
             let points = curve.values.enumerated().compactMap { index, value in
                 value.map { Point(time: Double(curve.firstFrame - 1 + index), mean: $0) }
             }
-            return Line(variant: curve.system, points: points)
+            return Line(variant: curve.variantID, points: points)
         }
-        let names = curves.map { content.title(of: $0.system) }
+        let names = curves.map { content.title(of: $0.variantID) }
         let ends = zip(names, lines).map { name, line in
             "\(name): \(NumberFormat.fixed(line.points.first?.mean, decimals: 3)) in the first frame, "
                 + "\(NumberFormat.fixed(line.points.last?.mean, decimals: 3)) in the last."
         }
-        systems = content.systems
+        variants = content.variants
         title = curves[0].title
         subtitle = ChartSubtitle(
             "means over \(Self.videos(curves.flatMap(\.counts))) per model", labels: labels)
@@ -121,7 +121,7 @@ struct DriftChart: Drawing {
     /// The motion is to the right of the measure, or below it in a narrow chart.
     func draw(width: Double) -> Canvas {
         let shown = Set(panels.flatMap(\.lines).map(\.variant))
-        let legend = Legend(systems.map { shown.contains($0.id) ? $0.title : "" }, width: width)
+        let legend = Legend(variants.map { shown.contains($0.id) ? $0.title : "" }, width: width)
         let isStacked = width < 700
         let height = isStacked ? 130.0 : 230.0
         let rowHeight = height + 78
@@ -171,7 +171,7 @@ struct DriftChart: Drawing {
         func position(_ point: Point, _ value: Double) -> (x: Double, y: Double) {
             (horizontal.position(point.time), vertical.position(value * panel.scale))
         }
-        let series = panel.lines.map { line in systems.firstIndex { $0.id == line.variant } ?? 0 }
+        let series = panel.lines.map { line in variants.firstIndex { $0.id == line.variant } ?? 0 }
         for (line, place) in zip(panel.lines, series)
         where line.points.contains(where: { $0.interval != nil }) {
             let upper = line.points.map { position($0, band($0).upperBound) }

@@ -5,7 +5,7 @@ import Statistics
 package struct ExtrapolationChart: Drawing {
     package struct Series: Sendable, Equatable {
         package var title: String
-        /// Index of the system, which decides colour and marker.
+        /// Index of the variant, which decides colour and marker.
         package var place: Int
         /// The distance at several sizes; spreads are drawn as error bars.
         package var points: [Statistics.SetValue.Point]

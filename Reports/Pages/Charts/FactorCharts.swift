@@ -5,7 +5,7 @@ import Statistics
 private struct Slice {
     /// The levels of the other factors, in words; empty if there are none.
     var title: String
-    var variants: [Design.Variant]
+    var variants: [Design.DesignedVariant]
 
     static func all(along axes: [Factor], in design: Design) -> [Slice] {
         let others = design.factors.filter { !axes.contains($0) && $0.levels.count > 1 }
@@ -17,7 +17,9 @@ private struct Slice {
         }
     }
 
-    private static func title(of variant: Design.Variant, _ factors: [Factor], titles: [String: String])
+    private static func title(
+        of variant: Design.DesignedVariant, _ factors: [Factor], titles: [String: String]
+    )
         -> String
     {
         var parts: [String] = []
@@ -79,7 +81,7 @@ struct FactorCurve: Drawing {
             let ids = Dictionary(slice.variants.map { ($0.levels[factor.name], $0.id) }) { first, _ in first }
             let points = factor.levels.compactMap { level -> Point? in
                 guard let id = ids[level.name],
-                    let group = report.aggregates.group(system: id, metric: metric.id)
+                    let group = report.aggregates.group(variantID: id, metric: metric.id)
                 else { return nil }
                 return Point(
                     variant: id, level: level.name, position: level.number ?? 0,
@@ -92,7 +94,7 @@ struct FactorCurve: Drawing {
         let others = report.design.variants.filter { $0.levels[factor.name] == nil }.compactMap { variant in
             let name = report.design.titles[factor.name] ?? factor.name
             let fixed = variant.fixed[factor.name].map { " (\(name) \($0))" } ?? ""
-            return report.aggregates.group(system: variant.id, metric: metric.id).map {
+            return report.aggregates.group(variantID: variant.id, metric: metric.id).map {
                 Constant(
                     variant: variant.id, title: report.content.title(of: variant.id) + fixed,
                     value: $0.summary.mean * metric.scale)
@@ -197,15 +199,15 @@ struct FactorHeatMap: Drawing {
         self.rows = rows
         self.columns = columns
         variants = slice.variants.map(\.id).filter {
-            report.aggregates.group(system: $0, metric: metric.id) != nil
+            report.aggregates.group(variantID: $0, metric: metric.id) != nil
         }
-        names = FactorNames(report.content.systems, report.design)
+        names = FactorNames(report.content.variants, report.design)
         let ids = Dictionary(slice.variants.map { ([$0.levels[rows.name], $0.levels[columns.name]], $0.id) })
         { first, _ in first }
         values = rows.levels.map { row in
             columns.levels.map { column in
                 ids[[row.name, column.name]].flatMap {
-                    report.aggregates.group(system: $0, metric: metric.id)?.summary.mean
+                    report.aggregates.group(variantID: $0, metric: metric.id)?.summary.mean
                 }
             }
         }

@@ -1,9 +1,9 @@
 import Analysis
 import Statistics
 
-/// All systems over all metrics at a glance: a row for each metric, better to the right.
+/// All variants over all metrics at a glance: a row for each metric, better to the right.
 ///
-/// Every row has an axis of its own that covers its confidence intervals, so rows compare systems and not metrics.
+/// Every row has an axis of its own that covers its confidence intervals, so rows compare variants and not metrics.
 struct OverviewChart: Drawing {
     private struct Point {
         var series: Int
@@ -83,10 +83,10 @@ struct OverviewChart: Drawing {
 extension OverviewChart {
     /// Without metrics whose points would say nothing, since the sets are too small.
     ///
-    /// - Returns: nil for fewer than two systems or metrics.
+    /// - Returns: nil for fewer than two variants or metrics.
     init?(_ report: Report) {
         let (content, ranked) = (
-            report.content, report.content.systems.map(\.id).filter(report.ranked.contains)
+            report.content, report.content.variants.map(\.id).filter(report.ranked.contains)
         )
         guard ranked.count > 1 else { return nil }
         let noisy = content.metrics.filter(report.isNoise)
@@ -98,11 +98,11 @@ extension OverviewChart {
         }.filter { !$0.rows.isEmpty }
         guard families.reduce(0, { $0 + $1.rows.count }) > 1 else { return nil }
         variants = ranked
-        series = content.systems.map { ranked.contains($0.id) ? $0.title : "" }
+        series = content.variants.map { ranked.contains($0.id) ? $0.title : "" }
         subtitle = ChartSubtitle(
             "Each row has its own scale; lines are \(report.confidence) confidence intervals"
                 + (noisy.isEmpty ? "" : "; without noisy metrics"),
-            labels: ChartSet.labels(content.metrics.map(\.weights) + content.systems.map(\.namedWeights)))
+            labels: ChartSet.labels(content.metrics.map(\.weights) + content.variants.map(\.namedWeights)))
         description =
             "For every metric, the values of \(Phrase.quoted(ranked.map(content.title(of:)))) with their "
             + "intervals, better values to the right. The numbers are in the summary table."
@@ -110,9 +110,9 @@ extension OverviewChart {
 
     private static func row(_ metric: MetricInfo, _ report: Report) -> Row? {
         let content = report.content
-        var points = content.systems.enumerated().compactMap { place, system -> Point? in
-            guard report.ranked.contains(system.id),
-                let group = report.aggregates.group(system: system.id, metric: metric.id)
+        var points = content.variants.enumerated().compactMap { place, variant -> Point? in
+            guard report.ranked.contains(variant.id),
+                let group = report.aggregates.group(variantID: variant.id, metric: metric.id)
             else { return nil }
             let mean = group.summary.mean
             return Point(

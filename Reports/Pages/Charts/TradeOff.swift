@@ -4,7 +4,7 @@ import Statistics
 /// Motion against consistency, for the variants of a sweep of settings. Many settings gain one by losing the other.
 struct TradeOff {
     private struct Entry {
-        var system: System
+        var variant: Variant
         /// Unscaled means; not a number where there is none.
         var motion: Double
         var consistency: Double
@@ -35,7 +35,7 @@ struct TradeOff {
         return metrics.filter(\.favoursStaticVideos).sorted { (rank($0), $0.id) < (rank($1), $1.id) }
     }
 
-    var systemsOnFront: Set<String> { Set(front.map { entries[$0].system.id }) }
+    var variantsOnFront: Set<String> { Set(front.map { entries[$0].variant.id }) }
 
     static func isPossible(in design: Design, with metrics: [MetricInfo]) -> Bool {
         let hasBothAxes =
@@ -46,18 +46,18 @@ struct TradeOff {
     /// One for each of the first two consistency metrics with values; none unless a setting varies and motion was measured.
     static func all(in report: Report) -> [TradeOff] {
         let design = report.design
-        let systems = report.content.systems.filter { design.variant($0.id)?.levels.isEmpty == false }
-        func mean(_ metric: MetricInfo, _ system: System) -> Double? {
-            report.aggregates.group(system: system.id, metric: metric.id)?.summary.mean
+        let variants = report.content.variants.filter { design.variant($0.id)?.levels.isEmpty == false }
+        func mean(_ metric: MetricInfo, _ variant: Variant) -> Double? {
+            report.aggregates.group(variantID: variant.id, metric: metric.id)?.summary.mean
         }
-        let scored = report.content.metrics.filter { metric in systems.contains { mean(metric, $0) != nil } }
-        guard systems.count > 1, isPossible(in: design, with: report.content.metrics),
+        let scored = report.content.metrics.filter { metric in variants.contains { mean(metric, $0) != nil } }
+        guard variants.count > 1, isPossible(in: design, with: report.content.metrics),
             let motion = motionMetrics(among: scored).first
         else { return [] }
         return consistencyMetrics(among: scored).prefix(2).map { consistency in
-            let entries = systems.map {
+            let entries = variants.map {
                 Entry(
-                    system: $0, motion: mean(motion, $0) ?? .nan, consistency: mean(consistency, $0) ?? .nan)
+                    variant: $0, motion: mean(motion, $0) ?? .nan, consistency: mean(consistency, $0) ?? .nan)
             }
             return TradeOff(
                 motion: motion, consistency: consistency, entries: entries,
@@ -67,34 +67,34 @@ struct TradeOff {
 
     /// The first setting gives the colours, the second the markers.
     func chart(_ files: inout FileNames, _ report: Report) -> Chart {
-        let names = FactorNames(report.content.systems, report.design)
+        let names = FactorNames(report.content.variants, report.design)
         let factors = report.design.factors.filter { $0.kind == .setting }
         func level(_ entry: Entry, _ place: Int, separator: String = " = ") -> String? {
             guard place < factors.count else { return nil }
-            return report.design.level(of: entry.system.id, in: factors[place]).map {
+            return report.design.level(of: entry.variant.id, in: factors[place]).map {
                 names.title(of: factors[place]) + separator + $0
             }
         }
         func name(_ entry: Entry) -> String {
             let levels = factors.indices.compactMap { level(entry, $0, separator: " ") }
-            let removals = entry.system.removedComponents.map { "w/o \($0)" }.joined(separator: ", ")
-            let parts = levels + (removals.isEmpty ? [] : [entry.system.paperRow?.label ?? removals])
-            return levels.isEmpty ? entry.system.title : parts.joined(separator: ", ")
+            let removals = entry.variant.removedComponents.map { "w/o \($0)" }.joined(separator: ", ")
+            let parts = levels + (removals.isEmpty ? [] : [entry.variant.paperRow?.label ?? removals])
+            return levels.isEmpty ? entry.variant.title : parts.joined(separator: ", ")
         }
-        let colours = entries.map { level($0, 0) ?? $0.system.title }.uniqued()
+        let colours = entries.map { level($0, 0) ?? $0.variant.title }.uniqued()
         let shapes = entries.compactMap { level($0, 1) }.uniqued()
         let places = [colours, shapes].map { Dictionary(uniqueKeysWithValues: zip($0, 0...)) }
         let labels = ChartSet.labels(
-            [motion.weights, consistency.weights] + entries.map(\.system.namedWeights))
+            [motion.weights, consistency.weights] + entries.map(\.variant.namedWeights))
         let legend = ChartSubtitle("the line is the Pareto front", labels: labels)
         let title = "\(consistency.title) against motion"
         let values = entries.map { entry in
-            "\(entry.system.title): \(NumberFormat.cell(entry.motion, of: motion)), "
+            "\(entry.variant.title): \(NumberFormat.cell(entry.motion, of: motion)), "
                 + NumberFormat.cell(entry.consistency, of: consistency) + "."
         }
         let description =
             "Points: \(motion.title), \(consistency.title). \(values.joined(separator: " ")) On the Pareto front: "
-            + Phrase.quoted(front.map { entries[$0].system.title }) + "."
+            + Phrase.quoted(front.map { entries[$0].variant.title }) + "."
         let chart = ScatterChart(
             title: title,
             subtitle: ChartSubtitle("Means over videos; line: best combinations of both", labels: labels),
@@ -102,10 +102,10 @@ struct TradeOff {
             verticalTitle: consistency.titleWithUnit, description: description,
             points: entries.map { entry in
                 .init(
-                    name: name(entry), colour: places[0][level(entry, 0) ?? entry.system.title] ?? 0,
+                    name: name(entry), colour: places[0][level(entry, 0) ?? entry.variant.title] ?? 0,
                     shape: level(entry, 1).flatMap { places[1][$0] } ?? shapes.count,
                     x: entry.motion * motion.scale, y: entry.consistency * consistency.scale)
-            }, front: front, colours: colours, shapes: shapes, variants: entries.map(\.system.id))
+            }, front: front, colours: colours, shapes: shapes, variants: entries.map(\.variant.id))
         return Chart(
             chart, path: files.path("grid-" + consistency.id),
             caption: "\(title): one point for each \(names.noun); \(legend.line).")

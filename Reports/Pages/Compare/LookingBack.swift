@@ -80,8 +80,8 @@ package struct LookingBack {
         for metric in new.metrics {
             guard let oldMetric = old.metrics.first(where: { $0.id == metric.id }) else { continue }
             let marked =
-                new.variants.compactMap { new.change(to: $0, in: metric) }
-                + old.variants.compactMap { old.change(to: $0, in: oldMetric) }
+                new.competitorIDs.compactMap { new.change(to: $0, in: metric) }
+                + old.competitorIDs.compactMap { old.change(to: $0, in: oldMetric) }
             for change in marked.uniqued(by: { Set([$0.variant, $0.baseline]) })
             where old.shows(change) && new.shows(change) {
                 let earlier = words(for: old.test(change, oldMetric))

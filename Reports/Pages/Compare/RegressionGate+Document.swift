@@ -4,7 +4,9 @@ import Statistics
 extension RegressionGate {
     /// The conclusion and a table for each pair of models, short enough for a pull request.
     package var document: Document {
-        let tables = checks.grouped { [$0.pair.system, $0.pair.baseline] }.map { Block.table(table(of: $0)) }
+        let tables = checks.grouped { [$0.pair.variantID, $0.pair.baseline] }.map {
+            Block.table(table(of: $0))
+        }
         let notes = remarks + comparison.notices + comparison.caveats
         return Document(
             [.paragraph([.strong(conclusion)])] + tables
@@ -31,9 +33,9 @@ extension RegressionGate {
             ]
         }
         let names =
-            pair.system == pair.baseline
-            ? [comparison.run.name, comparison.baselineRun.name].map { "\(pair.system) of \($0)" }
-            : [pair.system, pair.baseline]
+            pair.variantID == pair.baseline
+            ? [comparison.run.name, comparison.baselineRun.name].map { "\(pair.variantID) of \($0)" }
+            : [pair.variantID, pair.baseline]
         let table = Table(
             "gate", "\(names[0]) against \(names[1]).",
             "Difference: new minus baseline, with its \(comparison.run.confidence) confidence interval. N: samples.",

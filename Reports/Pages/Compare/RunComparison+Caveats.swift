@@ -4,14 +4,14 @@ import Statistics
 extension RunComparison {
     /// The pair under the names that are shown. Built-in models are stored under the name of the published one.
     package func shown(_ pair: Pair) -> Pair {
-        Pair(system: run.shownName(pair.system), baseline: baselineRun.shownName(pair.baseline))
+        Pair(variantID: run.shownName(pair.variantID), baseline: baselineRun.shownName(pair.baseline))
     }
 
     /// What either experiment has found about the compared scores, as its own tables say it.
     package var caveats: [String] {
         let metrics = findings.map(\.metric).uniqued()
         func sentences(of report: Report, titles: [String]) -> [String] {
-            let variants = titles.compactMap { report.content.system(called: $0)?.id }
+            let variants = titles.compactMap { report.content.variant(called: $0)?.id }
             return ReportContext(report).caveatSentences(ResultScope(variants: variants, metrics: metrics)) {
                 caveat in
                 // The comparison has its own tests, and its own words for differences between its sides.
@@ -19,7 +19,7 @@ extension RunComparison {
             }
         }
         return
-            (sentences(of: run, titles: pairs.map(\.system))
+            (sentences(of: run, titles: pairs.map(\.variantID))
             + sentences(of: baselineRun, titles: pairs.map(\.baseline))).uniqued()
             + pairs.compactMap(lessMotion)
     }
@@ -39,9 +39,9 @@ extension RunComparison {
         guard !flattered.isEmpty else { return nil }
 
         let names = shown(pair)
-        let name = motion < 0 ? names.system : names.baseline
+        let name = motion < 0 ? names.variantID : names.baseline
         let place =
-            names.system == names.baseline ? " in the \(motion < 0 ? "first" : "second") experiment" : ""
+            names.variantID == names.baseline ? " in the \(motion < 0 ? "first" : "second") experiment" : ""
         return "“\(name)” moves less\(place), which flatters \(Phrase.names(flattered))."
     }
 }

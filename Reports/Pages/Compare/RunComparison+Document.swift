@@ -50,11 +50,12 @@ extension RunComparison {
     }
 
     private func section(_ pair: Pair) -> [Block] {
-        let own = findings.filter { $0.system == pair.system && $0.baseline == pair.baseline }
+        let own = findings.filter { $0.variantID == pair.variantID && $0.baseline == pair.baseline }
         guard !own.isEmpty else { return [] }
         let metrics = run.content.metrics.filter { metric in own.contains { $0.metric == metric.id } }
         let names = shown(pair)
-        let titles = names.system == names.baseline ? ["First", "Second"] : [names.system, names.baseline]
+        let titles =
+            names.variantID == names.baseline ? ["First", "Second"] : [names.variantID, names.baseline]
         let means = Table.numbers(titles)
         func table(
             _ title: String, _ first: String, _ rows: [(String, PairedFinding, MetricInfo)]
@@ -81,7 +82,7 @@ extension RunComparison {
         }
         return [
             .heading(
-                2, [names.system, names.baseline].uniqued().joined(separator: " and ")),
+                2, [names.variantID, names.baseline].uniqued().joined(separator: " and ")),
             table("All videos.", "Metric", all),
         ] + largestDifferences(pair) + totals(pair, means) + byCategory
     }
@@ -92,7 +93,7 @@ extension RunComparison {
     }
 
     private func totals(_ pair: Pair, _ means: [Table.Column]) -> [Block] {
-        let own = totals.filter { $0.system == pair.system && $0.baseline == pair.baseline }
+        let own = totals.filter { $0.variantID == pair.variantID && $0.baseline == pair.baseline }
         guard !own.isEmpty else { return [] }
         func percent(_ value: Double) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
         return [
@@ -141,7 +142,7 @@ extension RunComparison {
     private var unpaired: [Block] {
         guard !gaps.isEmpty || !apart.isEmpty || !unpairedModels.isEmpty else { return [] }
         let rows = apart.map { rows -> [Span] in
-            let names = [rows.system, rows.baseline].uniqued().map { "“\($0)”" }.joined(separator: " and ")
+            let names = [rows.variantID, rows.baseline].uniqued().map { "“\($0)”" }.joined(separator: " and ")
             return [.text("\(names): \(rows.reason).")]
         }
         return [.heading(2, "Not compared")] + unpairedModels.map { .paragraph([.text($0)]) }
@@ -163,5 +164,5 @@ extension RunComparison {
 }
 
 extension RunComparison.Pair {
-    fileprivate var tableName: String { system == baseline ? system : "\(system)-and-\(baseline)" }
+    fileprivate var tableName: String { variantID == baseline ? variantID : "\(variantID)-and-\(baseline)" }
 }

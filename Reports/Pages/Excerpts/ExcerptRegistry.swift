@@ -18,7 +18,7 @@ package struct ResultOutline {
     /// Whether the table or the figure is in the plain style, and whether it shows every variant.
     package var isPlain = true
     package var showsAllVariants = false
-    let systems: [System]
+    let variants: [Variant]
     let design: Design
     let metrics: [MetricInfo]
     /// Also those that a selection hides. They still count in totals.
@@ -26,20 +26,20 @@ package struct ResultOutline {
     /// Their number; nil if the samples are not known yet.
     let categories: Int?
 
-    package init(systems: [System], metrics: [MetricInfo], categories: Int?) {
-        self.systems = systems
+    package init(variants: [Variant], metrics: [MetricInfo], categories: Int?) {
+        self.variants = variants
         self.metrics = metrics
         allMetrics = metrics
         self.categories = categories
-        design = Design(systems)
+        design = Design(variants)
     }
 
     fileprivate var videoMetrics: [MetricInfo] { metrics.filter { $0.describesSets != true } }
 
     /// The name of its table of variants and their levels; nil if they have no levels.
     fileprivate var factorTable: String? {
-        guard !systems.variedComponents.isEmpty || !design.variedSettings.isEmpty else { return nil }
-        return FactorNames(systems, design).table
+        guard !variants.variedComponents.isEmpty || !design.variedSettings.isEmpty else { return nil }
+        return FactorNames(variants, design).table
     }
 
     /// Whether heat maps take the place of the curves over a setting.
@@ -100,7 +100,7 @@ package struct ExcerptRegistry {
                 outline.design.variedSettings.contains(where: \.isOrdered) && !outline.hasHeatMaps
             case .twoSettings: outline.design.variedSettings.count > 1
             case .tradeOff: TradeOff.isPossible(in: outline.design, with: outline.metrics)
-            case .knownSettings: !SettingsSummary(outline.systems, outline.design).section.isEmpty
+            case .knownSettings: !SettingsSummary(outline.variants, outline.design).section.isEmpty
             case .generatedVariants: outline.plan.generatesSeveralVariants && Need.variants.isMet(by: outline)
             case .stoppingRule: outline.plan.mayStopEarly && Need.variants.isMet(by: outline)
             case .distributionMetric: outline.videoMetrics.count < outline.metrics.count
@@ -114,8 +114,8 @@ package struct ExcerptRegistry {
             case .noVideos: !outline.plan.hasVideos
             case .checkpoints: outline.design.variedSettings.contains { $0.kind == .checkpoint }
             case .categories: outline.categories != 1 && !outline.videoMetrics.isEmpty
-            case .seeds: outline.systems.contains { $0.seeds.count > 1 }
-            case .bundledModel: outline.systems.contains { $0.paperRow != nil }
+            case .seeds: outline.variants.contains { $0.seeds.count > 1 }
+            case .bundledModel: outline.variants.contains { $0.paperRow != nil }
             }
         }
     }
@@ -191,7 +191,7 @@ package struct ExcerptRegistry {
                 context.content.people.map { PeopleSection($0, in: context.content).blocks } ?? []
             },
             Entry(names: ["settings"], need: .knownSettings) {
-                SettingsSummary($0.content.systems, $0.design).section
+                SettingsSummary($0.content.variants, $0.design).section
             },
             entry(MissingSection.self, ["not-computed"]),
             entry(FailureSection.self, ["failures"]),

@@ -50,8 +50,8 @@ package struct FrameFigure: Excerpt {
 
     /// - Parameter explanation: the caption after its first sentence.
     package init(_ results: SelectedResults, samples: [Sample], explanation: String, isPrinted: Bool) {
-        let systems = results.parts[0].context.content.systems
-        variants = systems.map { systems.count == 1 && $0.title == System.unnamed ? "" : $0.title }
+        let allVariants = results.parts[0].context.content.variants
+        variants = allVariants.map { allVariants.count == 1 && $0.title == Variant.unnamed ? "" : $0.title }
         title =
             "Qualitative results on \(results.parts[0].name)\(results.parts[0].context.content.subsetPhrase)."
         self.samples = samples

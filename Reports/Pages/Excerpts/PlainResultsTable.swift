@@ -15,7 +15,7 @@ struct PlainResultsTable {
     private let measures: [MainTable.Measure]
     private let style: TableStyle
 
-    private var systems: [System] { main.systems }
+    private var variants: [Variant] { main.variants }
     private var selection: Selection { results.selection }
     /// Every test set has the same rows, with its own values.
     private var quotedNames: [String] { results.parts[0].quoted.map(\.name) }
@@ -25,7 +25,8 @@ struct PlainResultsTable {
         self.name = name
         let main = MainTable(whole: results.sources, design: results.design)
         self.main = main
-        measures = main.measures.filter { measure in main.systems.contains { main.result(measure, $0) != nil }
+        measures = main.measures.filter { measure in
+            main.variants.contains { main.result(measure, $0) != nil }
         }
         style = results.parts[0].context.report.style
     }
@@ -46,7 +47,7 @@ struct PlainResultsTable {
         if !quotedNames.isEmpty {
             let measured = table.rowSources?.first ?? ""
             table.rowSources =
-                quotedNames.map { _ in "Quoted from another paper." } + systems.map { _ in measured }
+                quotedNames.map { _ in "Quoted from another paper." } + variants.map { _ in measured }
         }
         var excerpt = TableExcerpt([.init(Document([.table(table)]))])
         excerpt.warnings = warnings
@@ -57,32 +58,32 @@ struct PlainResultsTable {
 
     /// The table without its numbers. Quoted rows come first.
     private var namesAndLevels: Table {
-        let levels = LevelColumn.all(results.allSystems, results.wholeDesign).map(\.withCheckMarks).filter {
+        let levels = LevelColumn.all(results.allVariants, results.wholeDesign).map(\.withCheckMarks).filter {
             column in
-            systems.contains { column.texts[$0.id] != nil }
+            variants.contains { column.texts[$0.id] != nil }
         }
         let names = rowNames(beside: levels)
         let noun =
-            names == systems.map(\.title) && !levels.isEmpty && quotedNames.isEmpty ? "Variant" : "Method"
+            names == variants.map(\.title) && !levels.isEmpty && quotedNames.isEmpty ? "Variant" : "Method"
         let columns = (names == nil ? [] : [Table.Column(noun)]) + levels.map(\.column)
         let noLevels = [Table.Cell](repeating: "", count: columns.count - 1)
 
         var rows = quotedNames.map { [Table.Cell($0, suffix: "*")] + noLevels }
-        for (index, system) in systems.enumerated() {
-            let cells = levels.map { $0.cell(system) }
+        for (index, variant) in variants.enumerated() {
+            let cells = levels.map { $0.cell(variant) }
             if let names {
                 rows.append([Table.Cell(names[index])] + cells)
             } else {
-                rows.append(system.competes ? cells : [Table.Cell(system.title)] + noLevels)
+                rows.append(variant.competes ? cells : [Table.Cell(variant.title)] + noLevels)
             }
         }
 
         let subject =
-            name == "ablation" || systems.isAblation && systems.count > 1 && quotedNames.isEmpty
+            name == "ablation" || variants.isAblation && variants.count > 1 && quotedNames.isEmpty
             ? "Ablation" : "Results"
         let title = "\(subject) on \(Phrase.list(results.parts.map(\.name)))."
         var table = Table(name, title, "", columns, rows)
-        table.groupStarts = ([0] + systems.groupStarts).map { $0 + quotedNames.count }.filter { $0 > 0 }
+        table.groupStarts = ([0] + variants.groupStarts).map { $0 + quotedNames.count }.filter { $0 > 0 }
         table.keyColumns = columns.count
         return table
     }
@@ -91,32 +92,33 @@ struct PlainResultsTable {
     ///
     /// - Returns: nil if the levels say it all. Real videos and controls then have their names in place of the levels.
     private func rowNames(beside levels: [LevelColumn]) -> [String]? {
-        let titles = systems.map(\.title)
-        func hasLevels(_ system: System) -> Bool {
-            system.hasComponents || results.wholeDesign.variant(system.id)?.levels.isEmpty == false
+        let titles = variants.map(\.title)
+        func hasLevels(_ variant: Variant) -> Bool {
+            variant.hasComponents || results.wholeDesign.variant(variant.id)?.levels.isEmpty == false
         }
-        func newName(_ system: System) -> String? {
-            hasLevels(system) ? selection.names.variants[system.id] : nil
+        func newName(_ variant: Variant) -> String? {
+            hasLevels(variant) ? selection.names.variants[variant.id] : nil
         }
-        let isRenamed = systems.contains { newName($0) != nil }
+        let isRenamed = variants.contains { newName($0) != nil }
         // The titles of the other rows would show a hidden factor.
         guard !levels.isEmpty && !isRenamed || !selection.hiddenFactors.isEmpty else { return titles }
 
-        let models = systems.map { system -> String in
-            guard hasLevels(system) else { return system.title }
-            return newName(system) ?? results.wholeDesign.variant(system.id)?.model ?? system.title
+        let models = variants.map { variant -> String in
+            guard hasLevels(variant) else { return variant.title }
+            return newName(variant) ?? results.wholeDesign.variant(variant.id)?.model ?? variant.title
         }
-        let keys = zip(systems, models).map { system, model in [model] + levels.map { $0.texts[system.id] } }
+        let keys = zip(variants, models).map { variant, model in [model] + levels.map { $0.texts[variant.id] }
+        }
         guard Set(keys).count == keys.count else { return titles }
-        let competing = Set(zip(systems, models).filter(\.0.competes).map(\.1))
+        let competing = Set(zip(variants, models).filter(\.0.competes).map(\.1))
         let hasOneModel = competing.count == 1 && quotedNames.isEmpty
         if hasOneModel, !isRenamed, selection.names.models.isEmpty, !levels.isEmpty { return nil }
 
         // The model of an ablation from folders is called after its full variant, such as `full`, which misnames the others.
-        let isCalledAfterVariant = results.allSystems.contains { system in
-            hasLevels(system) && newName(system) == nil && models.contains(system.title)
+        let isCalledAfterVariant = results.allVariants.contains { variant in
+            hasLevels(variant) && newName(variant) == nil && models.contains(variant.title)
         }
-        return isCalledAfterVariant || models.contains(System.unnamed) ? titles : models
+        return isCalledAfterVariant || models.contains(Variant.unnamed) ? titles : models
     }
 
     // MARK: - Numbers
@@ -129,10 +131,12 @@ struct PlainResultsTable {
         var all = measures(of: part).map { measure in
             Values(
                 column: measure.metric.plainColumn, quoted: part.quoted.map { $0.cell(measure.metric.id) },
-                measured: systems.map { cell(measure, $0) })
+                measured: variants.map { cell(measure, $0) })
         }
         if selection.showsSeconds, !all.isEmpty {
-            let times = systems.map { Table.Cell(NumberFormat.significant(part.context.grid.seconds[$0.id])) }
+            let times = variants.map {
+                Table.Cell(NumberFormat.significant(part.context.grid.seconds[$0.id]))
+            }
             all.append(
                 Values(
                     column: Table.Column("Time (s) ↓", .trailing),
@@ -142,12 +146,12 @@ struct PlainResultsTable {
         return all
     }
 
-    private func cell(_ measure: MainTable.Measure, _ system: System) -> Table.Cell {
+    private func cell(_ measure: MainTable.Measure, _ variant: Variant) -> Table.Cell {
         let context = main.context(of: measure)
-        guard let own = context.systemsByID[system.id] else { return Table.Cell(NumberFormat.missing) }
+        guard let own = context.variantsByID[variant.id] else { return Table.Cell(NumberFormat.missing) }
         var cell = context.cell(measure.metric, own)
         if style.hasMarks {
-            cell.remarks.other = Self.withoutDegrees(main.mark(measure, system)?.suffix ?? "")
+            cell.remarks.other = Self.withoutDegrees(main.mark(measure, variant)?.suffix ?? "")
         }
         return cell
     }
@@ -186,7 +190,7 @@ struct PlainResultsTable {
     private var warnings: [String] {
         var warnings: [String] = []
         let isTimed = results.parts.contains { part in
-            systems.contains { part.context.grid.seconds[$0.id] != nil }
+            variants.contains { part.context.grid.seconds[$0.id] != nil }
         }
         if selection.showsSeconds, !isTimed {
             warnings.append("no variant has a time; only generated videos are timed")
@@ -195,7 +199,7 @@ struct PlainResultsTable {
         // Papers print the same metric as 0.29 or as 29.
         for part in results.parts {
             for metric in measures(of: part).map(\.metric) where metric.scale == 100 {
-                let lowest = systems.compactMap { part.context.grid[$0.id, metric]?.mean }.min() ?? 0
+                let lowest = variants.compactMap { part.context.grid[$0.id, metric]?.mean }.min() ?? 0
                 for row in part.quoted {
                     guard let value = row.values[metric.id].flatMap(Double.init), value <= 1, lowest > 0.1
                     else { continue }
@@ -219,7 +223,7 @@ extension MetricInfo {
     }
 }
 
-extension [System] {
+extension [Variant] {
     /// The rows before which a plain table has a rule. It sets real videos and controls apart, which are not ranked.
     var groupStarts: [Int] { indices.dropFirst().filter { self[$0].competes != self[$0 - 1].competes } }
 }

@@ -28,7 +28,7 @@ package struct SampleChoice {
         let context = results.parts[0].context
         self.context = context
         self.videos = Dictionary(
-            grouping: videos.filter { context.systemsByID[$0.system] != nil }.sorted(), by: \.sample)
+            grouping: videos.filter { context.variantsByID[$0.variantID] != nil }.sorted(), by: \.sample)
         metrics = context.videoMetrics.filter(\.measuresQuality).sorted { $0.id < $1.id }
     }
 
@@ -42,31 +42,32 @@ package struct SampleChoice {
 
     /// One of `names`.
     package func sample(named name: String) -> Sample? {
-        let systems = context.content.systems
+        let variants = context.content.variants
         guard let all = videos[name] else {
             guard let named = videos.values.joined().first(where: { $0.name == name }) else { return nil }
             let candidates = videos[named.sample, default: []].filter {
                 $0.seed == named.seed || $0.seed == nil
             }
-            return Sample(name: name, videos: Self.videos(of: systems, among: candidates))
+            return Sample(name: name, videos: Self.videos(of: variants, among: candidates))
         }
-        let chosen = Self.videos(of: systems, among: all)
+        let chosen = Self.videos(of: variants, among: all)
         let seeded = chosen.compactMap(\.self).filter { $0.seed != nil }.uniqued(by: \.seed)
         let hasLaterSeed = seeded.count == 1 && seeded[0].seed != all.compactMap(\.seed).min()
         return Sample(name: hasLaterSeed ? seeded[0].name : name, videos: chosen)
     }
 
-    /// The videos of one sample that a picture shows side by side: those of the first seed that most systems have.
+    /// The videos of one sample that a picture shows side by side: those of the first seed that most variants have.
     ///
-    /// A system that lacks its video of that seed gets a gap. One that never uses the seed shows its first video.
-    static func videos(of systems: [System], among all: [ReportContent.VideoKey]) -> [ReportContent.VideoKey?]
+    /// A variant that lacks its video of that seed gets a gap. One that never uses the seed shows its first video.
+    static func videos(of variants: [Variant], among all: [ReportContent.VideoKey]) -> [ReportContent
+        .VideoKey?]
     {
-        let grouped = Dictionary(grouping: all, by: \.system)
-        let bySystem = systems.map { grouped[$0.id, default: []].sorted() }
-        let seeds = bySystem.joined().compactMap(\.seed).sorted().grouped(by: \.self)
-        guard let seed = seeds.max(by: { $0.count < $1.count })?.first else { return bySystem.map(\.first) }
-        return zip(systems, bySystem).map { system, own in
-            own.first { $0.seed == seed || !system.seeds.contains(seed) }
+        let grouped = Dictionary(grouping: all, by: \.variantID)
+        let byVariant = variants.map { grouped[$0.id, default: []].sorted() }
+        let seeds = byVariant.joined().compactMap(\.seed).sorted().grouped(by: \.self)
+        guard let seed = seeds.max(by: { $0.count < $1.count })?.first else { return byVariant.map(\.first) }
+        return zip(variants, byVariant).map { variant, own in
+            own.first { $0.seed == seed || !variant.seeds.contains(seed) }
         }
     }
 
@@ -81,20 +82,20 @@ package struct SampleChoice {
 
     /// The positions of the variants whose scores order the samples. The order of the rows must not change their sum.
     private func ratedRows(in metric: MetricInfo) -> [Int] {
-        let systems = context.content.systems
-        let scored = systems.indices.filter { context.group(systems[$0], metric) != nil }
-        let competing = scored.filter { systems[$0].competes }
-        return (competing.isEmpty ? scored : competing).sorted { systems[$0].id < systems[$1].id }
+        let variants = context.content.variants
+        let scored = variants.indices.filter { context.group(variants[$0], metric) != nil }
+        let competing = scored.filter { variants[$0].competes }
+        return (competing.isEmpty ? scored : competing).sorted { variants[$0].id < variants[$1].id }
     }
 
     /// Says whose scores those are; empty for a figure with one row.
     private var scope: String {
-        let systems = context.content.systems
-        let rated = Set(metrics.flatMap(ratedRows)).sorted().map { systems[$0].title }
-        guard systems.count > 1 else { return "" }
+        let variants = context.content.variants
+        let rated = Set(metrics.flatMap(ratedRows)).sorted().map { variants[$0].title }
+        guard variants.count > 1 else { return "" }
         guard rated.count > 1 else { return " for \(Phrase.list(rated))" }
         return ", averaged over "
-            + (rated.count == systems.count(where: \.competes)
+            + (rated.count == variants.count(where: \.competes)
                 ? "the \(context.noun)s shown" : Phrase.list(rated))
     }
 
@@ -145,14 +146,14 @@ package struct SampleChoice {
             sentences.append("\(subject) chosen by hand.")
         }
         let showsFirstSeed = samples.contains {
-            videos[$0.name]?.grouped(by: \.system).contains { $0.count > 1 } == true
+            videos[$0.name]?.grouped(by: \.variantID).contains { $0.count > 1 } == true
         }
         if showsFirstSeed { sentences.append("Videos have the first seed, unless another is named.") }
         let mixesSeeds = samples.contains { Set($0.videos.compactMap { $0?.seed }).count > 1 }
         if mixesSeeds { sentences.append("The \(context.noun)s have different seeds.") }
 
         let rankingWeights = roles.isEmpty ? [] : metrics.map(\.weights)
-        let weights = Provenance.warning(context.content.systems.map(\.namedWeights)).map {
+        let weights = Provenance.warning(context.content.variants.map(\.namedWeights)).map {
             "Made with \($0.words)."
         }
         let ofRanking = Provenance.warning(rankingWeights).map { "Scored with \($0.words)." }

@@ -55,12 +55,12 @@ extension SelectedResults {
 extension ReportContext {
     /// N for a paper, whose readers have to tell samples from seeds.
     var sizePhrase: String {
-        let seeds = content.systems.map(\.seeds.count).max() ?? 0
+        let seeds = content.variants.map(\.seeds.count).max() ?? 0
         guard seeds > 1 else { return countPhrase + content.subsetPhrase }
         let samples = CountText.text(content.suite.samples, "sample")
-        let fewer = content.systems.filter { $0.competes && $0.seeds.count < seeds }
-        let exceptions = fewer.grouped { max(1, $0.seeds.count) }.map { systems in
-            "\(CountText.text(max(1, systems[0].seeds.count), "seed")) for \(Phrase.list(systems.map(\.title)))"
+        let fewer = content.variants.filter { $0.competes && $0.seeds.count < seeds }
+        let exceptions = fewer.grouped { max(1, $0.seeds.count) }.map { variants in
+            "\(CountText.text(max(1, variants[0].seeds.count), "seed")) for \(Phrase.list(variants.map(\.title)))"
         }
         guard Set(videoCounts.values).count > 1 else {
             return "\(countPhrase) (\(samples) and \(seeds) seeds)" + content.subsetPhrase
@@ -70,12 +70,12 @@ extension ReportContext {
     }
 
     var unequalCounts: [String] {
-        let groups = content.systems.grouped { videoCounts[$0.id] }.sorted { $0.count < $1.count }
+        let groups = content.variants.grouped { videoCounts[$0.id] }.sorted { $0.count < $1.count }
         guard groups.count > 1 else { return [] }
-        let texts = groups.map { systems in
-            let isRest = systems == groups.last && systems.count > 1
+        let texts = groups.map { variants in
+            let isRest = variants == groups.last && variants.count > 1
             return
-                "\(videoCounts[systems[0].id] ?? 0) for \(isRest ? "the others" : Phrase.list(systems.map(\.title)))"
+                "\(videoCounts[variants[0].id] ?? 0) for \(isRest ? "the others" : Phrase.list(variants.map(\.title)))"
         }
         return ["Videos: \(texts.joined(separator: ", ")).".withSingleFullStops]
     }
@@ -91,7 +91,7 @@ extension ReportContext {
 
     fileprivate func missingDeviations(in metrics: [MetricInfo]) -> [String] {
         guard report.selection.showsSeedDeviation else { return [] }
-        guard content.systems.contains(where: { $0.seeds.count > 1 }) else {
+        guard content.variants.contains(where: { $0.seeds.count > 1 }) else {
             return ["No standard deviation: there is only one seed."]
         }
         let pooled = metrics.filter { !videoMetrics.contains($0) }
@@ -100,7 +100,7 @@ extension ReportContext {
             sentences.append(
                 "No standard deviation for \(Phrase.names(pooled)): one value for the whole set.")
         }
-        let hasGaps = content.systems.map(\.id).filter(report.selection.shows).contains { variant in
+        let hasGaps = content.variants.map(\.id).filter(report.selection.shows).contains { variant in
             metrics.contains { grid.lacksSomeSeeds(variant, in: $0) }
         }
         if hasGaps { sentences.append("Standard deviations use only the samples that have all seeds.") }

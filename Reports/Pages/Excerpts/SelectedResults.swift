@@ -26,8 +26,8 @@ package struct SelectedResults {
 
     /// At least one.
     let parts: [Part]
-    /// The systems of all test sets before the selection of variants, and what they differ in.
-    let allSystems: [System]
+    /// The variants of all test sets before the selection of variants, and what they differ in.
+    let allVariants: [Variant]
     let wholeDesign: Design
     let selection: Selection
     private let suites: [Suite]
@@ -43,10 +43,10 @@ package struct SelectedResults {
         }
         self.selection = selection
         self.suites = suites
-        allSystems = parts.flatMap(\.context.withAllVariants.content.systems).uniqued(by: \.id)
-        wholeDesign = Design(suites.flatMap(\.report.content.systems).uniqued(by: \.id)).showing(
+        allVariants = parts.flatMap(\.context.withAllVariants.content.variants).uniqued(by: \.id)
+        wholeDesign = Design(suites.flatMap(\.report.content.variants).uniqued(by: \.id)).showing(
             selection.withAllVariants
-        ).withShownNames(of: allSystems)
+        ).withShownNames(of: allVariants)
     }
 
     private var style: TableStyle { parts[0].context.report.style }
@@ -79,7 +79,7 @@ extension SelectedResults {
         // Scripts have no components, so their ablations are variants with other names or flags.
         let isAlwaysThere =
             ["main", "summary"].contains(name)
-            || name == "ablation" && allSystems.count(where: \.competes) > 1
+            || name == "ablation" && allVariants.count(where: \.competes) > 1
         if style.isPlain,
             isAlwaysThere
                 || ExcerptRegistry.tablesOfMeans.contains(name)
@@ -105,8 +105,9 @@ extension SelectedResults {
         guard selection.variants == nil, let full = wholeDesign.fullModelAmongRivals else { return self }
         let own = wholeDesign.variants.filter { $0.model == full.model }.map(\.id)
         var narrowed = selection
-        narrowed.variants = allSystems.filter { own.contains($0.id) || !$0.competes }.map(\.id)
-        let ablated = suites.filter { suite in suite.report.content.systems.contains { own.contains($0.id) } }
+        narrowed.variants = allVariants.filter { own.contains($0.id) || !$0.competes }.map(\.id)
+        let ablated = suites.filter { suite in suite.report.content.variants.contains { own.contains($0.id) }
+        }
         return SelectedResults(ablated, selection: narrowed)
     }
 
@@ -117,7 +118,7 @@ extension SelectedResults {
         {
             return Document([.table(Self.completed(table, of: [part]))])
         }
-        let outline = ResultOutline(systems: allSystems, metrics: context.content.metrics, categories: nil)
+        let outline = ResultOutline(variants: allVariants, metrics: context.content.metrics, categories: nil)
         let entry = ExcerptRegistry(outline).tables.first { $0.names.contains(name) }
         guard let blocks = entry?.build?(context) else { return nil }
         var document = context.completed(Document(blocks)).tablesByName.first { $0.name == name }?.document
@@ -144,11 +145,11 @@ extension SelectedResults {
     /// Its caption is about the variants that the chart shows, and about those that it lacks.
     private func figure(of drawing: any Drawing, named name: String) -> ChartFigure {
         var part = parts[0]
-        let systems = part.context.content.systems
-        let omitted = systems.filter { drawing.variants?.contains($0.id) == false }
+        let variants = part.context.content.variants
+        let omitted = variants.filter { drawing.variants?.contains($0.id) == false }
         if !omitted.isEmpty {
             var drawn = part.context.report.selection
-            drawn.variants = systems.filter { !omitted.contains($0) }.map(\.id)
+            drawn.variants = variants.filter { !omitted.contains($0) }.map(\.id)
             part.context = ReportContext(part.context.report.showing(drawn))
         }
         let missing = omitted.filter(\.competes).map(\.title)

@@ -16,9 +16,9 @@ struct CategoryResults {
         }
 
         var metric: MetricInfo
-        /// nil for the scores of `system`.
+        /// nil for the scores of `variantID`.
         var change: PageSuite.Change?
-        var system: String
+        var variantID: String
         var samples: [Sample]
         /// The categories that differ significantly from the rest.
         var distinct: [String] = []
@@ -49,7 +49,7 @@ struct CategoryResults {
         let metrics = suite.metrics.filter(suite.context.videoMetrics.contains)
         columns = metrics.flatMap { metric in suite.changes(in: metric).compactMap { column(metric, $0) } }
         if columns.isEmpty {
-            columns = metrics.flatMap { metric in suite.variants.compactMap { column(metric, of: $0) } }
+            columns = metrics.flatMap { metric in suite.competitorIDs.compactMap { column(metric, of: $0) } }
         }
         columns = columns.map(onCommonSamples)
         let tests = columns.map(pValues)
@@ -81,16 +81,17 @@ struct CategoryResults {
             Column.Sample(name: $0.sample, category: $0.category, value: $0.means.value - $0.means.baseline)
         }
         return samples.isEmpty
-            ? nil : Column(metric: metric, change: change, system: change.variant, samples: samples)
+            ? nil : Column(metric: metric, change: change, variantID: change.variant, samples: samples)
     }
 
-    private func column(_ metric: MetricInfo, of system: String) -> Column? {
-        let samples = suite.context.aggregates.compared(system, metric.id).grouped(by: \.video.sample).map {
+    private func column(_ metric: MetricInfo, of variantID: String) -> Column? {
+        let samples = suite.context.aggregates.compared(variantID, metric.id).grouped(by: \.video.sample).map
+        {
             Column.Sample(
                 name: $0[0].video.sample, category: $0[0].video.category,
                 value: Summary($0.compactMap(\.value))?.mean ?? 0)
         }
-        return samples.isEmpty ? nil : Column(metric: metric, system: system, samples: samples)
+        return samples.isEmpty ? nil : Column(metric: metric, variantID: variantID, samples: samples)
     }
 
     /// Variants that stopped early have different numbers of samples, but a row of the table has one N.
@@ -120,7 +121,7 @@ struct CategoryResults {
 
     private func claim(about category: String, in column: Column) -> Claim {
         Claim(
-            kind: .category, metrics: [column.metric.id], variants: [column.system],
+            kind: .category, metrics: [column.metric.id], variants: [column.variantID],
             baselines: column.change?.contrast.baselines ?? [],
             category: category, samples: column.samples.count,
             test: Claim.Test(
@@ -137,7 +138,8 @@ struct CategoryResults {
     private func size(of category: String, in column: Column) -> Double {
         let others = mean(outside: category, in: column)
         return column.metric.size(
-            of: (column.mean(in: category) ?? 0) - others, from: suite.mean(column.system, column.metric) ?? 0
+            of: (column.mean(in: category) ?? 0) - others,
+            from: suite.mean(column.variantID, column.metric) ?? 0
         )
     }
 
@@ -162,7 +164,7 @@ struct CategoryResults {
         let place = category
         let name = suite.name(metric)
         var title =
-            "\(name.withCapital)\(suite.variants.count > 1 ? " of \(suite.labels[column.system])" : "") is "
+            "\(name.withCapital)\(suite.competitorIDs.count > 1 ? " of \(suite.labels[column.variantID])" : "") is "
             + "\(mean < overall ? "low" : "high") in the category \(place):"
         if let change = column.change {
             let subject =
@@ -219,7 +221,8 @@ struct CategoryResults {
         }
         func largestLoss(_ column: Column) -> Double {
             let loss = column.samples.map { -column.metric.sign * $0.value }.max() ?? 0
-            return column.metric.size(of: max(0, loss), from: suite.mean(column.system, column.metric) ?? 0)
+            return column.metric.size(
+                of: max(0, loss), from: suite.mean(column.variantID, column.metric) ?? 0)
         }
         var chosen = candidates.max { largestLoss($0) < largestLoss($1) }
         chosen?.showsLosses = true
@@ -239,13 +242,14 @@ struct CategoryResults {
 // MARK: - The table
 
 extension CategoryResults {
-    private var isOfOneModel: Bool { suite.variants.count == 1 }
+    private var isOfOneModel: Bool { suite.competitorIDs.count == 1 }
 
     /// The leading column, those of its kind and one for each other model, in the order of the main table.
     private func shownColumns(beside leading: Column) -> [Column] {
         // A row has one N, so all columns need the same samples.
         let alike = columns.filter {
-            isOfOneModel || $0.metric == leading.metric && suite.haveSameBlock($0.system, leading.system)
+            isOfOneModel
+                || $0.metric == leading.metric && suite.haveSameBlock($0.variantID, leading.variantID)
         }
         if isOfOneModel {
             guard !hasFewCategories else { return alike }
@@ -257,10 +261,10 @@ extension CategoryResults {
             return alike.filter { fitting.contains($0.metric) }
         }
         guard let first = leading.change else {
-            let others = alike.filter { $0.metric != leading.metric || $0.system != leading.system }
+            let others = alike.filter { $0.metric != leading.metric || $0.variantID != leading.variantID }
             let omitted = others.dropFirst(Self.mostColumns - 1)
             return alike.filter { column in
-                !omitted.contains { $0.metric == column.metric && $0.system == column.system }
+                !omitted.contains { $0.metric == column.metric && $0.variantID == column.variantID }
             }
         }
         let ofItsKind = alike.filter { ($0.change?.step == nil) == (first.step == nil) }
@@ -303,9 +307,9 @@ extension CategoryResults {
         let categories = Rows(order(in: leading))
         guard categories.first.count > 1 else { return nil }
         let metric = leading.metric
-        let systems = suite.systems.filter { suite.mean($0.id, metric) != nil }
+        let variants = suite.variants.filter { suite.mean($0.id, metric) != nil }
         func row(_ category: String?) -> CategoryChart.Row {
-            let means = systems.map { suite.context.grid[$0.id, metric, category]?.mean }
+            let means = variants.map { suite.context.grid[$0.id, metric, category]?.mean }
             return CategoryChart.Row(
                 title: category.map(suite.context.report.selection.title) ?? "All",
                 values: means.map { mean in mean.map { $0 * metric.scale } }, isTotal: category == nil)
@@ -322,7 +326,7 @@ extension CategoryResults {
             title: metric.title + " by category",
             subtitle: ChartSubtitle(explanation, labels: suite.chartLabels),
             axisTitle: metric.titleWithUnit, description: metric.title + " by category",
-            series: systems.map { suite.labels[$0.id] }, rows: rows, variants: systems.map(\.id))
+            series: variants.map { suite.labels[$0.id] }, rows: rows, variants: variants.map(\.id))
     }
 
     /// Empty without categories, or without scores of single videos.
@@ -340,7 +344,7 @@ extension CategoryResults {
         let baselines = changes.map(\.baseline)
         let base =
             (suite.reference == .previous
-            ? suite.variants.first : Set(baselines).count == 1 ? baselines[0] : nil)
+            ? suite.competitorIDs.first : Set(baselines).count == 1 ? baselines[0] : nil)
             .flatMap { leading.change == nil ? nil : column(metric, of: $0) }.map(onCommonSamples)
         let all = [base].compactMap(\.self) + shown
         func row(_ category: String?) -> [Table.Cell] {
@@ -444,7 +448,7 @@ extension CategoryResults {
         if isOfOneModel {
             return column.metric.title + column.metric.direction.arrow
         }
-        return column.change.map { suite.title(of: $0, beside: changes) } ?? suite.labels[column.system]
+        return column.change.map { suite.title(of: $0, beside: changes) } ?? suite.labels[column.variantID]
     }
 
     private func subject(_ leading: Column, base: Column?) -> String {
@@ -461,7 +465,7 @@ extension CategoryResults {
         if suite.reference == .previous {
             others = "its change as the components are removed one after another"
         }
-        return "\(name) of \(suite.labels[base.system]), and \(others)."
+        return "\(name) of \(suite.labels[base.variantID]), and \(others)."
     }
 
     private func conclusion(_ leading: Column, ordered: [String]) -> String {
@@ -476,7 +480,7 @@ extension CategoryResults {
 
 extension PageSuite {
     /// Whether the model does not depend on the components, so that no change may be called an effect.
-    var isEmptyAblation: Bool { content.systems.standInFacts.contains { $0.kind == .emptyAblation } }
+    var isEmptyAblation: Bool { content.variants.standInFacts.contains { $0.kind == .emptyAblation } }
 
     /// `Removing S.Cond hurts most`; nil for a column of scores.
     func largestChange(in column: CategoryResults.Column, startsSentence: Bool) -> String? {

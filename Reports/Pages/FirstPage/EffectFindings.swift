@@ -47,7 +47,7 @@ struct EffectFindings {
         findings += suite.confoundedComponents
 
         // Several changes together can make a difference that none of them makes alone.
-        if !hasEffects, factors.count > 1 { findings += winners(along: .systems) }
+        if !hasEffects, factors.count > 1 { findings += winners(along: .variants) }
         findings += interactions + suite.absenceOfInteractions(besides: interactions.count)
     }
 

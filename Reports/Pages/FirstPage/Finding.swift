@@ -125,7 +125,7 @@ package struct Finding {
     /// finding that has it.
     static func outline(_ findings: [Finding], factors: [Factor]) -> [Finding] {
         func position(_ finding: Finding) -> Int {
-            if finding.factor == .systems { return -1 }
+            if finding.factor == .variants { return -1 }
             return factors.firstIndex { $0.name == finding.factor?.name } ?? factors.count
         }
         var ordered = Part.allCases.flatMap { part in
@@ -235,9 +235,9 @@ extension PageSuite {
         let costs = [cheapest, tradeOff.baseline].map { NumberFormat.significant($0.cost) }
         return [
             Finding(
-                kind: .saving, title: "\(labels[cheapest.system.id]) is enough:",
+                kind: .saving, title: "\(labels[cheapest.variant.id]) is enough:",
                 text:
-                    "it is no worse than \(labels[tradeOff.baseline.system.id]) (within \(margin(of: tradeOff.metrics))), "
+                    "it is no worse than \(labels[tradeOff.baseline.variant.id]) (within \(margin(of: tradeOff.metrics))), "
                     + "with \(costs[0]) instead of \(costs[1]) \(tradeOff.unit) per video.",
                 claims: tradeOff.claims)
         ]
@@ -248,7 +248,7 @@ extension PageSuite {
         guard let people = content.people, people.answers > 0 else { return [] }
         func favourite(_ question: ReportContent.People.Question) -> String? {
             let best = question.results.filter(\.isBest)
-            return best.count == 1 && question.results.count > 1 ? best[0].system : nil
+            return best.count == 1 && question.results.count > 1 ? best[0].variantID : nil
         }
         let winners = people.questions.filter { favourite($0) != nil }
         guard !winners.isEmpty else {

@@ -13,7 +13,7 @@ extension FirstPage {
     /// tables show all suites.
     private var featured: CategoryResults? {
         func interest(_ suite: PageSuite) -> [Double] {
-            [effects(in: suite).first?.size ?? 0, Double(suite.variants.count)]
+            [effects(in: suite).first?.size ?? 0, Double(suite.competitorIDs.count)]
         }
         return categories.max { interest($0.suite).lexicographicallyPrecedes(interest($1.suite)) }
     }
@@ -35,7 +35,7 @@ extension FirstPage {
 
     var chart: Chart? {
         guard let featured else { return nil }
-        if featured.suite.variants.count == 1,
+        if featured.suite.competitorIDs.count == 1,
             let byCategory = leadingColumn(of: featured).flatMap(featured.chart)
         {
             return Chart(byCategory, path: PageSuite.chartPath)
@@ -181,7 +181,7 @@ extension FirstPage {
             // An ablation has the chart of its effects, and the charts of the details leave no category out.
             let wantsChart =
                 !suite.labels.isAblation && suite.content.suite.categories.count <= CategoryResults.mostRows
-                && suite.systems.count == suite.content.systems.count
+                && suite.variants.count == suite.content.variants.count
             if let chart, suite.name == featuredSuite {
                 blocks.append(.figure(path: chart.path, alternative: chart.description, caption: []))
             } else if wantsChart, let own = suite.context.charts.categories[leading.metric.id] {
@@ -205,23 +205,25 @@ extension PageSuite {
     private struct Total {
         /// nil for VBench-I2V.
         var mode: VBenchDimension.Mode?
-        var system: String
+        var variantID: String
         var value: Double?
     }
 
     /// A paragraph for each of VBench's leaderboards, with the totals of the variants of the main table.
     fileprivate var totals: [[Span]] {
         let report = context.report
-        var all = report.shownTotals.map { Total(system: $0.system, value: $0.total?.value) }
-        all += report.vbenchScores.map { Total(mode: $0.mode, system: $0.system, value: $0.total?.value) }
+        var all = report.shownTotals.map { Total(variantID: $0.variantID, value: $0.total?.value) }
+        all += report.vbenchScores.map {
+            Total(mode: $0.mode, variantID: $0.variantID, value: $0.total?.value)
+        }
 
-        return all.filter { hasVariant($0.system) && $0.value != nil }.grouped(by: \.mode).map { alike in
+        return all.filter { hasVariant($0.variantID) && $0.value != nil }.grouped(by: \.mode).map { alike in
             let mode = alike[0].mode
             let values = alike.map { total in
-                let owner = variants.count > 1 ? labels[total.system] + " " : ""
+                let owner = competitorIDs.count > 1 ? labels[total.variantID] + " " : ""
                 return owner + NumberFormat.fixed(total.value, decimals: 2, scale: 100)
             }
-            let owners = alike.compactMap { context.systemsByID[$0.system] }
+            let owners = alike.compactMap { context.variantsByID[$0.variantID] }
             let comparability = Comparability(
                 all: owners.map { Comparability(withLeaderboard: mode, of: $0, report) })
             let title = "\(mode?.title ?? "VBench-I2V") total\(name.map { " (\($0))" } ?? ""):"

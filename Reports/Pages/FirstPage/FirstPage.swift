@@ -93,7 +93,7 @@ package struct FirstPage {
         let groups = sources.grouped { source -> [AnyHashable] in
             let context = source.context
             return [
-                Set(context.pageMetrics.map(\.id)), Set(context.content.systems.map(\.id)),
+                Set(context.pageMetrics.map(\.id)), Set(context.content.variants.map(\.id)),
                 isOfPaper(context),
             ]
         }

@@ -22,13 +22,13 @@ extension MainTable {
     /// `17 more metrics and 42 more variants are`; nil if the table has all.
     package var omitted: String? {
         let metrics = suites.reduce(0) { $0 + $1.context.scoredMetrics.count } - measures.count
-        let variants = allSystems - systems.count
+        let hiddenVariants = variantCount - variants.count
         let parts = [
             metrics > 0 ? CountText.text(metrics, "more metric") : nil,
-            variants > 0 ? CountText.text(variants, "more \(suites[0].context.rowNoun)") : nil,
+            hiddenVariants > 0 ? CountText.text(hiddenVariants, "more \(suites[0].context.rowNoun)") : nil,
         ].compactMap(\.self)
         guard !parts.isEmpty else { return nil }
-        return Phrase.list(parts) + (max(0, metrics) + variants == 1 ? " is" : " are")
+        return Phrase.list(parts) + (max(0, metrics) + hiddenVariants == 1 ? " is" : " are")
     }
 
     /// What the marks mean.
@@ -63,9 +63,9 @@ extension MainTable {
     ///   - previous: where the variant before it is.
     func markLegend(of measures: [Measure], unit: String, previous: String, isBrief: Bool = false) -> [String]
     {
-        let used = Set(measures.flatMap { measure in systems.compactMap { mark(measure, $0) } })
+        let used = Set(measures.flatMap { measure in variants.compactMap { mark(measure, $0) } })
         let isSelected = suites[0].context.report.selection.variants != nil
-        let compared = markedSuites.filter { $0.variants.count > 1 && !$0.metrics.isEmpty }
+        let compared = markedSuites.filter { $0.competitorIDs.count > 1 && !$0.metrics.isEmpty }
         let margin = compared.first?.sharedMargin(of: measures.map(\.metric))
         let meanings: [Mark: String] = [
             .better: "significantly better", .worse: "significantly worse",
@@ -87,7 +87,7 @@ extension MainTable {
                 case .withinBlock: "the unmarked \(unit) with the same samples"
                 case .best:
                     "the best value of each metric"
-                        + (alike[0].systems.count > systems.count
+                        + (alike[0].variants.count > variants.count
                             ? " among all \(alike[0].context.noun)s" : "")
                         + (measures.contains(where: \.metric.measuresMotion) ? ", or the most motion" : "")
                 }
@@ -103,7 +103,7 @@ extension MainTable {
         }
         sentences += testedDistances(of: measures)
         if used.contains(.otherSamples) { sentences.append(verdictsOnOtherSamples(in: measures)) }
-        let untested = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
+        let untested = measures.filter { measure in variants.contains { mark(measure, $0) == .untested } }
         if isBrief, !untested.isEmpty,
             untested.allSatisfy({ context(of: $0).content.hasSmallSets(in: $0.metric) })
         {
@@ -130,7 +130,7 @@ extension MainTable {
     func testedDistances(of measures: [Measure]) -> [String] {
         func distance(_ measure: Measure) -> String? {
             let suite = markedSuites[measure.source]
-            let changes = suite.variants.compactMap { suite.change(to: $0, in: measure.metric) }
+            let changes = suite.competitorIDs.compactMap { suite.change(to: $0, in: measure.metric) }
             return changes.compactMap { suite.test($0, measure.metric) }.first(where: \.isTested)?.kernel?
                 .name
         }
@@ -153,13 +153,13 @@ extension MainTable {
         let texts = measures.flatMap { measure -> [String] in
             let suite = markedSuites[measure.source]
             let metric = measure.metric
-            return systems.filter { mark(measure, $0) == .otherSamples }.compactMap { system in
-                guard let change = suite.change(to: system.id, in: metric),
+            return variants.filter { mark(measure, $0) == .otherSamples }.compactMap { variant in
+                guard let change = suite.change(to: variant.id, in: metric),
                     let test = suite.test(change, metric)
                 else { return nil }
                 let verdict = test.verdict.isDifference ? "significantly \(test.verdict.words)" : test.words
                 let values = suite.values(change.contrast.reversed, metric, separator: " against ")
-                return "\(labels[system.id]) is \(verdict) in \(suite.name(metric)) (\(values))"
+                return "\(labels[variant.id]) is \(verdict) in \(suite.name(metric)) (\(values))"
             }
         }
         return
@@ -173,7 +173,7 @@ extension [PageSuite] {
         let found = map { suite -> SuiteSentences in
             let metrics =
                 suite.metrics + suite.content.metrics.filter { !suite.context.scoredMetrics.contains($0) }
-            let scope = ResultScope(variants: suite.systems.map(\.id), metrics: metrics.map(\.id))
+            let scope = ResultScope(variants: suite.variants.map(\.id), metrics: metrics.map(\.id))
             return SuiteSentences(
                 name: suite.name, sentences: suite.context.caveatSentences(scope, except: isStated))
         }
@@ -208,7 +208,7 @@ extension PageSuite {
 
     /// The titles of the confounds that have cost its variants a verdict in a metric.
     func confounds(in metric: MetricInfo) -> [String] {
-        let caveats = context.grid.caveats(in: ResultScope(variants: variants, metrics: [metric.id]))
+        let caveats = context.grid.caveats(in: ResultScope(variants: competitorIDs, metrics: [metric.id]))
         return caveats.compactMap(\.doubt).filter { $0.outcome == .withheld }.map(\.title).uniqued()
     }
 
@@ -220,12 +220,12 @@ extension PageSuite {
         guard confounds.isEmpty else {
             return "a difference in \(Phrase.list(confounds)) can explain the result"
         }
-        let shortfalls = variants.compactMap { change(to: $0, in: metric) }.compactMap {
+        let shortfalls = competitorIDs.compactMap { change(to: $0, in: metric) }.compactMap {
             test($0, metric)?.notTested
         }
         if let largest = shortfalls.max(by: { $0.needed ?? 0 < $1.needed ?? 0 }) { return largest.text }
 
-        let models = content.systems.filter { variants.contains($0.id) }
+        let models = content.variants.filter { competitorIDs.contains($0.id) }
         if models.contains(where: { !$0.sharesProtocol(with: models[0]) }) {
             return "the \(context.noun)s need the same protocol"
         }

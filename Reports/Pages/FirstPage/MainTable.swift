@@ -34,10 +34,10 @@ package struct MainTable {
     /// The same with the variants that a selection hides. The marks come from these.
     let markedSuites: [PageSuite]
     package let measures: [Measure]
-    package let systems: [System]
+    package let variants: [Variant]
     package let labels: VariantLabels
     let layout: Layout
-    let allSystems: Int
+    let variantCount: Int
     private let hasOneVariant: Bool
     /// Every cell asks whether its measure is among them, and finding out takes all variants.
     private var untestedMeasures: Set<Measure> = []
@@ -52,35 +52,35 @@ package struct MainTable {
     private static let width = 890.0
     static let equivalence = "equivalent (shown to be too small to matter)"
     private static let mostMeasures = 20
-    private static let mostSystems = 16
+    private static let mostVariants = 16
     /// Shown if there are more than `mostSystems`.
-    private static let selectedSystems = 8
+    private static let selectedVariants = 8
 
     private init(
-        _ sources: [Source], _ measures: [Measure], _ systems: [System], _ labels: VariantLabels,
+        _ sources: [Source], _ measures: [Measure], _ variants: [Variant], _ labels: VariantLabels,
         _ layout: Layout
     ) {
         self.measures = measures
-        self.systems = systems
+        self.variants = variants
         self.labels = labels
         self.layout = layout
         suites = sources.enumerated().map { index, source in
             PageSuite(
                 source.name, source.context, metrics: measures.filter { $0.source == index }.map(\.metric),
-                columns: systems, labels: labels)
+                columns: variants, labels: labels)
         }
         markedSuites = suites.map { suite in
             guard suite.context.report.selection.variants != nil else { return suite }
             let whole = suite.context.withAllVariants
-            let all = whole.content.systems
+            let all = whole.content.variants
             return PageSuite(
                 suite.name, whole, metrics: suite.metrics, columns: all,
                 labels: VariantLabels(all, whole.design))
         }
-        allSystems = Set(sources.flatMap { $0.context.content.systems.map(\.id) }).count
-        hasOneVariant = systems.count(where: \.competes) == 1
+        variantCount = Set(sources.flatMap { $0.context.content.variants.map(\.id) }).count
+        hasOneVariant = variants.count(where: \.competes) == 1
         untestedMeasures = Set(
-            measures.filter { measure in Set(systems.compactMap { mark(measure, $0) }) == [.untested] })
+            measures.filter { measure in Set(variants.compactMap { mark(measure, $0) }) == [.untested] })
     }
 
     /// With every metric and variant, however wide it gets.
@@ -91,21 +91,21 @@ package struct MainTable {
     }
 
     init(whole sources: [Source], design: Design) {
-        let systems = Self.systems(of: sources)
+        let variants = Self.variants(of: sources)
         let measures = sources.enumerated().flatMap { index, source in
             source.measures(source.context.content.metrics, at: index)
         }
-        self.init(sources, measures, systems, VariantLabels(systems, design), .named)
+        self.init(sources, measures, variants, VariantLabels(variants, design), .named)
     }
 
-    private static func systems(of sources: [Source]) -> [System] {
-        let all = sources.flatMap(\.context.content.systems).uniqued(by: \.id)
+    private static func variants(of sources: [Source]) -> [Variant] {
+        let all = sources.flatMap(\.context.content.variants).uniqued(by: \.id)
         return sources[0].context.report.selection.chosen(all, by: \.id)
     }
 
-    /// - Parameter design: of the systems of all suites.
+    /// - Parameter design: of the variants of all suites.
     init(_ sources: [Source], design: Design) {
-        let all = Self.systems(of: sources)
+        let all = Self.variants(of: sources)
         let selection = sources[0].context.report.selection
         let comparesModels = sources.contains { Set($0.context.design.variants.map(\.model)).count > 1 }
         let labels = VariantLabels(all, design, comparesModels: comparesModels)
@@ -115,18 +115,18 @@ package struct MainTable {
         let byPriority = Self.byPriority(candidates, sources)
         let count = selection.metrics == nil ? min(byPriority.count, Self.mostMeasures) : byPriority.count
         let measures = candidates.joined().filter(byPriority.prefix(count).contains)
-        let systems = selection.variants == nil ? Self.chosen(among: all, for: measures, sources) : all
+        let variants = selection.variants == nil ? Self.chosen(among: all, for: measures, sources) : all
 
-        var layouts: [Layout] = labels.isAblation || !labels.keysIdentify(systems) ? [.named] : []
-        if labels.keysIdentify(systems) { layouts.append(.levels) }
+        var layouts: [Layout] = labels.isAblation || !labels.keysIdentify(variants) ? [.named] : []
+        if labels.keysIdentify(variants) { layouts.append(.levels) }
         if selection.needsNames { layouts = [.named] }
         // A table reads better tall than wide.
-        layouts.insert(.variantRows, at: systems.count > max(5, count) ? 0 : layouts.count)
+        layouts.insert(.variantRows, at: variants.count > max(5, count) ? 0 : layouts.count)
 
         // GitHub scrolls a table that fits in no layout.
-        var narrowest = MainTable(sources, measures, systems, labels, layouts[0])
+        var narrowest = MainTable(sources, measures, variants, labels, layouts[0])
         for layout in layouts.dropFirst() where !narrowest.fits {
-            let other = MainTable(sources, measures, systems, labels, layout)
+            let other = MainTable(sources, measures, variants, labels, layout)
             if other.grid.narrowestWidth < narrowest.grid.narrowestWidth { narrowest = other }
         }
         self = narrowest
@@ -148,17 +148,18 @@ package struct MainTable {
         return (0..<turns).flatMap { turn in inOrder(queues.compactMap { $0.dropFirst(turn).first }) }
     }
 
-    private static func chosen(among all: [System], for measures: [Measure], _ sources: [Source]) -> [System]
+    private static func chosen(among all: [Variant], for measures: [Measure], _ sources: [Source])
+        -> [Variant]
     {
-        guard all.count > mostSystems else { return all }
+        guard all.count > mostVariants else { return all }
         var essential: [String] = []
         var others: [String] = []
         for (index, source) in sources.enumerated() {
             let metrics = measures.filter { $0.source == index }.map(\.metric)
-            essential += source.context.essentialSystems(for: metrics)
+            essential += source.context.essentialVariants(for: metrics)
             others += source.context.variantsByRank(in: metrics)
         }
-        let count = min(mostSystems, max(selectedSystems, Set(essential).count))
+        let count = min(mostVariants, max(selectedVariants, Set(essential).count))
         let ids = Set((essential + others).uniqued().prefix(count))
         return all.filter { ids.contains($0.id) }
     }
@@ -188,13 +189,13 @@ extension MainTable {
     }
 
     /// nil for the reference, for real videos and controls, and where there is nothing to compare with.
-    package func mark(_ measure: Measure, _ system: System) -> Mark? {
+    package func mark(_ measure: Measure, _ variant: Variant) -> Mark? {
         let suite = markedSuites[measure.source]
         let metric = measure.metric
-        guard suite.variants.count > 1, suite.hasVariant(system.id),
-            suite.mean(system.id, metric) != nil
+        guard suite.competitorIDs.count > 1, suite.hasVariant(variant.id),
+            suite.mean(variant.id, metric) != nil
         else { return nil }
-        guard let change = suite.change(to: system.id, in: metric) else {
+        guard let change = suite.change(to: variant.id, in: metric) else {
             return suite.reference == .best && !suite.hasBest(in: metric) ? .untested : nil
         }
         guard let claim = suite.claim(change, metric) else {
@@ -204,8 +205,8 @@ extension MainTable {
         return switch claim.kind {
         case .identical: .identical
         case .equivalent: .equivalent
-        case .better: claim.variants == [system.id] ? .better : .worse
-        case .higher where metric.measuresMotion: claim.variants == [system.id] ? .movesMore : .movesLess
+        case .better: claim.variants == [variant.id] ? .better : .worse
+        case .higher where metric.measuresMotion: claim.variants == [variant.id] ? .movesMore : .movesLess
         default: .different
         }
     }
@@ -214,7 +215,7 @@ extension MainTable {
     var claims: [Claim] {
         measures.flatMap { measure in
             let suite = suites[measure.source]
-            let changes = suite.variants.compactMap { suite.change(to: $0, in: measure.metric) }
+            let changes = suite.competitorIDs.compactMap { suite.change(to: $0, in: measure.metric) }
             return changes.compactMap { suite.claim($0, measure.metric) }
         }
     }
@@ -230,8 +231,8 @@ extension MainTable {
     /// Whether no comparison of a measure was tested. The mark is then at its title instead of its cells.
     package func isUntested(_ measure: Measure) -> Bool { untestedMeasures.contains(measure) }
 
-    package func result(_ measure: Measure, _ system: System, category: String? = nil) -> ResultCell? {
-        context(of: measure).grid[system.id, measure.metric, category]
+    package func result(_ measure: Measure, _ variant: Variant, category: String? = nil) -> ResultCell? {
+        context(of: measure).grid[variant.id, measure.metric, category]
     }
 
     func context(of measure: Measure) -> ReportContext { suites[measure.source].context }
@@ -239,10 +240,10 @@ extension MainTable {
     package func report(of measure: Measure) -> Report { context(of: measure).report }
 
     /// The mean, in bold if it is the best, and its mark.
-    package func cell(_ measure: Measure, _ system: System) -> Table.Cell {
+    package func cell(_ measure: Measure, _ variant: Variant) -> Table.Cell {
         let suite = suites[measure.source]
         // Nothing is missing where a suite does not run a variant.
-        guard let own = suite.context.systemsByID[system.id] else { return Table.Cell("") }
+        guard let own = suite.context.variantsByID[variant.id] else { return Table.Cell("") }
         var cell = suite.context.cell(measure.metric, own)
         // The marks say more than italics would.
         if cell.emphasis == .second { cell.emphasis = .none }
@@ -252,10 +253,10 @@ extension MainTable {
             cell.remarks.margin = suite.context.margin(measure.metric, own)
         }
         // The page begins with this N.
-        if systems.count == 1, suites.count == 1, cell.remarks.count == suite.context.videoCounts[own.id] {
+        if variants.count == 1, suites.count == 1, cell.remarks.count == suite.context.videoCounts[own.id] {
             cell.remarks.count = nil
         }
-        if !isUntested(measure) { cell.remarks.other = mark(measure, system)?.suffix ?? "" }
+        if !isUntested(measure) { cell.remarks.other = mark(measure, variant)?.suffix ?? "" }
         return cell
     }
 
@@ -269,15 +270,16 @@ extension MainTable {
             + (isNoise(measure) ? " (biased at this N)" : "")
     }
 
-    package func heading(of system: System) -> String { labels[system.id] }
+    package func heading(of variant: Variant) -> String { labels[variant.id] }
 
     /// `w/o FrameInit`, `also w/o T.Cond`; nil unless each variant removes one more component.
     package var headingsOfChain: [String]? {
         guard suites.count == 1, let suite = suites.first, suite.reference == .previous else { return nil }
-        return systems.map { system in
-            guard let place = suite.variants.firstIndex(of: system.id), place > 0,
-                let component = suite.design.step(from: suite.variants[place - 1], to: system.id)?.component
-            else { return heading(of: system) }
+        return variants.map { variant in
+            guard let place = suite.competitorIDs.firstIndex(of: variant.id), place > 0,
+                let component = suite.design.step(from: suite.competitorIDs[place - 1], to: variant.id)?
+                    .component
+            else { return heading(of: variant) }
             return "\(place > 1 ? "also " : "")w/o \(component)"
         }
     }
@@ -286,21 +288,21 @@ extension MainTable {
     package var withMainDefaults: MainTable {
         let main = measures.filter { measure in
             let content = context(of: measure).content
-            let differs = systems.contains { [.better, .worse].contains(mark(measure, $0)) }
+            let differs = variants.contains { [.better, .worse].contains(mark(measure, $0)) }
             return content.addedDefaults.isEmpty || MetricInfo.usualIDs.contains(measure.metric.id) || differs
         }
         guard !main.isEmpty, main != measures else { return self }
         var table = MainTable(
-            suites.map { Source(name: $0.name, context: $0.context) }, main, systems, labels, layout)
+            suites.map { Source(name: $0.name, context: $0.context) }, main, variants, labels, layout)
         table.isBesideDoubts = isBesideDoubts
         return table
     }
 
-    /// The levels of a system, one for each key. One without any has its name in place of the first.
-    package func levels(of system: System) -> [String] {
-        let levels = labels.keys.map { $0.texts[system.id] }
+    /// The levels of a variant, one for each key. One without any has its name in place of the first.
+    package func levels(of variant: Variant) -> [String] {
+        let levels = labels.keys.map { $0.texts[variant.id] }
         guard levels.allSatisfy({ $0 == nil }) else { return levels.map { $0 ?? NumberFormat.missing } }
-        return levels.indices.map { $0 == 0 ? labels[system.id] : "" }
+        return levels.indices.map { $0 == 0 ? labels[variant.id] : "" }
     }
 
     /// The table without its legend.
@@ -309,28 +311,28 @@ extension MainTable {
         let keys = labels.keys
         guard layout != .variantRows else {
             let needsNames = suites[0].context.report.selection.needsNames
-            let hasKeys = labels.keysIdentify(systems) && !labels.isAblation && !needsNames
+            let hasKeys = labels.keysIdentify(variants) && !labels.isAblation && !needsNames
             let titles = hasKeys ? keys.map(\.title) : [keys.isEmpty ? "Model" : "Variant"]
             table.columns = titles.map { Table.Column($0) } + Table.numbers(measures.map(title))
-            table.rows = systems.map { system in
-                (hasKeys ? levels(of: system) : [labels[system.id]]).map { Table.Cell($0) }
-                    + measures.map { cell($0, system) }
+            table.rows = variants.map { variant in
+                (hasKeys ? levels(of: variant) : [labels[variant.id]]).map { Table.Cell($0) }
+                    + measures.map { cell($0, variant) }
             }
             return table
         }
         let levelRows = keys.indices.map { index in
             [keys[index].title]
-                + systems.map { layout == .levels ? levels(of: $0)[index] : keys[index].texts[$0.id] ?? "" }
+                + variants.map { layout == .levels ? levels(of: $0)[index] : keys[index].texts[$0.id] ?? "" }
         }
         let header =
             layout == .levels
             ? levelRows[0]
-            : ["Metric"] + (systems.map(\.id) == [System.unnamed] ? ["Value"] : systems.map(heading))
+            : ["Metric"] + (variants.map(\.id) == [Variant.unnamed] ? ["Value"] : variants.map(heading))
         table.columns = Table.texts(header[0]) + Table.numbers(Array(header.dropFirst()))
         table.rows = levelRows.dropFirst(layout == .levels ? 1 : 0).map { $0.map { Table.Cell($0) } }
         table.groupStarts = [table.rows.count]
         table.rows += measures.map { measure in
-            [Table.Cell(title(of: measure))] + systems.map { cell(measure, $0) }
+            [Table.Cell(title(of: measure))] + variants.map { cell(measure, $0) }
         }
         return table
     }
@@ -360,7 +362,7 @@ extension MainTable {
 
     private func table(legend: [String], caveats: [String], details: String?) -> Table {
         var table = grid.explained(nil)
-        let unranked = measures.filter { measure in !systems.contains { cell(measure, $0).emphasis == .best }
+        let unranked = measures.filter { measure in !variants.contains { cell(measure, $0).emphasis == .best }
         }
         let bold = boldLegend(of: table, except: suites.count == 1 ? unranked : [])
         let sentences = legend + bold + directions + caveats

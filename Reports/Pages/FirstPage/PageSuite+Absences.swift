@@ -28,7 +28,7 @@ extension PageSuite {
     }
 
     private func canPairAllLevels(of factor: Factor) -> Bool {
-        (factor == .systems ? design.variants.count : factor.levels.count) <= Self.mostPairedLevels
+        (factor == .variants ? design.variants.count : factor.levels.count) <= Self.mostPairedLevels
     }
 
     /// The comparisons that decide whether a factor matters. Equivalence is not transitive, so that takes every pair of levels.
@@ -100,7 +100,7 @@ extension PageSuite {
         let sound = directed.filter { confounds(in: $0).isEmpty }
         let candidates = sound.filter(context.videoMetrics.contains) + sound + directed + metrics
         // That a metric has failed for a variant does not explain the others.
-        let scored = candidates.first { metric in variants.count { mean($0, metric) != nil } > 1 }
+        let scored = candidates.first { metric in competitorIDs.count { mean($0, metric) != nil } > 1 }
         let reason = reasonForNoTest(in: scored ?? candidates[0])
         let factors = testedFactors
         if factors.count == 1, factor.kind != .component, !isBlock {

@@ -11,7 +11,7 @@ extension PageSuite {
     /// The number of videos that the run should have.
     var expectedVideos: Int {
         content.stopping == nil
-            ? content.systems.reduce(0) { $0 + content.suite.videos(of: $1) }
+            ? content.variants.reduce(0) { $0 + content.suite.videos(of: $1) }
             : Set(content.scores.map(\.video)).count
     }
 
@@ -119,9 +119,9 @@ extension PageSuite {
         let videos = lost.isEmpty ? lacking : lost
         let gaps = warnings { $0 == .failed }
         guard !videos.isEmpty else { return problem(.failures, "Some metrics could not be computed.", gaps) }
-        let failed = Set(videos.map(\.system))
-        let owners = content.systems.filter { failed.contains($0.id) }
-        let owner = owners.count == 1 && content.systems.count > 1 ? ", all of \(labels[owners[0].id])" : ""
+        let failed = Set(videos.map(\.variantID))
+        let owners = content.variants.filter { failed.contains($0.id) }
+        let owner = owners.count == 1 && content.variants.count > 1 ? ", all of \(labels[owners[0].id])" : ""
         let stages = Set(content.allFailures.map(\.stage))
         let metrics = content.metrics.filter { stages.contains($0.id) }
         let place = lost.isEmpty ? " in \(names(metrics))" : ""
@@ -138,12 +138,12 @@ extension PageSuite {
 
     /// Models that lack many samples for another reason than failures.
     private var shortage: Finding? {
-        let failed = Set(content.allFailures.map(\.video.system))
-        let short = (context.report.ranking?.systems.apart ?? []).filter {
-            $0.isShort && !failed.contains($0.system)
+        let failed = Set(content.allFailures.map(\.video.variantID))
+        let short = (context.report.ranking?.variants.apart ?? []).filter {
+            $0.isShort && !failed.contains($0.variantID)
         }
         guard !short.isEmpty, pendingVideos == 0 else { return nil }
-        let listed = Phrase.list(short.map { labels[$0.system] }, atMost: 2, of: context.noun)
+        let listed = Phrase.list(short.map { labels[$0.variantID] }, atMost: 2, of: context.noun)
         return Finding(
             kind: .failures, title: "\(listed) \(short.count == 1 ? "lacks" : "lack") many samples",
             text: "and cannot be ranked with the others.")
@@ -164,19 +164,20 @@ extension [PageSuite] {
             // A model has a line at the top if its videos are nearly all blank or frozen, or if that costs it a verdict.
             let severe = suite.context.grid.caveats().compactMap(\.defect).filter(\.isSevere)
             let withoutOtherEvents = suite.defectsNamedInDoubts.filter { defect in
-                Set(events.found.filter { $0.video.system == defect.variant }.map(\.kind)).count == 1
+                Set(events.found.filter { $0.video.variantID == defect.variant }.map(\.kind)).count == 1
             }
             let defective = severe + withoutOtherEvents
             let variants = Set(suite.design.variants.map(\.id)).subtracting(defective.map(\.variant))
             counts += events.counts.filter { variants.contains($0.variant) }
-            let found = events.found.filter { variants.contains($0.video.system) }
+            let found = events.found.filter { variants.contains($0.video.variantID) }
             kinds += found.map(\.phrase)
             if found.contains(where: \.isZoom) { hasZooms = true }
 
-            guard let event = found.grouped(by: \.video.system).max(by: { $0.count < $1.count })?.first else {
+            guard let event = found.grouped(by: \.video.variantID).max(by: { $0.count < $1.count })?.first
+            else {
                 continue
             }
-            let owner = suite.design.variants.count > 1 ? " of \(suite.labels[event.video.system])" : ""
+            let owner = suite.design.variants.count > 1 ? " of \(suite.labels[event.video.variantID])" : ""
             let testSet = suite.name.map { " in \($0)" } ?? ""
             let frame = event.isZoom ? "" : ", frame \(event.frame)"
             examples.append("\(suite.content.name(of: event.video))\(owner)\(testSet)\(frame)")
@@ -216,7 +217,7 @@ extension PageSuite {
     /// Dynamic degree counts the videos above a threshold, so it tells nothing if all or none of them are.
     private var measureOfMotion: MetricInfo? {
         context.scoredMetrics.first { metric in
-            let means = Set(systems.compactMap { mean($0.id, metric) })
+            let means = Set(variants.compactMap { mean($0.id, metric) })
             return metric.measuresMotion && !(metric.isRate == true && (means == [0] || means == [1]))
         }
     }
@@ -332,7 +333,7 @@ extension PageSuite {
     }
 
     private func isBeatenByControl(_ variants: [String], in metric: MetricInfo) -> Bool {
-        guard let control = content.systems.first(where: { $0.isControl == true }),
+        guard let control = content.variants.first(where: { $0.isControl == true }),
             let own = mean(control.id, metric),
             metric.measuresQuality, !context.report.isNoise(metric),
             context.aggregates.cuts(of: variants + [control.id], in: metric.id).count < 2
@@ -387,9 +388,9 @@ extension PageSuite {
     private var slowerThanReal: Finding? {
         guard let metric = measureOfMotion, metrics.contains(metric),
             metrics.contains(where: \.favoursStaticVideos),
-            let real = systems.first(where: { $0.isReal == true }), let group = context.group(real, metric),
+            let real = variants.first(where: { $0.isReal == true }), let group = context.group(real, metric),
             let most = design.variants.map(\.id).max(by: { mean($0, metric) ?? 0 < mean($1, metric) ?? 0 }),
-            variants.contains(most), let motion = mean(most, metric),
+            competitorIDs.contains(most), let motion = mean(most, metric),
             motion < min(group.summary.mean / 2, group.interval?.lower ?? 0)
         else { return nil }
         let isAlone = design.variants.count == 1

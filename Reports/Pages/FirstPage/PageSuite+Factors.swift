@@ -2,8 +2,8 @@ import Analysis
 import Statistics
 
 extension Factor {
-    /// Has a level for each system.
-    static let systems = Factor(name: Factor.modelName, kind: .model, levels: [])
+    /// Has a level for each variant.
+    static let variants = Factor(name: Factor.modelName, kind: .model, levels: [])
 }
 
 // The comparisons along a factor, and their words.
@@ -15,11 +15,11 @@ extension PageSuite {
     /// Those that findings are about.
     var testedFactors: [Factor] {
         // The averages and interactions within a block are not among the report's tests.
-        guard !isBlock else { return [.systems] }
+        guard !isBlock else { return [.variants] }
         let planned = design.factors.filter { factor in design.steps.contains { $0.factor == factor.name } }
         // Factors say nothing about a variant that differs from every other in several of them.
         let isCovered = design.covers(design.variants.map(\.id)) || planned.contains { $0.kind == .model }
-        return isCovered ? planned : planned + [.systems]
+        return isCovered ? planned : planned + [.variants]
     }
 
     /// Whether all combinations of several components were run.
@@ -31,17 +31,17 @@ extension PageSuite {
     }
 
     func level(of id: String, in factor: Factor) -> String? {
-        factor == .systems ? id : design.level(of: id, in: factor)
+        factor == .variants ? id : design.level(of: id, in: factor)
     }
 
     /// The groups of variants that differ in nothing else.
     private func slices(along factor: Factor) -> [[String]] {
-        factor == .systems ? [design.variants.map(\.id)] : design.slices(along: [factor])
+        factor == .variants ? [design.variants.map(\.id)] : design.slices(along: [factor])
     }
 
     /// Models need not have the same factors, so every variant of another model is a rival.
     func rivals(of id: String, along factor: Factor) -> [String] {
-        let slice = slices(along: factor.kind == .model ? .systems : factor).first { $0.contains(id) } ?? []
+        let slice = slices(along: factor.kind == .model ? .variants : factor).first { $0.contains(id) } ?? []
         return slice.filter {
             level(of: $0, in: factor) != level(of: id, in: factor) && represents($0, in: factor)
         }
@@ -49,7 +49,7 @@ extension PageSuite {
 
     /// Among other models, an ablated one competes with its full variant.
     func represents(_ id: String, in factor: Factor) -> Bool {
-        factor.kind != .model || factor == .systems || !design.isAblationAmongRivals(id)
+        factor.kind != .model || factor == .variants || !design.isAblationAmongRivals(id)
     }
 
     /// The planned comparisons, and each level against the first.

@@ -10,7 +10,7 @@ extension PageSuite {
 
     /// The end of a subtitle. A chart may be seen without its page.
     var chartLabels: [String] {
-        [name].compactMap(\.self) + ChartSet.labels(metrics.map(\.weights) + systems.map(\.namedWeights))
+        [name].compactMap(\.self) + ChartSet.labels(metrics.map(\.weights) + variants.map(\.namedWeights))
     }
 
     /// Quality against cost, a curve over an ordered setting, the effects of the compared changes, the means of several models, or the drift of one.
@@ -36,7 +36,7 @@ extension PageSuite {
         {
             return Chart(curve, path: Self.chartPath)
         }
-        if variants.count == 1, let drift = context.charts.drifts.first {
+        if competitorIDs.count == 1, let drift = context.charts.drifts.first {
             var chart = drift
             chart.path = Self.chartPath
             chart.description = "Drift over time"
@@ -109,13 +109,13 @@ extension PageSuite {
                 "\(Phrase.list(panels.map(name), atMost: 2, of: "metric").withCapital) by \(context.rowNoun)",
             subtitle: ChartSubtitle(
                 "means with \(context.report.confidence) confidence intervals", labels: chartLabels),
-            rows: systems.map { labels[$0.id] }, panels: panels.map(\.titleWithArrow),
-            points: systems.map { system in
+            rows: variants.map { labels[$0.id] }, panels: panels.map(\.titleWithArrow),
+            points: variants.map { variant in
                 panels.map { metric in
-                    context.group(system, metric).map {
+                    context.group(variant, metric).map {
                         IntervalChart.Point(
                             metric: metric, value: $0.summary.mean, interval: $0.interval,
-                            text: value(system.id, metric))
+                            text: value(variant.id, metric))
                     }
                 }
             })
@@ -180,15 +180,15 @@ extension PageSuite {
     func sideBySide(by leading: CategoryResults.Column?) -> SideBySide? {
         var videos: [String: [String: ReportContent.VideoKey]] = [:]
         for ofSample in content.timelines.map(\.video).grouped(by: \.sample) {
-            for case let video? in SampleChoice.videos(of: systems, among: ofSample) {
-                videos[video.system, default: [:]][video.sample] = video
+            for case let video? in SampleChoice.videos(of: variants, among: ofSample) {
+                videos[video.variantID, default: [:]][video.sample] = video
             }
         }
-        let available = systems.filter { system in
-            videos[system.id] != nil
-                && (!system.competes || haveSameBlock(system.id, leading?.system ?? system.id))
+        let available = variants.filter { variant in
+            videos[variant.id] != nil
+                && (!variant.competes || haveSameBlock(variant.id, leading?.variantID ?? variant.id))
         }
-        let compared: [String?] = [content.baseline(), leading?.change?.baseline, leading?.system]
+        let compared: [String?] = [content.baseline(), leading?.change?.baseline, leading?.variantID]
         var wanted: [String] = compared.compactMap(\.self)
         wanted += available.filter { $0.isReal == true }.map(\.id)
         if let last = context.lastCheckpoint { wanted.append(last) }
@@ -205,10 +205,10 @@ extension PageSuite {
         let complete = ordered.filter { sample in columns.allSatisfy { videos[$0]?[sample] != nil } }
         let samples = complete.isEmpty ? ordered : complete
         guard !samples.isEmpty else { return nil }
-        let remark = Provenance.warning(systems.map(\.namedWeights))?.words ?? ""
+        let remark = Provenance.warning(variants.map(\.namedWeights))?.words ?? ""
         // A zoom is what the model does, not an accident of one video.
         let faulty = content.timelines.filter { timeline in
-            columns.contains(timeline.video.system) && timeline.events?.contains { !$0.isZoom } == true
+            columns.contains(timeline.video.variantID) && timeline.events?.contains { !$0.isZoom } == true
         }
         let faultyNames = Set(faulty.map(\.video.sample))
         let sound =

@@ -16,7 +16,7 @@ struct PageSuite {
 
     /// Two variants that are compared.
     struct Change: Hashable {
-        /// Ids of the systems.
+        /// Ids of the variants.
         var baseline: String
         var variant: String
         /// nil unless the comparison was planned.
@@ -37,11 +37,11 @@ struct PageSuite {
     let name: String?
     let context: ReportContext
     let metrics: [MetricInfo]
-    let systems: [System]
+    let variants: [Variant]
     let labels: VariantLabels
     let reference: Reference
-    /// Ids of the systems that compete.
-    let variants: [String]
+    /// Ids of the variants that compete.
+    let competitorIDs: [String]
     let design: Design
     /// Whether it is limited to one of the report's blocks of variants that share samples.
     let isBlock: Bool
@@ -51,21 +51,21 @@ struct PageSuite {
     private let bestVariants: [String: String]
 
     /// - Parameters:
-    ///   - columns: the systems of the main table, some of which may belong to other suites.
+    ///   - columns: the variants of the main table, some of which may belong to other suites.
     ///   - block: ids of the variants that it is limited to.
     init(
-        _ name: String?, _ context: ReportContext, metrics: [MetricInfo], columns: [System],
+        _ name: String?, _ context: ReportContext, metrics: [MetricInfo], columns: [Variant],
         labels: VariantLabels, block: [String]? = nil
     ) {
-        design = block.map { Design($0.compactMap { context.systemsByID[$0] }) } ?? context.design
+        design = block.map { Design($0.compactMap { context.variantsByID[$0] }) } ?? context.design
         isBlock = block != nil
         self.name = name
         self.context = context
         self.metrics = metrics
         self.labels = labels
-        systems = columns.compactMap { context.systemsByID[$0.id] }
-        variants = systems.filter(\.competes).map(\.id)
-        let places = Dictionary(zip(variants, 0...)) { first, _ in first }
+        variants = columns.compactMap { context.variantsByID[$0.id] }
+        competitorIDs = variants.filter(\.competes).map(\.id)
+        let places = Dictionary(zip(competitorIDs, 0...)) { first, _ in first }
         self.places = places
         bestVariants = context.content.metrics.reduce(into: [:]) {
             $0[$1.id] = context.bestFirst(in: $1).first
@@ -74,19 +74,19 @@ struct PageSuite {
             context.design.steps.filter { $0.component != nil }.map { [$0.baseline, $0.variant] })
         let positions = columns.indices.filter { places[columns[$0].id] != nil }
         let isChain =
-            zip(variants, variants.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
+            zip(competitorIDs, competitorIDs.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
             && zip(positions, positions.dropFirst()).allSatisfy { $0 + 1 == $1 }
         let isSequential = metrics.contains { context.content.isSequential($0.id) }
         if !context.sampleBlocks.isEmpty {
             reference = .withinBlock
-        } else if let stated = context.content.statedBaseline, variants.contains(stated) {
+        } else if let stated = context.content.statedBaseline, competitorIDs.contains(stated) {
             reference = .baseline(stated)
-        } else if let full = design.fullModelAmongRivals, variants.contains(full.id) {
+        } else if let full = design.fullModelAmongRivals, competitorIDs.contains(full.id) {
             reference = .baseline(full.id)
-        } else if isChain, variants.count > 2 {
+        } else if isChain, competitorIDs.count > 2 {
             reference = .previous
-        } else if let baseline = context.content.baseline(), variants.contains(baseline),
-            variants.count == 2 || labels.isAblation || isSequential
+        } else if let baseline = context.content.baseline(), competitorIDs.contains(baseline),
+            competitorIDs.count == 2 || labels.isAblation || isSequential
         {
             reference = .baseline(baseline)
         } else {
@@ -97,8 +97,8 @@ struct PageSuite {
     /// With all metrics and variants.
     init(whole context: ReportContext) {
         self.init(
-            nil, context, metrics: context.scoredMetrics, columns: context.content.systems,
-            labels: VariantLabels(context.content.systems, context.design))
+            nil, context, metrics: context.scoredMetrics, columns: context.content.variants,
+            labels: VariantLabels(context.content.variants, context.design))
     }
 
     var content: ReportContent { context.content }
@@ -107,7 +107,7 @@ struct PageSuite {
     var comparableParts: [PageSuite] {
         guard reference == .withinBlock else { return [self] }
         return context.sampleBlocks.filter { $0.count > 1 }.map { block in
-            let columns = systems.filter { block.contains($0.id) }
+            let columns = variants.filter { block.contains($0.id) }
             return PageSuite(name, context, metrics: metrics, columns: columns, labels: labels, block: block)
         }
     }
@@ -116,8 +116,9 @@ struct PageSuite {
     func bestFirst(in metric: MetricInfo) -> [String] {
         guard isBlock, metric.direction != .neither else { return context.bestFirst(in: metric) }
         let ranked = design.variants.filter { !context.aggregates.isUnranked($0.id, in: metric) }
-        let groups = ranked.compactMap { context.aggregates.group(system: $0.id, metric: metric.id) }
-        return groups.sorted { metric.sign * $0.summary.mean > metric.sign * $1.summary.mean }.map(\.system)
+        let groups = ranked.compactMap { context.aggregates.group(variantID: $0.id, metric: metric.id) }
+        return groups.sorted { metric.sign * $0.summary.mean > metric.sign * $1.summary.mean }.map(
+            \.variantID)
     }
 
     func haveSameBlock(_ variant: String, _ other: String) -> Bool {
@@ -126,7 +127,7 @@ struct PageSuite {
 
     /// The report's baseline, or else a variant of the same model, or else the first.
     private func baseline(inBlockOf variant: String) -> String? {
-        let block = variants.filter { haveSameBlock($0, variant) }
+        let block = competitorIDs.filter { haveSameBlock($0, variant) }
         let overall = content.baseline() ?? ""
         return block.first { $0 == overall } ?? block.first { model(of: $0) == model(of: overall) }
             ?? block.first
@@ -134,13 +135,13 @@ struct PageSuite {
 
     private func model(of variant: String) -> String? { context.design.variant(variant)?.model }
 
-    func mean(_ system: String, _ metric: MetricInfo) -> Double? {
-        context.aggregates.group(system: system, metric: metric.id)?.summary.mean
+    func mean(_ variantID: String, _ metric: MetricInfo) -> Double? {
+        context.aggregates.group(variantID: variantID, metric: metric.id)?.summary.mean
     }
 
     /// A mean as the main table prints it.
-    func value(_ system: String, _ metric: MetricInfo) -> String {
-        NumberFormat.cell(mean(system, metric), of: metric)
+    func value(_ variantID: String, _ metric: MetricInfo) -> String {
+        NumberFormat.cell(mean(variantID, metric), of: metric)
     }
 
     func test(_ change: Change, _ metric: MetricInfo) -> Assessment? { test(change.contrast, metric) }
@@ -172,7 +173,7 @@ struct PageSuite {
         guard let position = places[variant] else { return nil }
         let baseline: String? =
             switch reference {
-            case .previous: position > 0 ? variants[position - 1] : nil
+            case .previous: position > 0 ? competitorIDs[position - 1] : nil
             case .baseline(let id): id
             case .best: bestVariants[metric.id]
             case .withinBlock: baseline(inBlockOf: variant)
@@ -185,7 +186,7 @@ struct PageSuite {
     /// The comparisons of the marks and the removals of single components.
     func changes(in metric: MetricInfo) -> [Change] {
         let removals = reference == .best ? design.steps.filter { $0.component != nil }.map(Change.init) : []
-        let marked = variants.compactMap { change(to: $0, in: metric) }
+        let marked = competitorIDs.compactMap { change(to: $0, in: metric) }
         // Among many combinations, those that differ from the best in one factor tell most.
         let simple = marked.filter { change in
             design.factors.count {

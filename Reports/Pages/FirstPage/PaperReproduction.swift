@@ -29,8 +29,8 @@ package struct PaperReproduction {
 
     /// Whether the tables show every variant of a test set. Otherwise it needs a table of its own.
     func covers(_ context: ReportContext) -> Bool {
-        let shown = tables.flatMap(\.measured).filter { $0.source.context === context }.map(\.system.id)
-        return context.content.systems.allSatisfy { shown.contains($0.id) }
+        let shown = tables.flatMap(\.measured).filter { $0.source.context === context }.map(\.variant.id)
+        return context.content.variants.allSatisfy { shown.contains($0.id) }
     }
 
     var finding: Finding {
@@ -85,7 +85,7 @@ package struct PaperReproduction {
 package struct ReproducedTable {
     struct Value {
         var source: MainTable.Source
-        var system: System
+        var variant: Variant
         var metric: MetricInfo
         /// In the units of the paper, like the difference and the margin.
         var mean: Double
@@ -137,24 +137,24 @@ package struct ReproducedTable {
         guard content.suite.id == column.suite ?? table.suite, content.followsPublishedProtocols else {
             return nil
         }
-        let candidates = content.systems.filter { system in
+        let candidates = content.variants.filter { variant in
             if table.id == PublishedResults.TableID.textToVideo {
-                return system.isTextToVideo && system.title.hasPrefix(Self.model)
+                return variant.isTextToVideo && variant.title.hasPrefix(Self.model)
             }
-            return !system.isTextToVideo && system.paperRow == row.toggles ?? Ablation()
+            return !variant.isTextToVideo && variant.paperRow == row.toggles ?? Ablation()
         }
         // A sweep over settings has several variants for one row of the paper.
         let closest = candidates.min {
             Comparability.changedSettings(of: $0).count < Comparability.changedSettings(of: $1).count
         }
-        guard let system = closest, let metric = content.metrics.first(where: { $0.id == column.metric }),
-            let cell = source.context.grid[system.id, metric]
+        guard let variant = closest, let metric = content.metrics.first(where: { $0.id == column.metric }),
+            let cell = source.context.grid[variant.id, metric]
         else { return nil }
 
         let scale = column.scale ?? 1
-        let comparability = Comparability(withPaper: system, in: metric, source.context.report)
+        let comparability = Comparability(withPaper: variant, in: metric, source.context.report)
         return Value(
-            source: source, system: system, metric: metric, mean: cell.mean * scale,
+            source: source, variant: variant, metric: metric, mean: cell.mean * scale,
             difference: comparability.hasStandInWeights ? nil : cell.mean * scale - published,
             margin: (content.margins ?? Margins()).margin(of: metric).width(baseline: published / scale)
                 * scale,
@@ -176,7 +176,7 @@ extension ReproducedTable {
             }
         }
         for values in measured.grouped(by: \.source.name) {
-            let scope = ResultScope(variants: values.map(\.system.id), metrics: values.map(\.metric.id))
+            let scope = ResultScope(variants: values.map(\.variant.id), metrics: values.map(\.metric.id))
             sentences += values[0].source.context.caveatSentences(scope) { caveat in
                 if case .found(let fact) = caveat.kind, fact.isSaidByComparability { return true }
                 return FirstPage.isStatedElsewhere(caveat)

@@ -29,7 +29,7 @@ struct SetUp {
         let settings =
             isOfPaper
             ? SettingsSummary([], Design([]))
-            : SettingsSummary(suites.upToDate.flatMap(\.content.systems), design)
+            : SettingsSummary(suites.upToDate.flatMap(\.content.variants), design)
         let facts: KeyValuePairs = [
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),

@@ -5,7 +5,7 @@ package struct VariantLabels {
     /// A row or column of the main table that shows the level of each variant in a factor.
     package struct Key {
         package var title: String
-        /// By the id of the system; missing where the factor does not apply.
+        /// By the id of the variant; missing where the factor does not apply.
         package var texts: [String: String]
     }
 
@@ -17,10 +17,10 @@ package struct VariantLabels {
     private let names: FactorNames
 
     /// - Parameters:
-    ///   - systems: with the names that tables show.
+    ///   - variants: with the names that tables show.
     ///   - comparesModels: false for a sweep in which each suite has one model.
-    init(_ systems: [System], _ design: Design, comparesModels: Bool = true) {
-        names = FactorNames(systems, design)
+    init(_ variants: [Variant], _ design: Design, comparesModels: Bool = true) {
+        names = FactorNames(variants, design)
         let varied = design.factors.filter { $0.levels.count > 1 && (comparesModels || $0.kind != .model) }
         let others = varied.filter { $0.kind != .component }
         let components = varied.filter { $0.kind == .component && !design.hiddenFactors.contains($0.name) }
@@ -40,14 +40,14 @@ package struct VariantLabels {
             }
             keys.append(Key(title: components.map(names.title).joined(separator: ", "), texts: texts))
         }
-        for system in systems { labels[system.id] = system.title }
+        for variant in variants { labels[variant.id] = variant.title }
     }
 
     package subscript(id: String) -> String { labels[id] ?? id }
 
     /// Whether the keys alone tell these variants apart. Real videos and controls have no levels, and keep their names.
-    package func keysIdentify(_ systems: [System]) -> Bool {
-        let levels = systems.filter(\.competes).map { system in keys.compactMap { $0.texts[system.id] } }
+    package func keysIdentify(_ variants: [Variant]) -> Bool {
+        let levels = variants.filter(\.competes).map { variant in keys.compactMap { $0.texts[variant.id] } }
         return !keys.isEmpty && !levels.contains([]) && Set(levels).count == levels.count
     }
 

@@ -5,17 +5,17 @@ import Foundation
 /// The videos of a run, side by side.
 package struct Gallery: Sendable, Equatable {
     package struct Clip: Sendable, Equatable {
-        package var system: String
+        package var variantID: String
         package var seed: UInt64?
         /// Path of the file, relative to the page if possible.
         package var path: String
 
-        package init(system: String, seed: UInt64?, path: String) {
-            (self.system, self.seed, self.path) = (system, seed, path)
+        package init(variantID: String, seed: UInt64?, path: String) {
+            (self.variantID, self.seed, self.path) = (variantID, seed, path)
         }
     }
 
-    /// A sample with the videos of all systems.
+    /// A sample with the videos of all variants.
     package struct Item: Sendable, Equatable {
         package var sample: String
         package var category: String
@@ -47,7 +47,7 @@ package struct Gallery: Sendable, Equatable {
             }
             let known = items[place].clips
             items[place].clips += item.clips.filter { clip in
-                !known.contains { ($0.system, $0.seed) == (clip.system, clip.seed) }
+                !known.contains { ($0.variantID, $0.seed) == (clip.variantID, clip.seed) }
             }
             items[place].prompt = items[place].prompt ?? item.prompt
             items[place].input = items[place].input ?? item.input
@@ -60,7 +60,7 @@ extension Gallery {
     /// stands in.
     func json(_ report: Report) throws -> String {
         let content = report.shown
-        let systems = content.systems
+        let variants = content.variants
         let scores = Dictionary(grouping: content.scores.filter { $0.value != nil }, by: \.video)
         let scored = Set(scores.values.joined().map(\.metric))
         let metrics = content.metrics.filter { scored.contains($0.id) }
@@ -70,12 +70,12 @@ extension Gallery {
         let isMixed = Set(kinds).count > 1
         let timelines = Dictionary(content.timelines.map { ($0.video, $0) }) { first, _ in first }
         let measures = metrics.map { metric in report.frameMeasures.first { $0.metric.id == metric.id } }
-        let positions = Dictionary(zip(systems.map(\.id), 0...)) { first, _ in first }
+        let positions = Dictionary(zip(variants.map(\.id), 0...)) { first, _ in first }
         let worstCases = report.worstCases
         func entry(_ clip: Clip, of item: Item) -> JSONObject? {
-            guard let place = positions[clip.system] else { return nil }
+            guard let place = positions[clip.variantID] else { return nil }
             let video = ReportContent.VideoKey(
-                sample: item.sample, category: item.category, system: clip.system, seed: clip.seed)
+                sample: item.sample, category: item.category, variantID: clip.variantID, seed: clip.seed)
             let own = scores[video] ?? []
             return [
                 // Seeds have more digits than the script's numbers.
@@ -103,15 +103,15 @@ extension Gallery {
                 "scale": metric.scale, "line": measure?.metric.title,
             ]
         }
-        // Only these systems compare with each other, so that a mean may hold their values.
+        // Only these variants compare with each other, so that a mean may hold their values.
         let ranked = Set(report.ranked)
         let runs = content.runs.map(ShellText.quoted).joined(separator: " ")
         let record: JSONObject = [
-            "systems": systems.map { system -> JSONObject in
-                let baseline = worstCases.baselines[system.id].flatMap { positions[$0] }
-                return ["title": system.title, "baseline": baseline]
+            "systems": variants.map { variant -> JSONObject in
+                let baseline = worstCases.baselines[variant.id].flatMap { positions[$0] }
+                return ["title": variant.title, "baseline": baseline]
             },
-            "comparable": systems.indices.filter { ranked.contains(systems[$0].id) }, "metrics": columns,
+            "comparable": variants.indices.filter { ranked.contains(variants[$0].id) }, "metrics": columns,
             "categories": categories, "items": [String](),
             "bundle": runs.isEmpty ? nil : "i2vbench report \(runs) --bundle --out report-to-send",
         ]

@@ -61,7 +61,7 @@ package struct HTMLRenderer: DocumentRenderer {
     private func grid(_ videos: SideBySide) -> String {
         func tile(_ video: ReportContent.VideoKey?, title: String) -> String {
             let clips = items.first { $0.sample == video?.sample }?.clips ?? []
-            let path = clips.first { $0.system == video?.system && $0.seed == video?.seed }?.path
+            let path = clips.first { $0.variantID == video?.variantID && $0.seed == video?.seed }?.path
             let media = path.map { path in
                 let isImage = ["gif", "webp", "apng", "png"].contains(
                     (path as NSString).pathExtension.lowercased())

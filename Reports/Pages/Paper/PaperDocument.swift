@@ -18,7 +18,7 @@ package struct PaperDocument: Sendable {
 
     package var document: Document {
         let tables = tables
-        let hasAblation = runs.contains(where: \.content.systems.variesPaperRows)
+        let hasAblation = runs.contains(where: \.content.variants.variesPaperRows)
         let notes = hasAblation ? runs.compactMap(\.content.suite.ablationRemark).uniqued() : []
         let blocks: [Block] =
             [.heading(1, "Tables in the layout of published papers"), .list(descriptions)]

@@ -45,7 +45,7 @@ struct PaperTable {
                     || hasCosts && member.cost != nil || member.hasFailed(in: metrics)
             }
                 // Finished videos have no parts that were switched off.
-                && (!table.isAblation || row.members.contains { $0.system.paperRow != nil })
+                && (!table.isAblation || row.members.contains { $0.variant.paperRow != nil })
         }
     }
 
@@ -53,7 +53,7 @@ struct PaperTable {
     var layout: Table {
         var layout = (table.metric.map(byCategory) ?? byModel).explained(rule == .places ? rule : nil)
         layout.isPlain = style.isPlain
-        layout.scope = ResultScope(variants: rows.flatMap(\.members).map(\.system.id), metrics: metrics)
+        layout.scope = ResultScope(variants: rows.flatMap(\.members).map(\.variant.id), metrics: metrics)
         return layout
     }
 
@@ -66,7 +66,7 @@ struct PaperTable {
             let suite = run.content.suite.id
             let columns = table.columns.filter { isGuest || ($0.suite ?? suite) == suite }
             let shown = metrics.filter(([table.metric] + columns.map(\.metric)).contains)
-            let scope = ResultScope(variants: members.map(\.system.id), metrics: shown)
+            let scope = ResultScope(variants: members.map(\.variant.id), metrics: shown)
             return SuiteSentences(
                 name: hasDistinctSuites ? run.content.suite.title : run.name,
                 sentences: ReportContext(run).caveatSentences(scope))
@@ -167,7 +167,7 @@ extension PaperTable {
                 : NumberFormat.fixed(value, decimals: decimals, scale: scale)
         }
         let margin = member.run.aggregates.interval(
-            system: member.system.id, metric: metric, category: category
+            variantID: member.variant.id, metric: metric, category: category
         ).map {
             Table.Margin($0, around: result.mean, step: pow(10, -Double(decimals)) / scale, text: text)
         }
@@ -183,8 +183,8 @@ extension PaperTable {
         func isRanked(_ measured: Measured?) -> Bool {
             measured.map { $0.member.place == main?.place } ?? false
         }
-        func text(_ system: String) -> String? {
-            found.first { isRanked($0) && $0?.member.system.id == system }??.text
+        func text(_ variantID: String) -> String? {
+            found.first { isRanked($0) && $0?.member.variant.id == variantID }??.text
         }
         let marks = found.compactMap(\.self).first(where: isRanked).map { first in
             RankMarks(first.member.run, first.metric, category: category, printed: text)
@@ -192,7 +192,7 @@ extension PaperTable {
         return found.map { measured in
             measured.map {
                 var cell = Table.Cell($0.text)
-                if isRanked($0) { marks?.mark(&cell, of: $0.member.system.id) }
+                if isRanked($0) { marks?.mark(&cell, of: $0.member.variant.id) }
                 cell.remarks.margin = style.hasIntervals ? $0.margin : nil
                 cell.remarks.weights = [$0.metric.weights].compactMap(\.self)
                 cell.remarks.count = $0.result.lacksVideos ? $0.result.videos : nil
@@ -221,7 +221,7 @@ extension PaperTable {
 
     private func derived(_ column: PublishedTable.Column, _ row: PaperRow) -> Table.Cell {
         guard let member = row.members.first else { return Table.Cell(NumberFormat.missing) }
-        let totals = member.run.totals.first { $0.system == member.system.id }
+        let totals = member.run.totals.first { $0.variantID == member.variant.id }
         let value: Double? =
             switch column.cost {
             case .seconds: member.cost?.secondsPerVideo
@@ -256,7 +256,7 @@ extension PaperTable {
 // MARK: - A row for each category
 
 extension PaperTable {
-    /// A row for each category and one for all, our systems' columns before the paper's models.
+    /// A row for each category and one for all, our variants' columns before the paper's models.
     private func byCategory(_ metric: String) -> Table {
         let members = rows.compactMap(\.members.first)
         let names = categories(metric, members)
@@ -336,25 +336,25 @@ extension PublishedResults {
     }
 }
 
-/// A model in a paper's table: the systems of that title, at most one of each suite.
+/// A model in a paper's table: the variants of that title, at most one of each suite.
 struct PaperRow {
     struct Member {
         var run: Report
         /// Of the run among all.
         var place: Int
-        var system: System
+        var variant: Variant
 
-        var cost: ReportContent.Cost? { run.content.costs.first { $0.system == system.id } }
-        var videos: Int { run.grid.videoCounts[system.id] ?? 0 }
+        var cost: ReportContent.Cost? { run.content.costs.first { $0.variantID == variant.id } }
+        var videos: Int { run.grid.videoCounts[variant.id] ?? 0 }
 
         func metric(_ id: String) -> MetricInfo? { run.content.metrics.first { $0.id == id } }
 
         func result(in id: String, category: String? = nil) -> ResultCell? {
-            metric(id).flatMap { run.grid[system.id, $0, category] }
+            metric(id).flatMap { run.grid[variant.id, $0, category] }
         }
 
         func hasFailed(in metrics: [String]) -> Bool {
-            run.grid.caveats(in: ResultScope(variants: [system.id], metrics: metrics)).contains {
+            run.grid.caveats(in: ResultScope(variants: [variant.id], metrics: metrics)).contains {
                 $0.kind == .failed
             }
         }
@@ -362,7 +362,7 @@ struct PaperRow {
         /// What another experiment may differ in.
         var conditions: String {
             let settings = run.content.suite.protocolSettings.map { "\($0.name) \($0.value)" }
-            let weights = system.weights.map { "made with \($0.words)" }
+            let weights = variant.weights.map { "made with \($0.words)" }
             return ([weights].compactMap(\.self) + settings).joined(separator: ", ")
         }
     }
@@ -374,22 +374,22 @@ struct PaperRow {
     var source: String {
         members.map { member in
             let content = member.run.content
-            let weights = Provenance.warning([member.system.namedWeights] + content.metrics.map(\.weights))
+            let weights = Provenance.warning([member.variant.namedWeights] + content.metrics.map(\.weights))
             return "\(content.suite.title), N = \(member.videos)"
                 + (weights.map { ", \($0.words)" } ?? "")
         }.joined(separator: "; ")
     }
 
-    /// The systems of all runs. Runs on different suites share the rows of systems with one title; a second run on
+    /// The variants of all runs. Runs on different suites share the rows of variants with one title; a second run on
     /// a suite has rows of its own, called after the run.
     static func rows(_ runs: [Report]) -> [PaperRow] {
         var rows: [PaperRow] = []
         for (number, run) in runs.enumerated() {
-            for system in run.content.systems {
-                let member = Member(run: run, place: number, system: system)
-                let title = system.withShownTitle.title
+            for variant in run.content.variants {
+                let member = Member(run: run, place: number, variant: variant)
+                let title = variant.withShownTitle.title
                 let namesakes = rows.indices.filter {
-                    rows[$0].members[0].system.withShownTitle.title == title
+                    rows[$0].members[0].variant.withShownTitle.title == title
                 }
                 let place = namesakes.first { place in
                     !rows[place].members.contains { $0.run.content.suite.id == run.content.suite.id }

@@ -7,7 +7,7 @@ struct CategorySection: ReportSection {
     /// A column of means.
     private struct Series {
         var column: Table.Column
-        var system: System
+        var variant: Variant
         var metric: MetricInfo
     }
 
@@ -17,25 +17,25 @@ struct CategorySection: ReportSection {
 
     var blocks: [Block] {
         guard !isEmpty else { return [] }
-        let systems = content.systems.filter { system in
-            videoMetrics.contains { context.grid[system.id, $0] != nil }
+        let variants = content.variants.filter { variant in
+            videoMetrics.contains { context.grid[variant.id, $0] != nil }
         }
-        let bySystem = systems.map { system -> Block in
-            var table = categoryTable(of: system)
-            if system == systems.last { table.note = distributionMetricsNote }
+        let byVariant = variants.map { variant -> Block in
+            var table = categoryTable(of: variant)
+            if variant == variants.last { table.note = distributionMetricsNote }
             return .table(table)
         }
-        return [.heading(2, "By category")] + bySystem
+        return [.heading(2, "By category")] + byVariant
             + videoMetrics.flatMap { metric in
                 [.heading(3, metric.title), .table(categoryTable(of: metric))]
                     + figure(charts.categories[metric.id])
             }
     }
 
-    private func categoryTable(of system: System) -> Table {
-        let series = videoMetrics.map { Series(column: $0.tableColumn, system: system, metric: $0) }
+    private func categoryTable(of variant: Variant) -> Table {
+        let series = videoMetrics.map { Series(column: $0.tableColumn, variant: variant, metric: $0) }
         var table = table("categories", series, countTitle: "N", isRanked: false)
-        table.title = [.strong(system.title), " by category."]
+        table.title = [.strong(variant.title), " by category."]
         table.explanation = [" N: samples. “All” is the mean over all videos."]
         return table.explained(nil)
     }
@@ -59,11 +59,11 @@ struct CategorySection: ReportSection {
             name == "categories" || FileSlug.text("categories-\($0.id)") == name
         }
         guard !isEmpty, !metrics.isEmpty else { return nil }
-        let systems = content.systems
+        let variants = content.variants
         var columns = metrics.flatMap(series)
         for (index, series) in columns.enumerated() {
             if metrics.count > 1 { columns[index].column.group = series.metric.plainColumn.title }
-            if systems.count == 1 { columns[index].column = series.metric.plainColumn }
+            if variants.count == 1 { columns[index].column = series.metric.plainColumn }
         }
         var table = table(name, columns)
         table.groupStarts = [table.rows.count - 1]
@@ -73,21 +73,24 @@ struct CategorySection: ReportSection {
             table.columns =
                 Table.texts(context.comparesVariants ? "Variant" : "Method")
                 + Table.numbers(byCategory.map(\.[0].plain))
-            table.rows = zip(systems, 2...).map { system, column in
-                [Table.Cell(system.title)] + byCategory.map { $0[column] }
+            table.rows = zip(variants, 2...).map { planned, column in
+                [Table.Cell(planned.title)] + byCategory.map { $0[column] }
             }
-            table.groupStarts = systems.groupStarts
+            table.groupStarts = variants.groupStarts
             table.keyColumns = 1
             table.scope.metrics = [metrics[0].id]
         }
         let subject = metrics.count == 1 ? metrics[0].plainColumn.title : "Results"
-        let variant = systems.count == 1 && systems[0].id != System.unnamed ? " of \(systems[0].title)" : ""
+        let variant =
+            variants.count == 1 && variants[0].id != Variant.unnamed ? " of \(variants[0].title)" : ""
         table.title = [.strong("\(subject)\(variant) by category on \(suite).")]
         return table
     }
 
     private func series(of metric: MetricInfo) -> [Series] {
-        content.systems.map { Series(column: Table.Column($0.title, .trailing), system: $0, metric: metric) }
+        content.variants.map {
+            Series(column: Table.Column($0.title, .trailing), variant: $0, metric: metric)
+        }
     }
 
     /// A row for each category and one for all, each beginning with the name and the number of samples.
@@ -113,7 +116,7 @@ struct CategorySection: ReportSection {
     }
 
     private func cell(_ series: Series, _ category: String?, isRanked: Bool) -> Table.Cell {
-        var cell = context.cell(series.metric, series.system, category: category)
+        var cell = context.cell(series.metric, series.variant, category: category)
         if !isRanked {
             cell.emphasis = .none
             cell.remarks.saturation = nil

@@ -1,11 +1,11 @@
 import Analysis
 import Statistics
 
-/// Whether systems differ: one column for each pair, one row for each metric.
+/// Whether variants differ: one column for each pair, one row for each metric.
 struct ComparisonSection: ReportSection {
     let context: ReportContext
 
-    /// Most pairs of systems that get a column each, planned or not; `report.json` has all.
+    /// Most pairs of variants that get a column each, planned or not; `report.json` has all.
     private static let printedPlannedPairs = 48
     private static let printedPairs = 10
 
@@ -17,17 +17,17 @@ struct ComparisonSection: ReportSection {
     private var differenceTable: Table? {
         let pairs = shownPairs
         func assessments(_ metric: MetricInfo) -> [Assessment?] {
-            pairs.map { comparisons.assessment(of: $0.system, against: $0.baseline, in: metric.id) }
+            pairs.map { comparisons.assessment(of: $0.variantID, against: $0.baseline, in: metric.id) }
         }
         let metrics = scoredMetrics.filter { assessments($0).contains { $0 != nil } }
         guard !metrics.isEmpty else { return nil }
-        let compared = content.systems.filter(\.competes)
-        /// A, B, C … for the systems that are compared.
+        let compared = content.variants.filter(\.competes)
+        /// A, B, C … for the variants that are compared.
         func letter(_ id: String) -> String {
             let index = compared.firstIndex { $0.id == id } ?? 0
             return String(UnicodeScalar(UInt8(65 + index % 26))) + (index < 26 ? "" : "\(index / 26)")
         }
-        let used = Set(pairs.flatMap { [$0.system, $0.baseline] })
+        let used = Set(pairs.flatMap { [$0.variantID, $0.baseline] })
         let names = compared.filter { design.testsAllPairs || used.contains($0.id) }.map {
             "\(letter($0.id)): “\($0.title)”"
         }.joined(separator: "; ")
@@ -42,13 +42,13 @@ struct ComparisonSection: ReportSection {
             "differences",
             "Paired differences.", sentences.joined(separator: " "),
             Table.texts("Metric")
-                + Table.numbers(pairs.map { "\(letter($0.system)) − \(letter($0.baseline))" }),
+                + Table.numbers(pairs.map { "\(letter($0.variantID)) − \(letter($0.baseline))" }),
             metrics.map { metric in
                 [Table.Cell(metric.titleWithUnit)]
                     + assessments(metric).map { cell($0, of: metric) }
             }
         ).explained(nil)
-        if report.ranking?.systems.apart.contains(where: \.isShort) == true {
+        if report.ranking?.variants.apart.contains(where: \.isShort) == true {
             table.add(notes: ["Differences are over the samples that both \(noun)s have."])
         }
         return table
@@ -57,7 +57,7 @@ struct ComparisonSection: ReportSection {
     /// The planned comparisons, and the pairs that these do not cover.
     private var shownPairs: [Comparisons.Pair] {
         let planned = design.steps.map(Comparisons.Pair.init)
-            .filter { comparisons.hasTested($0.system, $0.baseline) }.prefix(Self.printedPlannedPairs)
+            .filter { comparisons.hasTested($0.variantID, $0.baseline) }.prefix(Self.printedPlannedPairs)
         let others = comparisons.pairs.filter { !$0.isCovered(by: design) }
         let isLong = others.count > Self.printedPairs
         let first = others.filter { $0.baseline == others[0].baseline }.prefix(Self.printedPlannedPairs)

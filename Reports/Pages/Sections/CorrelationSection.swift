@@ -11,7 +11,7 @@ struct CorrelationSection: ReportSection {
         let metrics = content.metrics.filter { metric in
             found.contains { $0.metric == metric.id || $0.other == metric.id }
         }
-        let systems = content.systems.filter { report.pooled.contains($0.id) }
+        let variants = content.variants.filter { report.pooled.contains($0.id) }
         func cell(_ row: Int, _ column: Int) -> Table.Cell {
             guard row != column else { return "·" }
             let pair = found.first {
@@ -39,11 +39,11 @@ struct CorrelationSection: ReportSection {
                         [Table.Cell(metrics[row].title)] + metrics.indices.map { cell(row, $0) }
                     },
                     // Whose videos these are, where not all are pooled.
-                    note: systems.count == content.systems.count
+                    note: variants.count == content.variants.count
                         ? []
                         : [
                             .text(
-                                "Only videos of \(Phrase.quoted(systems.map(\.title))); the others are reference "
+                                "Only videos of \(Phrase.quoted(variants.map(\.title))); the others are reference "
                                     + "videos or have another protocol.")
                         ]
                 ).explained(nil)),
@@ -58,7 +58,7 @@ struct VarianceSection: ReportSection {
     var blocks: [Block] {
         let rows = report.seedScatter.compactMap { scatter -> [Table.Cell]? in
             guard let metric = content.metrics.first(where: { $0.id == scatter.metric }),
-                let system = context.systemsByID[scatter.system]
+                let variant = context.variantsByID[scatter.variantID]
             else { return nil }
             func deviation(_ value: Double) -> Table.Cell {
                 Table.Cell(
@@ -67,7 +67,7 @@ struct VarianceSection: ReportSection {
             }
             let split = scatter.split
             return [
-                Table.Cell(metric.titleWithUnit), Table.Cell(system.title), "\(split.samples)",
+                Table.Cell(metric.titleWithUnit), Table.Cell(variant.title), "\(split.samples)",
                 "\(scatter.seeds)", deviation(split.betweenSamples.squareRoot()),
                 deviation(split.withinSamples.squareRoot()),
                 Table.Cell(NumberFormat.fixed(split.sampleShare, decimals: 0, scale: 100)),
@@ -84,7 +84,7 @@ struct VarianceSection: ReportSection {
                     "Standard deviations between samples and between seeds (one-way random-effects analysis of "
                         + "variance), the percentage of the variance between samples, and how much the mean would change "
                         + "with other seeds.",
-                    Table.texts("Metric") + [context.systemColumn]
+                    Table.texts("Metric") + [context.variantColumn]
                         + Table.numbers(
                             "Samples", "Seeds", "Between samples", "Between seeds", "Samples' share, %",
                             "Mean, by seeds"), rows

@@ -18,9 +18,9 @@ struct SampleSection: ReportSection {
     var blocks: [Block] {
         guard !content.pictures.isEmpty else { return [] }
         let weights = Provenance.warnings.compactMap { weights -> String? in
-            let titles = content.systems.filter { $0.namedWeights == weights }.map(\.title)
+            let titles = content.variants.filter { $0.namedWeights == weights }.map(\.title)
             // The top of the report says what holds for all.
-            return titles.isEmpty || titles.count == content.systems.count(where: \.competes)
+            return titles.isEmpty || titles.count == content.variants.count(where: \.competes)
                 ? nil : "Made with \(weights.words): \(Phrase.quoted(titles))."
         }
         return [.heading(2, Self.title)]
@@ -60,8 +60,8 @@ struct DistributionSection: ReportSection {
             let parts = [videos.map(String.init), vectors.map { "(\($0))" }].compactMap(\.self)
             return Table.Cell(parts.isEmpty ? NumberFormat.missing : parts.joined(separator: " "))
         }
-        let found = content.systems.compactMap { system in
-            content.set(system.id, metric.id).map { (system, $0) }
+        let found = content.variants.compactMap { variant in
+            content.set(variant.id, metric.id).map { (variant, $0) }
         }
         let reasons = found.flatMap { [$1.result.missingError, $1.result.missingCorrection] }
             .compactMap { $0?.explanation }.uniqued()
@@ -69,11 +69,11 @@ struct DistributionSection: ReportSection {
             "distribution-metrics",
             title: [.strong(metric.titleWithUnit), .text(" per \(noun).")],
             explanation: [" N: videos, with feature vectors in brackets."],
-            columns: [context.systemColumn]
+            columns: [context.variantColumn]
                 + Table.numbers("Value", "Standard error", "Bias-corrected", "N → ∞", "N", "Reference N"),
-            rows: found.map { system, value in
+            rows: found.map { variant, value in
                 return [
-                    Table.Cell(system.title), context.cellWithInterval(metric, system),
+                    Table.Cell(variant.title), context.cellWithInterval(metric, variant),
                     Table.Cell(text(value.standardError)),
                     Table.Cell(text(value.biasCorrected)),
                     Table.Cell(text(value.limit)),
@@ -88,10 +88,10 @@ struct DistributionSection: ReportSection {
     }
 
     /// Every warning once, behind the sets that it is about.
-    private func warnings(_ found: [(system: System, cautions: [SetValue.Caution])]) -> [Block] {
+    private func warnings(_ found: [(variant: Variant, cautions: [SetValue.Caution])]) -> [Block] {
         let all = found.flatMap { set in
             set.cautions.map {
-                (subject: $0.subject.map(set.system.shown) ?? set.system.title, matter: $0.matter)
+                (subject: $0.subject.map(set.variant.shown) ?? set.variant.title, matter: $0.matter)
             }
         }
         return all.grouped(by: \.matter).map { alike in
@@ -110,38 +110,38 @@ struct VideoSection: ReportSection {
 
     var blocks: [Block] {
         let categories = content.suite.categories.map(\.name)
-        let systems = content.systems.map(\.id)
+        let variantIDs = content.variants.map(\.id)
         func place(_ key: ReportContent.VideoKey) -> (Int, String, Int, UInt64) {
             (
                 categories.firstIndex(of: key.category) ?? 0, key.sample,
-                systems.firstIndex(of: key.system) ?? 0, key.seed ?? 0
+                variantIDs.firstIndex(of: key.variantID) ?? 0, key.seed ?? 0
             )
         }
         let keys = Set(content.scores.map(\.video)).filter {
             report.selection.samples?.contains($0.sample) ?? true
         }
         guard !scoredMetrics.isEmpty, !keys.isEmpty, keys.count <= Self.printedVideos else { return [] }
-        let hasSeeds = content.systems.contains { $0.seeds.count > 1 }
+        let hasSeeds = content.variants.contains { $0.seeds.count > 1 }
         let rows = keys.sorted { place($0) < place($1) }.map { key -> [Table.Cell] in
-            let system = content.systems[systems.firstIndex(of: key.system) ?? 0]
+            let variant = content.variants[variantIDs.firstIndex(of: key.variantID) ?? 0]
             let facts =
                 [Table.Cell([.code(key.sample)]), Table.Cell(key.category)]
-                + (systems.count > 1 ? [Table.Cell(system.title)] : [])
+                + (variantIDs.count > 1 ? [Table.Cell(variant.title)] : [])
                 + (hasSeeds ? [Table.Cell(key.seed.map(String.init) ?? NumberFormat.missing)] : [])
             return facts
                 + scoredMetrics.map { metric in
                     let score = content.scores.first { $0.video == key && $0.metric == metric.id }
                     guard let value = score?.value else { return Table.Cell(NumberFormat.missing) }
                     let text = NumberFormat.cell(value, of: metric, decimals: report.videoDecimals[metric.id])
-                    var cell = context.number(text, metric, system)
-                    let sample = content.source(of: system, metric)?.samples?[key.sample] ?? key.sample
+                    var cell = context.number(text, metric, variant)
+                    let sample = content.source(of: variant, metric)?.samples?[key.sample] ?? key.sample
                     cell.address = context.address(
-                        "videos", system, metric, "/\(sample)" + (key.seed.map { "/\($0)" } ?? ""))
+                        "videos", variant, metric, "/\(sample)" + (key.seed.map { "/\($0)" } ?? ""))
                     return cell
                 }
         }
         let keyColumns =
-            Table.texts("Sample", "Category") + (systems.count > 1 ? [context.systemColumn] : [])
+            Table.texts("Sample", "Category") + (variantIDs.count > 1 ? [context.variantColumn] : [])
             + (hasSeeds ? Table.numbers("Seed") : [])
         var table = Table(
             "videos",

@@ -31,7 +31,7 @@ struct DetailsPage {
 
     var document: Document {
         let content = context.content
-        let settings = SettingsSummary(content.systems, context.design)
+        let settings = SettingsSummary(content.variants, context.design)
         let summary = SummarySection(context: context)
         let people = content.people.map { PeopleSection($0, in: content).blocks } ?? []
         let drift = DriftSection(context: context)

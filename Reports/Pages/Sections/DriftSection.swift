@@ -24,7 +24,7 @@ struct DriftSection: ReportSection {
             "Start and end are means over the first and the last 15 % of a video's frames. Change is end minus start, and "
                 + "contrast the mean of each video's absolute change (FramePack). A frozen video does not drift, so compare the "
                 + "motion, too: the mean change of 8-bit pixel values from frame to frame.",
-            [context.systemColumn] + Table.numbers("N", "Start", "End", "Change", "Contrast"), [])
+            [context.variantColumn] + Table.numbers("N", "Start", "End", "Change", "Contrast"), [])
         for measure in measures {
             table.groupStarts.append(table.rows.count)
             let empty = [Table.Cell](repeating: "", count: table.columns.count - 1)

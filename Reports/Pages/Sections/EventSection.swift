@@ -18,7 +18,7 @@ struct EventSection: ReportSection {
         }
         let kinds = VideoEvent.Kind.allCases
         let rows = report.selection.chosen(events.counts, by: \.variant).map { count -> [Table.Cell] in
-            let own = events.found.filter { $0.video.system == count.variant }
+            let own = events.found.filter { $0.video.variantID == count.variant }
             let numbers = kinds.map { kind in
                 count.affected == nil ? NumberFormat.missing : "\(own.count { $0.kind == kind })"
             }
@@ -35,7 +35,7 @@ struct EventSection: ReportSection {
             explanation: [
                 " Found in the pixels; they change no score. ", .code(EventSummary.fileName),
                 " lists them, with frames counted from 0.",
-            ], columns: [context.systemColumn] + Table.numbers(["Videos with events"]) + countColumns,
+            ], columns: [context.variantColumn] + Table.numbers(["Videos with events"]) + countColumns,
             rows: rows,
             note: events.gap.map { [.text($0)] } ?? [])
         return [.table(table)]

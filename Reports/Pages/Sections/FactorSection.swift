@@ -13,8 +13,8 @@ struct FactorNames {
     /// Of the columns of factors, if they are not their names.
     var symbols: [String: String] = [:]
 
-    init(_ systems: [System], _ design: Design) {
-        if systems.count(where: \.isGridPoint) > 1 {
+    init(_ variants: [Variant], _ design: Design) {
+        if variants.count(where: \.isGridPoint) > 1 {
             heading = "FrameInit grid"
             table = "frameinit-grid"
             caption = "Motion against consistency."
@@ -22,12 +22,12 @@ struct FactorNames {
                 "τ: noise step of the static first-frame video; D₀: stop frequency of the low-pass filter in space and time. "
             noun = "setting"
             symbols = [VariantSetting.noiseStep: "τ", VariantSetting.stopFrequency: "D₀"]
-        } else if systems.variesPaperRows {
+        } else if variants.variesPaperRows {
             heading = "Ablation"
             table = "ablation"
             caption = "Ablation of ConsistI2V's components."
             explanation = "T.Cond and S.Cond: first-frame conditioning in the temporal and spatial layers. "
-        } else if !systems.variedComponents.isEmpty {
+        } else if !variants.variedComponents.isEmpty {
             heading = "Ablation"
             table = "ablation"
             caption = "Ablation of the model's components."
@@ -47,12 +47,12 @@ struct FactorNames {
 package struct LevelColumn {
     package var title: String
     package var isComponent: Bool
-    /// By the id of the system; missing where the factor does not apply.
+    /// By the id of the variant; missing where the factor does not apply.
     package var texts: [String: String]
 
     /// The varied settings and components. The names of checkpoints say their steps.
-    package static func all(_ systems: [System], _ design: Design) -> [LevelColumn] {
-        let names = FactorNames(systems, design)
+    package static func all(_ variants: [Variant], _ design: Design) -> [LevelColumn] {
+        let names = FactorNames(variants, design)
         let settings = design.variedSettings.filter {
             $0.kind == .setting && !design.hiddenFactors.contains($0.name)
         }.map { factor in
@@ -63,16 +63,17 @@ package struct LevelColumn {
                 })
         }
         return settings
-            + systems.variedComponents.filter { !design.hiddenFactors.contains($0) }.map {
-                column(ofComponent: $0, title: design.titles[$0], systems)
+            + variants.variedComponents.filter { !design.hiddenFactors.contains($0) }.map {
+                column(ofComponent: $0, title: design.titles[$0], variants)
             }
     }
 
-    private static func column(ofComponent name: String, title: String?, _ systems: [System]) -> LevelColumn {
+    private static func column(ofComponent name: String, title: String?, _ variants: [Variant]) -> LevelColumn
+    {
         var texts: [String: String] = [:]
-        for system in systems {
-            guard let component = system.components.first(where: { $0.name == name }) else { continue }
-            texts[system.id] = ComponentLevel.isOff(component.value) ? "✗" : "✓"
+        for variant in variants {
+            guard let component = variant.components.first(where: { $0.name == name }) else { continue }
+            texts[variant.id] = ComponentLevel.isOff(component.value) ? "✗" : "✓"
         }
         return LevelColumn(title: title ?? name, isComponent: true, texts: texts)
     }
@@ -86,7 +87,7 @@ package struct LevelColumn {
 
     var column: Table.Column { Table.Column(title, isComponent ? .centre : .trailing) }
 
-    func cell(_ system: System) -> Table.Cell { Table.Cell(texts[system.id] ?? NumberFormat.missing) }
+    func cell(_ variant: Variant) -> Table.Cell { Table.Cell(texts[variant.id] ?? NumberFormat.missing) }
 }
 
 /// The variants with their levels and values, the verdicts of the planned comparisons, the charts, and the costs.
@@ -100,7 +101,7 @@ struct FactorSection: ReportSection {
             return costs.isEmpty ? [] : [.heading(2, "Cost")] + costs
         }
         let whole = context.withAllVariants
-        let names = FactorNames(whole.content.systems, whole.design)
+        let names = FactorNames(whole.content.variants, whole.design)
         let steps = design.steps.filter { comparisons.hasTested($0.variant, $0.baseline) }
         let tables = [
             bestTable(names), contrastTable(steps.filter { $0.component == nil }),
@@ -119,7 +120,7 @@ struct FactorSection: ReportSection {
             let tests = order.dropFirst().map { report.test(VariantContrast($0, against: order[0]), metric) }
             let isTested = tests.allSatisfy { $0?.isTested == true }
             let close = Set(zip(order.dropFirst(), tests).filter { $1?.verdict != .worse }.map(\.0))
-            let others = content.systems.filter { close.contains($0.id) }.map(\.title)
+            let others = content.variants.filter { close.contains($0.id) }.map(\.title)
             let tied = others.isEmpty ? "none" : SettingsSummary.list(others)
             return [metric.titleWithArrow, content.title(of: order[0]), isTested ? tied : "not tested"].map {
                 Table.Cell($0)
@@ -132,20 +133,20 @@ struct FactorSection: ReportSection {
     }
 
     private func variantTable(_ names: FactorNames) -> Table {
-        let systems = content.systems.filter {
+        let variants = content.variants.filter {
             $0.hasComponents || $0.isControl == true || design.variant($0.id)?.levels.isEmpty == false
         }
-        let levels = LevelColumn.all(content.systems, design)
+        let levels = LevelColumn.all(content.variants, design)
         let tradeOffs = charts.tradeOffs
         let motion =
             tradeOffs.isEmpty
             ? [] : Array(TradeOff.motionMetrics(among: scoredMetrics).reversed())
         let metrics = (motion + scoredMetrics).uniqued(by: \.id)
-        let fronts = tradeOffs.map(\.systemsOnFront)
-        let rows = systems.map { system in
-            [Table.Cell(system.title)] + levels.map { $0.cell(system) }
-                + metrics.map { context.cell($0, system) }
-                + fronts.map { Table.Cell($0.contains(system.id) ? "✓" : "") }
+        let fronts = tradeOffs.map(\.variantsOnFront)
+        let rows = variants.map { variant in
+            [Table.Cell(variant.title)] + levels.map { $0.cell(variant) }
+                + metrics.map { context.cell($0, variant) }
+                + fronts.map { Table.Cell($0.contains(variant.id) ? "✓" : "") }
         }
         let front = "Front: no other \(names.noun) has both more motion and more consistency. "
         var table = Table(
@@ -154,23 +155,23 @@ struct FactorSection: ReportSection {
             Table.texts(names.noun.withCapital) + levels.map(\.column) + metrics.map(\.tableColumn)
                 + tradeOffs.map { .init("Front: \($0.consistency.title)", .centre) }, rows)
         table.add(notes: untestedNotes)
-        table.scope.variants = systems.map(\.id)
+        table.scope.variants = variants.map(\.id)
         table.keyColumns = 1 + levels.count
         table.turnsToFit = true
-        return withMarks(table.explained(nil), systems, metrics)
+        return withMarks(table.explained(nil), variants, metrics)
     }
 
     /// Gives the cells of the variants' table the marks of the first page.
-    private func withMarks(_ plain: Table, _ systems: [System], _ metrics: [MetricInfo]) -> Table {
+    private func withMarks(_ plain: Table, _ variants: [Variant], _ metrics: [MetricInfo]) -> Table {
         let main = MainTable(whole: context)
         // The table's note names the others.
         let tested = main.measures.filter { !main.isUntested($0) }
         var table = plain
         for (column, metric) in zip((plain.keyColumns ?? 1)..., metrics) {
             guard let measure = tested.first(where: { $0.metric.id == metric.id }) else { continue }
-            for (row, system) in systems.enumerated() {
-                table.rows[row][column].emphasis = main.cell(measure, system).emphasis
-                table.rows[row][column].remarks.other = main.mark(measure, system)?.suffix ?? ""
+            for (row, variant) in variants.enumerated() {
+                table.rows[row][column].emphasis = main.cell(measure, variant).emphasis
+                table.rows[row][column].remarks.other = main.mark(measure, variant)?.suffix ?? ""
                 table.rows[row][column].remarks.isUntested = false
             }
         }
@@ -205,7 +206,7 @@ extension FactorSection {
         var tests: [Assessment] = []
         let byStep = Dictionary(grouping: shown, by: \.step)
         let rows = steps.map { step in
-            let baseline = context.systemsByID[step.baseline]
+            let baseline = context.variantsByID[step.baseline]
             let factor = design.titles[step.factor] ?? step.factor
             let models = [step.baseline, step.variant].compactMap { design.variant($0)?.model }
             let ends = [step.from, step.to].map { report.selection.names.title(ofLevel: $0, of: step.factor) }
@@ -317,7 +318,7 @@ struct CostSection: ReportSection {
     let context: ReportContext
 
     var blocks: [Block] {
-        let table = costTable(content.systems.filter { $0.paperRow != nil })
+        let table = costTable(content.variants.filter { $0.paperRow != nil })
         return (table.map { [Block.table($0)] } ?? []) + qualityAgainstCost
     }
 
@@ -329,11 +330,12 @@ struct CostSection: ReportSection {
         return [.paragraph([.strong("Quality against cost."), .text(text)])] + charts.costs.flatMap(figure)
     }
 
-    private func costTable(_ systems: [System]) -> Table? {
-        guard systems.contains(where: { system in content.costs.contains { $0.system == system.id } }) else {
+    private func costTable(_ variants: [Variant]) -> Table? {
+        guard variants.contains(where: { variant in content.costs.contains { $0.variantID == variant.id } })
+        else {
             return nil
         }
-        let isAblation = systems.isAblation
+        let isAblation = variants.isAblation
         return Table(
             "costs",
             "Cost of generation.",
@@ -343,10 +345,10 @@ struct CostSection: ReportSection {
                 + Table.numbers(
                     "Seconds per video ↓", "U-Net TFLOP ↓",
                     "U-Net TFLOP, paper's count ↓"),
-            systems.map { [Table.Cell($0.title)] + cost(of: $0) })
+            variants.map { [Table.Cell($0.title)] + cost(of: $0) })
     }
 
-    private func cost(of system: System) -> [Table.Cell] {
+    private func cost(of variant: Variant) -> [Table.Cell] {
         /// Four digits, which tell the paper's variants apart.
         func teraflops(_ operations: Double?) -> String {
             guard let operations, operations >= 1e12 else {
@@ -354,7 +356,7 @@ struct CostSection: ReportSection {
             }
             return NumberFormat.fixed(operations / 1e12, decimals: 3)
         }
-        let cost = content.costs.first { $0.system == system.id }
+        let cost = content.costs.first { $0.variantID == variant.id }
         return [
             NumberFormat.significant(cost?.secondsPerVideo),
             teraflops(cost?.flopsPerForward), teraflops(cost?.profiledFlopsPerForward),

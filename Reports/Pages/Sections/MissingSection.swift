@@ -21,7 +21,7 @@ struct MissingSection: ReportSection {
             content.setGaps.filter { $0.metric == metric.id && !$0.isFailure }.map {
                 Gap(
                     metric.title,
-                    ["all of “\(content.title(of: $0.system))”", "skipped"] + words($0.cause))
+                    ["all of “\(content.title(of: $0.variantID))”", "skipped"] + words($0.cause))
             }
         }
         let gaps = unavailable + skipped + sets
@@ -71,7 +71,7 @@ struct FailureSection: ReportSection {
             let ofSet = group.videos.isEmpty
             return [
                 Table.Cell(group.stages.joined(separator: ", ")),
-                Table.Cell(content.title(of: group.system)),
+                Table.Cell(content.title(of: group.variantID)),
                 Table.Cell(ofSet ? NumberFormat.missing : "\(group.videos.count)"),
                 ofSet ? "the set" : Table.Cell([.code(group.names(atMost: Self.namedVideos))]),
                 Table.Cell(group.reason),
@@ -89,7 +89,7 @@ struct FailureSection: ReportSection {
                         + "listed in "),
                 .code("report.json"), ".",
             ],
-            columns: Table.texts("Metric or stage") + [context.systemColumn] + Table.numbers("Videos")
+            columns: Table.texts("Metric or stage") + [context.variantColumn] + Table.numbers("Videos")
                 + Table.texts("Which", "What happened"),
             rows: Array(shown))
         return [.heading(2, "Failures"), .table(table)]
@@ -97,12 +97,13 @@ struct FailureSection: ReportSection {
 }
 
 extension ReportContent {
-    /// Everything that failed, by system, metric and reason: videos, then sets.
+    /// Everything that failed, by variant, metric and reason: videos, then sets.
     package var failureGroups: [FailureGroup] {
         FailureGroup.all(of: allFailures)
             + setGaps.filter(\.isFailure).map {
                 FailureGroup(
-                    system: $0.system, stages: [$0.metric], cause: $0.cause, reason: $0.cause.description,
+                    variantID: $0.variantID, stages: [$0.metric], cause: $0.cause,
+                    reason: $0.cause.description,
                     videos: [])
             }
     }

@@ -6,7 +6,7 @@ package struct PeopleSection {
     private let people: ReportContent.People
     private let content: ReportContent
 
-    /// - Parameter content: the report that the study stands in; its systems and metrics give the names.
+    /// - Parameter content: the report that the study stands in; its variants and metrics give the names.
     package init(_ people: ReportContent.People, in content: ReportContent) {
         (self.people, self.content) = (people, content)
     }
@@ -23,14 +23,14 @@ package struct PeopleSection {
             + (people.excluded.isEmpty ? [] : [.paragraph([.text(excluded)])]) + correlations + paper
     }
 
-    /// The systems, the first question's best one first.
+    /// The variants, the first question's best one first.
     package var results: Table {
-        let order = people.questions.first?.results.sorted { $0.value > $1.value }.map(\.system) ?? []
+        let order = people.questions.first?.results.sorted { $0.value > $1.value }.map(\.variantID) ?? []
         func text(_ value: Double) -> String {
             people.form == .scale
                 ? NumberFormat.fixed(value, decimals: 2) : NumberFormat.fixed(value, decimals: 1, scale: 100)
         }
-        let equal = text(1 / Double(max(1, systems.count)))
+        let equal = text(1 / Double(max(1, variantIDs.count)))
         let measure =
             switch people.form {
             case .best: "Share of samples where a model was among the best, %"
@@ -43,11 +43,11 @@ package struct PeopleSection {
                 + "\(CountText.text(people.samples, "sample")); model names were hidden. Brackets: 95 % "
                 + "intervals (bootstrap over raters and samples). Bold: best, or not clearly "
                 + "different from the best.",
-            [Table.Column.systems()] + Table.numbers(people.questions.map(\.text)),
-            order.map { system in
-                [Table.Cell(content.title(of: system))]
+            [Table.Column.variants()] + Table.numbers(people.questions.map(\.text)),
+            order.map { variantID in
+                [Table.Cell(content.title(of: variantID))]
                     + people.questions.map { question in
-                        guard let result = question.results.first(where: { $0.system == system }) else {
+                        guard let result = question.results.first(where: { $0.variantID == variantID }) else {
                             return Table.Cell(NumberFormat.missing)
                         }
                         return Table.Cell(
@@ -57,7 +57,7 @@ package struct PeopleSection {
             })
     }
 
-    private var systems: Set<String> { Set(people.questions.flatMap { $0.results.map(\.system) }) }
+    private var variantIDs: Set<String> { Set(people.questions.flatMap { $0.results.map(\.variantID) }) }
 
     private static func ends(_ interval: Interval?, _ text: (Double) -> String) -> String {
         interval.map { " [\(text($0.lower)), \(text($0.upper))]" } ?? ""
@@ -72,7 +72,7 @@ package struct PeopleSection {
                     + "chance)."
             } ?? "Agreement is unknown: no two people judged the same videos differently."
         let needs = question.needs.map { need in
-            let names = "\(content.title(of: need.system)) and \(content.title(of: need.other))"
+            let names = "\(content.title(of: need.variantID)) and \(content.title(of: need.other))"
             return switch need.answers {
             case 0: "\(names) differ"
             case let answers?: "\(names) need about \(answers) more answers to be told apart"
@@ -154,7 +154,7 @@ package struct PeopleSection {
                             "Published: share of samples where a model was among the best, %.",
                             "\(published.citation(of: table)); \(table.setting). Other samples and raters: compare "
                                 + "the order, not the numbers.",
-                            [Table.Column.systems()] + Table.numbers(columns.map(\.title)),
+                            [Table.Column.variants()] + Table.numbers(columns.map(\.title)),
                             table.rows.filter { row in columns.contains { row.values[$0.id] != nil } }.map {
                                 row in
                                 [Table.Cell(row.name)]

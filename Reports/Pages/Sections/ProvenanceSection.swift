@@ -154,7 +154,7 @@ struct RuntimeSection: ReportSection {
                     stage("denoise")?.rate.map { $0 / 1e9 }, stage("decode")?.rate.map { $0 / 1e9 },
                 ]
                 let texts = (times + [cost.secondsPerVideo] + rest).map(NumberFormat.significant)
-                return [Table.Cell(content.title(of: cost.system)), "\(cost.videos)"]
+                return [Table.Cell(content.title(of: cost.variantID)), "\(cost.videos)"]
                     + texts.map { Table.Cell($0) }
             })
     }

@@ -25,16 +25,16 @@ struct PublishedStep {
     /// Every step of a table whose two rows have values of equally many videos here.
     static func all(of table: PublishedTable, _ report: Report) -> [PublishedStep] {
         let content = report.content
-        func system(like row: PublishedTable.Row) -> System? {
-            content.systems.first { $0.paperRow != nil && $0.paperRow == row.toggles }
+        func variant(like row: PublishedTable.Row) -> Variant? {
+            content.variants.first { $0.paperRow != nil && $0.paperRow == row.toggles }
         }
         return zip(table.rows, table.rows.dropFirst()).flatMap { above, below -> [PublishedStep] in
-            guard let before = system(like: above), let after = system(like: below) else { return [] }
+            guard let before = variant(like: above), let after = variant(like: below) else { return [] }
             return table.columns.compactMap { column in
                 guard let metric = content.metrics.first(where: { $0.id == column.metric }),
                     let old = above.values[column.id], let new = below.values[column.id],
-                    let first = report.aggregates.group(system: before.id, metric: metric.id)?.summary,
-                    let second = report.aggregates.group(system: after.id, metric: metric.id)?.summary,
+                    let first = report.aggregates.group(variantID: before.id, metric: metric.id)?.summary,
+                    let second = report.aggregates.group(variantID: after.id, metric: metric.id)?.summary,
                     first.count == second.count
                 else { return nil }
                 let ours = [first.mean, second.mean].map { NumberFormat.cell($0, of: metric) }

@@ -42,9 +42,9 @@ struct StoppingSection: ReportSection {
     private func row(_ decision: EarlyStopping.Decision) -> [Table.Cell]? {
         let assessment = decision.assessment
         guard let metric = content.metrics.first(where: { $0.id == decision.metric }) else { return nil }
-        let systems = [decision.pair.variant, decision.pair.baseline]
-        guard systems.allSatisfy(report.selection.shows) else { return nil }
-        return systems.map { Table.Cell(content.title(of: $0)) } + [
+        let variantIDs = [decision.pair.variant, decision.pair.baseline]
+        guard variantIDs.allSatisfy(report.selection.shows) else { return nil }
+        return variantIDs.map { Table.Cell(content.title(of: $0)) } + [
             Table.Cell(metric.titleWithUnit),
             context.differenceCell(assessment, of: metric, remark: ""),
             Table.Cell([assessment.span]),

@@ -28,19 +28,19 @@ struct SummarySection: ReportSection {
         return label.isEmpty ? [] : [.notice(label)]
     }
 
-    /// The table that answers first: a row for each metric, by family, and a column for each system.
+    /// The table that answers first: a row for each metric, by family, and a column for each variant.
     private var means: Table? {
         let metrics = scoredMetrics
         guard !metrics.isEmpty else { return nil }
         let unranked = report.ranking?.unranked ?? [:]
         let isPartial = metrics.contains { report.aggregates.common[$0.id]?.isPartial == true }
-        var table = bySystem(
+        var table = byVariant(
             "summary", metrics,
             count: isPartial ? { self.comparedSamples($0) } : nil, unranked: unranked
-        ) { metric, system in
-            var cell = context.cellWithInterval(metric, system)
+        ) { metric, variant in
+            var cell = context.cellWithInterval(metric, variant)
             // The column N tells it.
-            if context.grid.usesSharedSamples(system.id, in: metric) { cell.remarks.count = nil }
+            if context.grid.usesSharedSamples(variant.id, in: metric) { cell.remarks.count = nil }
             return cell
         }
         table.title = [
@@ -57,7 +57,7 @@ struct SummarySection: ReportSection {
         table.explanation = [.text(" \(context.countPhrase).")]
         table.add(
             notes: scaled + [report.ranking?.shortage].compactMap(\.self) + report.reasonsForMissingIntervals)
-        if !content.systems.allSatisfy(\.competes) {
+        if !content.variants.allSatisfy(\.competes) {
             table.add(notes: ["Real videos and controls have no rank."])
         }
         return table.explained(report.emphasisRule)
@@ -68,12 +68,12 @@ struct SummarySection: ReportSection {
         if let common = report.aggregates.common[metric.id], !common.names.isEmpty {
             return common.names.count
         }
-        return content.systems.compactMap { context.grid[$0.id, metric]?.videos }.max() ?? 0
+        return content.variants.compactMap { context.grid[$0.id, metric]?.videos }.max() ?? 0
     }
 
     private var explanation: [Block] {
         let cells = scoredMetrics.flatMap { metric in
-            content.systems.compactMap { context.address("summary", $0, metric) }
+            content.variants.compactMap { context.address("summary", $0, metric) }
         }
         guard let cell = cells.first else { return [] }
         return [
@@ -105,7 +105,7 @@ struct SubjectSection: ReportSection {
         }
         return [
             .paragraph([
-                .text(CountText.text(content.systems.count, noun) + " on "),
+                .text(CountText.text(content.variants.count, noun) + " on "),
                 .strong(content.suite.title), .text(" ("), .code(content.suite.id),
                 .text(
                     " \(content.suite.version)), \(CountText.text(scoredMetrics.count, "metric"))\(absent). "
@@ -134,7 +134,7 @@ extension Report {
     /// A sentence for each reason why some value of the summary has no confidence interval.
     package var reasonsForMissingIntervals: [String] {
         shown.metrics.flatMap { metric in
-            shown.systems.compactMap { aggregates.missingInterval(system: $0.id, metric: metric.id) }
+            shown.variants.compactMap { aggregates.missingInterval(variantID: $0.id, metric: metric.id) }
         }.uniqued().map(\.explanation)
     }
 }
@@ -145,15 +145,15 @@ struct IntervalSection: ReportSection {
     var blocks: [Block] {
         let metrics = videoMetrics
         let hasIntervals = metrics.contains { metric in
-            content.systems.contains { context.grid[$0.id, metric]?.interval != nil }
+            content.variants.contains { context.grid[$0.id, metric]?.interval != nil }
         }
         guard hasIntervals else { return [] }
         let (bootstrap, hasRates) = (report.bootstrap, metrics.contains { $0.isRate == true })
-        var table = bySystem("intervals", metrics) { metric, system in
-            guard let result = context.grid[system.id, metric] else {
+        var table = byVariant("intervals", metrics) { metric, variant in
+            guard let result = context.grid[variant.id, metric] else {
                 return Table.Cell(NumberFormat.missing)
             }
-            var cell = context.number(NumberFormat.cell(result.mean, of: metric), metric, system)
+            var cell = context.number(NumberFormat.cell(result.mean, of: metric), metric, variant)
             cell.remarks.margin = result.interval.map { Table.Margin($0, around: result.mean, of: metric) }
             cell.remarks.margin?.showsEnds = true
             return cell
@@ -172,11 +172,11 @@ struct IntervalSection: ReportSection {
     /// Means over frames where videos differ in length; VBench's own aggregate of some metrics.
     var termWeightedMeans: [Block] {
         let metrics = videoMetrics.filter { metric in
-            content.systems.contains { context.group($0, metric)?.termWeightedMean != nil }
+            content.variants.contains { context.group($0, metric)?.termWeightedMean != nil }
         }
         guard !metrics.isEmpty else { return [] }
-        var table = bySystem("means-over-frames", metrics) { metric, system in
-            let mean = context.group(system, metric)?.termWeightedMean
+        var table = byVariant("means-over-frames", metrics) { metric, variant in
+            let mean = context.group(variant, metric)?.termWeightedMean
             return mean.map {
                 Table.Cell(NumberFormat.cell($0, of: metric), weights: [metric.weights])
             }
@@ -194,14 +194,14 @@ struct IntervalSection: ReportSection {
 }
 
 extension ReportSection {
-    /// A table with a row for each metric, under the title of its family, and a column for each system.
+    /// A table with a row for each metric, under the title of its family, and a column for each variant.
     ///
     /// - Parameters:
     ///   - count: N of a metric, where rows differ in it.
     ///   - unranked: metrics that stand last, with the reason.
-    fileprivate func bySystem(
+    fileprivate func byVariant(
         _ name: String, _ metrics: [MetricInfo], count: ((MetricInfo) -> Int)? = nil,
-        unranked: [String: String] = [:], cell: (MetricInfo, System) -> Table.Cell
+        unranked: [String: String] = [:], cell: (MetricInfo, Variant) -> Table.Cell
     ) -> Table {
         let ranked = Dictionary(grouping: metrics.filter { unranked[$0.id] == nil }, by: \.family)
         let families: [MetricFamily?] = MetricFamily.allCases + [nil]
@@ -210,7 +210,7 @@ extension ReportSection {
             + [("Not ranked", metrics.filter { unranked[$0.id] != nil })]).filter { !$0.1.isEmpty }
         var table = Table(
             name, title: [],
-            columns: Table.texts("Metric") + Table.numbers(content.systems.map(\.title))
+            columns: Table.texts("Metric") + Table.numbers(content.variants.map(\.title))
                 + (count == nil ? [] : Table.numbers("N")), rows: [])
         for (title, members) in groups {
             if groups.count > 1 || !unranked.isEmpty {
@@ -223,7 +223,7 @@ extension ReportSection {
                 let name: Span = metric.noteLink.map { .reference(title, to: $0) } ?? .text(title)
                 let reason = unranked[metric.id].map { " (\($0))" } ?? ""
                 table.rows.append(
-                    [Table.Cell([name], suffix: reason)] + content.systems.map { cell(metric, $0) }
+                    [Table.Cell([name], suffix: reason)] + content.variants.map { cell(metric, $0) }
                         + (count.map { ["\($0(metric))"] } ?? []))
             }
         }

@@ -29,15 +29,15 @@ struct TotalsSection: ReportSection {
                 + (report.vbenchCoverage(mode).allSatisfy(\.isComplete) ? [] : [VBenchCoverage.warning])
                 + content.vbenchCaveats(mode, report.aggregates))
                 .joined(separator: " "),
-            [context.systemColumn] + Table.numbers(VBenchScores.Part.allCases.map { "\($0.title) ↑" }),
+            [context.variantColumn] + Table.numbers(VBenchScores.Part.allCases.map { "\($0.title) ↑" }),
             found.map { scores in
-                [Table.Cell(content.title(of: scores.system))]
+                [Table.Cell(content.title(of: scores.variantID))]
                     + VBenchScores.Part.allCases.map {
                         cell(scores[$0], weights: report.weights(of: $0, in: scores))
                     }
             },
             note: found.filter { !$0.missing.isEmpty }.grouped(by: \.missing).map { alike in
-                let models = alike.map { "“\(content.title(of: $0.system))”" }.joined(separator: ", ")
+                let models = alike.map { "“\(content.title(of: $0.variantID))”" }.joined(separator: ", ")
                 return .text("No values of \(alike[0].missing.joined(separator: ", ")) for \(models). ")
             })
         return [.heading(2, "\(name) scores"), .table(table.explained(nil))]
@@ -52,7 +52,7 @@ struct TotalsSection: ReportSection {
             name, "Videos behind each dimension of \(mode.title).",
             "VBench expects five videos for each of its prompts.",
             [Table.Column("Dimension")]
-                + Table.numbers(["Expected"] + found.map { "Found: \(content.title(of: $0.system))" }),
+                + Table.numbers(["Expected"] + found.map { "Found: \(content.title(of: $0.variantID))" }),
             dimensions.indices.map { index in
                 let counts =
                     [dimensions[index].count.expected] + found.map { $0.dimensions[index].count.found }
@@ -75,9 +75,9 @@ struct TotalsSection: ReportSection {
                 + (isOwn
                     ? ""
                     : " The samples are not VBench-I2V's: do not compare the totals with its leaderboard."),
-            [context.systemColumn] + Table.numbers(VBenchTotals.Part.allCases.map { "\($0.title) ↑" }),
+            [context.variantColumn] + Table.numbers(VBenchTotals.Part.allCases.map { "\($0.title) ↑" }),
             found.map { totals in
-                [Table.Cell(content.title(of: totals.system))]
+                [Table.Cell(content.title(of: totals.variantID))]
                     + VBenchTotals.Part.allCases.map { part in
                         cell(
                             totals[part],
@@ -86,7 +86,7 @@ struct TotalsSection: ReportSection {
             },
             note: found.filter { !$0.missing.isEmpty }.map { totals in
                 .text(
-                    "“\(content.title(of: totals.system))” lacks values of \(totals.missing.joined(separator: ", ")). "
+                    "“\(content.title(of: totals.variantID))” lacks values of \(totals.missing.joined(separator: ", ")). "
                         + "Its total lies between \(percent(totals.lowest)) and \(percent(totals.highest)). ")
             })
         return [.heading(2, "VBench-I2V totals"), .table(table.explained(nil))]

@@ -24,7 +24,7 @@ struct WorstCaseSection: ReportSection {
 
     var blocks: [Block] {
         let cases = report.worstVideos
-        let hasOneModel = content.systems.count(where: \.competes) == 1
+        let hasOneModel = content.variants.count(where: \.competes) == 1
         let ofScores = hasOneModel || cases.isEmpty ? tableOfLowestScores : nil
         guard var table = ofScores ?? table(of: cases) else { return [] }
         table.keyColumns = 2
@@ -42,16 +42,16 @@ struct WorstCaseSection: ReportSection {
         func cells(_ texts: String?...) -> [Table.Cell] {
             texts.map { Table.Cell($0 ?? NumberFormat.missing) }
         }
-        let stored = content.storedVideos[video.system]?.first {
+        let stored = content.storedVideos[video.variantID]?.first {
             $0.sample == video.sample && $0.seed == video.seed
         }
-        var row = cells(content.title(of: video.system), content.name(of: video)) + values
+        var row = cells(content.title(of: video.variantID), content.name(of: video)) + values
         row += cells(frame.map(String.init), events.isEmpty ? nil : events.text, stored?.path)
         return row + added + cells(stored?.prompt, stored?.source)
     }
 
     private func columns(_ values: [Table.Column], added: [Table.Column] = []) -> [Table.Column] {
-        var columns = [context.systemColumn] + Table.texts("Video") + values
+        var columns = [context.variantColumn] + Table.texts("Video") + values
         columns += Table.numbers("Worst frame") + Table.texts("Events", "File")
         return columns + added + Table.texts("Prompt", "Source")
     }
@@ -65,7 +65,7 @@ struct WorstCaseSection: ReportSection {
     /// The worst first, and each video once.
     private var lowestScores: [LowScore] {
         var scores: [LowScore] = []
-        for model in content.systems.filter(\.competes) {
+        for model in content.variants.filter(\.competes) {
             for metric in context.videoMetrics.filter(\.measuresQuality) {
                 guard let summary = context.group(model, metric)?.summary else { continue }
                 let spread = summary.standardDeviation ?? 0
@@ -101,7 +101,7 @@ struct WorstCaseSection: ReportSection {
             "worst-cases", "The videos with the worst scores.",
             "Each is listed with the metric in which it is furthest behind the mean, measured in standard deviations.",
             columns(Table.texts("Metric") + Table.numbers("Score", "Mean")), rows)
-        let partial = content.systems.filter(\.competes).flatMap { model in
+        let partial = content.variants.filter(\.competes).flatMap { model in
             context.videoMetrics.filter(\.measuresQuality).compactMap { metric -> String? in
                 guard let result = context.grid[model.id, metric, nil], result.lacksVideos else { return nil }
                 return "\(Phrase.name(metric)) (\(result.videos))"
@@ -161,7 +161,7 @@ struct WorstCaseSection: ReportSection {
         let frames =
             worst.earlierFrame.map { "Frames \($0) and \(frame)" } ?? "The input image and frame \(frame)"
         let title =
-            (content.systems.count > 1 ? content.title(of: worst.video.system) + ", " : "")
+            (content.variants.count > 1 ? content.title(of: worst.video.variantID) + ", " : "")
             + content.name(of: worst.video)
         let finding = worst.events.isEmpty ? "worst frame \(frame)" : worst.events.text
         return .figure(

@@ -214,14 +214,14 @@ package struct KrippendorffAlpha: Sendable {
     }
 }
 
-/// Strengths of systems from comparisons in pairs, with ties.
+/// Strengths of models from comparisons in pairs, with ties.
 ///
 ///     P(i beats j) = π_i/D,  P(tie) = ν·√(π_i·π_j)/D,  D = π_i + π_j + ν·√(π_i·π_j)
 ///
-/// Range: the strengths π add up to 1, higher is better; equal systems have 1/n.
+/// Range: the strengths π add up to 1, higher is better; equal models have 1/n.
 /// Source: Davidson (1970), "On Extending the Bradley-Terry Model to Accommodate Ties in Comparison Experiments".
 package struct BradleyTerry: Sendable, Equatable {
-    /// π, by system.
+    /// π, by model.
     package let strengths: [Double]
     /// ν: 0 without ties.
     package let ties: Double
@@ -233,26 +233,26 @@ package struct BradleyTerry: Sendable, Equatable {
         /// `ties[i][j]` = `ties[j][i]`: how often neither was better.
         package var ties: [[Double]]
 
-        package init(systems: Int) {
-            wins = Array(repeating: Array(repeating: 0, count: systems), count: systems)
+        package init(variantCount: Int) {
+            wins = Array(repeating: Array(repeating: 0, count: variantCount), count: variantCount)
             ties = wins
         }
     }
 
-    /// The most likely strengths, by Davidson's iteration. A system that never wins nor ties has 0.
+    /// The most likely strengths, by Davidson's iteration. A model that never wins nor ties has 0.
     ///
     /// - Parameter tolerance: ends when no strength changes by more.
     package init(_ counts: Counts, tolerance: Double = 1e-9) {
-        let systems = counts.wins.indices
-        /// Twice the points of every system: 2 for a win, 1 for a tie.
-        let points = systems.map { i in
-            systems.reduce(0) { $0 + 2 * counts.wins[i][$1] + counts.ties[i][$1] }
+        let variantIndices = counts.wins.indices
+        /// Twice the points of every model: 2 for a win, 1 for a tie.
+        let points = variantIndices.map { i in
+            variantIndices.reduce(0) { $0 + 2 * counts.wins[i][$1] + counts.ties[i][$1] }
         }
-        let tied = systems.reduce(0) { sum, i in sum + counts.ties[i].prefix(i).reduce(0, +) }
+        let tied = variantIndices.reduce(0) { sum, i in sum + counts.ties[i].prefix(i).reduce(0, +) }
         func compared(_ i: Int, _ j: Int) -> Double {
             counts.wins[i][j] + counts.wins[j][i] + counts.ties[i][j]
         }
-        var strengths = systems.map { points[$0] > 0 ? 1 / Double(systems.count) : 0 }
+        var strengths = variantIndices.map { points[$0] > 0 ? 1 / Double(variantIndices.count) : 0 }
         var ties = tied > 0 ? 1.0 : 0
         for _ in 0..<10_000 {
             let old = strengths
@@ -260,9 +260,9 @@ package struct BradleyTerry: Sendable, Equatable {
                 let geometric = (old[i] * old[j]).squareRoot()
                 return (geometric, old[i] + old[j] + ties * geometric)
             }
-            strengths = systems.map { i in
+            strengths = variantIndices.map { i in
                 guard old[i] > 0 else { return 0 }
-                let expected = systems.reduce(0.0) { sum, j in
+                let expected = variantIndices.reduce(0.0) { sum, j in
                     let count = i == j ? 0 : compared(i, j)
                     guard count > 0 else { return sum }
                     let pair = weight(i, j)
@@ -272,7 +272,7 @@ package struct BradleyTerry: Sendable, Equatable {
             }
             if tied > 0 {
                 var expected = 0.0
-                for i in systems {
+                for i in variantIndices {
                     for j in 0..<i where compared(i, j) > 0 {
                         let pair = weight(i, j)
                         if pair.whole > 0 { expected += compared(i, j) * pair.geometric / pair.whole }

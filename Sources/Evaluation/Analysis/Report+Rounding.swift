@@ -20,7 +20,7 @@ extension Report {
     /// Whether a significant difference would be printed as zero, or as two equal values.
     private func hidesDifference(in metric: MetricInfo, decimals: Int) -> Bool {
         func text(_ value: Double?) -> String { NumberFormat.cell(value, of: metric, decimals: decimals) }
-        let groups = design.variants.compactMap { aggregates.group(system: $0.id, metric: metric.id) }
+        let groups = design.variants.compactMap { aggregates.group(variantID: $0.id, metric: metric.id) }
             .sorted { $0.summary.mean < $1.summary.mean }
         let pairs = design.testsAllPairs ? groups.allPairs : zip(groups, groups.dropFirst()).map { [$0, $1] }
         return pairs.contains { pair in
@@ -28,7 +28,7 @@ extension Report {
             guard text(means[1] - means[0]) == text(0) || text(means[0]) == text(means[1]) else {
                 return false
             }
-            return test(VariantContrast(pair[1].system, against: pair[0].system), metric)?.isSignificant
+            return test(VariantContrast(pair[1].variantID, against: pair[0].variantID), metric)?.isSignificant
                 == true
         }
     }

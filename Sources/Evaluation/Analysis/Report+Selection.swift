@@ -3,7 +3,7 @@
 package struct Selection: Sendable, Equatable {
     /// The names to print in place of the usual ones.
     package struct Names: Sendable, Equatable {
-        /// By the ids of the systems.
+        /// By the ids of the variants.
         package var variants: [String: String] = [:]
         /// By the ids of the metrics.
         package var metrics: [String: String] = [:]
@@ -28,7 +28,7 @@ package struct Selection: Sendable, Equatable {
         }
     }
 
-    /// Ids of the systems, in the order of the rows; nil for all. A report may lack some of them.
+    /// Ids of the variants, in the order of the rows; nil for all. A report may lack some of them.
     package var variants: [String]?
     /// Ids of the metrics, in their order; nil for all.
     package var metrics: [String]?
@@ -83,7 +83,7 @@ extension ReportContent {
     /// The selected part, under the names that tables show.
     func showing(_ selection: Selection) -> ReportContent {
         var content = self
-        content.systems = selection.chosen(systems.withLabels, by: \.id).map {
+        content.variants = selection.chosen(variants.withLabels, by: \.id).map {
             $0.renamed(by: selection.names).withShownTitle
         }
         content.suite.title = selection.names.suite ?? suite.title
@@ -96,15 +96,15 @@ extension ReportContent {
         }
         guard let variants = selection.variants.map(Set.init) else { return content }
 
-        content.scores.removeAll { !variants.contains($0.video.system) }
-        content.curves.removeAll { !variants.contains($0.video.system) }
-        content.timelines.removeAll { !variants.contains($0.video.system) }
-        content.failures.removeAll { !variants.contains($0.video.system) }
-        content.setValues.removeAll { !variants.contains($0.system) }
-        content.setGaps.removeAll { !variants.contains($0.system) }
-        content.costs = selection.chosen(costs, by: \.system)
+        content.scores.removeAll { !variants.contains($0.video.variantID) }
+        content.curves.removeAll { !variants.contains($0.video.variantID) }
+        content.timelines.removeAll { !variants.contains($0.video.variantID) }
+        content.failures.removeAll { !variants.contains($0.video.variantID) }
+        content.setValues.removeAll { !variants.contains($0.variantID) }
+        content.setGaps.removeAll { !variants.contains($0.variantID) }
+        content.costs = selection.chosen(costs, by: \.variantID)
         for index in people?.questions.indices ?? 0..<0 {
-            content.people?.questions[index].results.removeAll { !variants.contains($0.system) }
+            content.people?.questions[index].results.removeAll { !variants.contains($0.variantID) }
         }
         return content
     }
@@ -139,12 +139,12 @@ extension Report {
     }
 }
 
-extension System {
+extension Variant {
     /// A new name of its model, or of one of its factors or levels, also changes the name of a variant.
-    package func renamed(by names: Selection.Names) -> System {
-        var system = self
+    package func renamed(by names: Selection.Names) -> Variant {
+        var variant = self
         if let name = names.models[modelName], title.hasPrefix(modelName) {
-            system.title = name + title.dropFirst(modelName.count)
+            variant.title = name + title.dropFirst(modelName.count)
         }
         for setting in factorSettings {
             guard let level = setting.level, let name = names[level: level, of: setting.name] else {
@@ -152,17 +152,17 @@ extension System {
             }
             // Another factor may have the same level.
             let afterFactor =
-                system.title.ranges(of: setting.name).last?.upperBound ?? system.title.startIndex
-            guard let range = system.title[afterFactor...].firstRange(of: level) else { continue }
-            system.title.replaceSubrange(range, with: name)
+                variant.title.ranges(of: setting.name).last?.upperBound ?? variant.title.startIndex
+            guard let range = variant.title[afterFactor...].firstRange(of: level) else { continue }
+            variant.title.replaceSubrange(range, with: name)
         }
         for factor in (factorSettings + components).map(\.name).uniqued() {
-            guard let name = names.factors[factor], let range = system.title.ranges(of: factor).last else {
+            guard let name = names.factors[factor], let range = variant.title.ranges(of: factor).last else {
                 continue
             }
-            system.title.replaceSubrange(range, with: name)
+            variant.title.replaceSubrange(range, with: name)
         }
-        system.title = names.variants[id] ?? system.title
-        return system
+        variant.title = names.variants[id] ?? variant.title
+        return variant
     }
 }

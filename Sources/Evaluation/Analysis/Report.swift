@@ -8,15 +8,15 @@ public struct Report: Sendable {
     }
     public var aggregates: Aggregates { shownAggregates }
     public var comparisons: Comparisons { shownComparisons?.value ?? Comparisons() }
-    package var curves: [MeanCurve] { selection.chosen(analysis.curves, by: \.system) }
+    package var curves: [MeanCurve] { selection.chosen(analysis.curves, by: \.variantID) }
     /// Makes the intervals.
     package var bootstrap: ClusterBootstrap { analysis.bootstrap }
-    /// What the systems differ in.
+    /// What the variants differ in.
     package var design: Design { shownDesign }
-    /// nil for a single system.
+    /// nil for a single variant.
     package var ranking: Ranking? { shownRanking }
-    package var totals: [VBenchTotals] { selection.chosen(analysis.totals, by: \.system) }
-    package var vbenchScores: [VBenchScores] { selection.chosen(analysis.vbenchScores, by: \.system) }
+    package var totals: [VBenchTotals] { selection.chosen(analysis.totals, by: \.variantID) }
+    package var vbenchScores: [VBenchScores] { selection.chosen(analysis.vbenchScores, by: \.variantID) }
     /// nil for a report without videos.
     package var events: EventSummary? { analysis.events }
     package var drifts: [Drift] { selection.chosen(analysis.drifts.value, by: \.variant) }
@@ -25,14 +25,14 @@ public struct Report: Sendable {
     /// The videos and frames to look at first.
     package var worstVideos: [WorstCase] {
         worstCases.cases.filter {
-            selection.shows($0.video.system) && selection.shows($0.loss?.baseline ?? $0.video.system)
+            selection.shows($0.video.variantID) && selection.shows($0.loss?.baseline ?? $0.video.variantID)
         }
     }
     /// Their pictures, as paths below the report's folder.
     package var worstCasePictures: [ReportContent.VideoKey: String] = [:]
-    package var seedScatter: [SeedScatter] { selection.chosen(analysis.seedScatter, by: \.system) }
+    package var seedScatter: [SeedScatter] { selection.chosen(analysis.seedScatter, by: \.variantID) }
     package var correlations: [MetricCorrelation] { analysis.correlations.value }
-    /// Ids of the systems whose videos are behind the correlations.
+    /// Ids of the variants whose videos are behind the correlations.
     package var pooled: [String] { analysis.pooled }
     /// By metric: the decimals of single videos' scores, which do not depend on the precision of the means.
     package private(set) var videoDecimals: [String: Int] = [:]
@@ -65,7 +65,7 @@ public struct Report: Sendable {
         try self.init(content, bootstrap: bootstrap, isRanked: true)
     }
 
-    /// - Parameter isRanked: false for a report whose systems are not tested against each other. That takes most of the time.
+    /// - Parameter isRanked: false for a report whose variants are not tested against each other. That takes most of the time.
     package init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap(), isRanked: Bool)
         throws
     {
@@ -125,8 +125,8 @@ public struct Report: Sendable {
         return grid
     }
 
-    /// Ids of the ranked systems.
-    package var ranked: [String] { ranking?.systems.ranked ?? [] }
+    /// Ids of the ranked variants.
+    package var ranked: [String] { ranking?.variants.ranked ?? [] }
 
     /// The level of the intervals, such as `95 %`.
     package var confidence: String { "\(NumberFormat.short(bootstrap.level * 100)) %" }
@@ -136,7 +136,7 @@ public struct Report: Sendable {
         // A selection has named them already.
         guard selection == Selection() else { return content }
         var shown = content
-        shown.systems = content.systems.withShortTitles
+        shown.variants = content.variants.withShortTitles
         return shown
     }
 
@@ -144,7 +144,7 @@ public struct Report: Sendable {
     package var titled: Report {
         var report = self
         report.content = shown
-        report.shownDesign = design.withShownNames(of: content.systems)
+        report.shownDesign = design.withShownNames(of: content.variants)
         let whole = withAllVariants
         for (place, metric) in content.metrics.enumerated() {
             report.videoDecimals[metric.id] = metric.decimals
@@ -153,8 +153,10 @@ public struct Report: Sendable {
         return report
     }
 
-    /// The name under which the system with a title is shown.
-    package func shownName(_ title: String) -> String { content.system(called: title)?.shown(title) ?? title }
+    /// The name under which the variant with a title is shown.
+    package func shownName(_ title: String) -> String {
+        content.variant(called: title)?.shown(title) ?? title
+    }
 
     /// Says which verdicts are withheld, why, and what would give them.
     package var doubts: [String] {

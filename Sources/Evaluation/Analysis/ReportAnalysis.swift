@@ -24,9 +24,9 @@ final class ReportAnalysis: Sendable {
     init(_ content: ReportContent, _ bootstrap: ClusterBootstrap, isRanked: Bool) {
         self.bootstrap = bootstrap
         self.content = content
-        design = Design(content.systems)
+        design = Design(content.variants)
         ranking = isRanked ? Ranking(content, design, bootstrap) : nil
-        // A system that is alone stands against no other: its means are over all that it has.
+        // A variant that is alone stands against no other: its means are over all that it has.
         aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
         curves = MeanCurve.all(in: content)
         events = EventSummary(content)
@@ -34,7 +34,7 @@ final class ReportAnalysis: Sendable {
         totals = VBenchTotals.all(in: content, aggregates)
         vbenchScores = VBenchScores.all(in: content, aggregates, bootstrap)
         seedScatter = SeedScatter.all(in: content, aggregates)
-        pooled = ranking?.systems.pooled ?? content.systems.map(\.id)
+        pooled = ranking?.variants.pooled ?? content.variants.map(\.id)
         grid = Deferred { [aggregates, ranking] in ResultGrid(content, aggregates, ranking) }
         drifts = Deferred { [aggregates, frameMeasures] in
             DriftAnalysis(content, aggregates, bootstrap).drifts(of: frameMeasures)

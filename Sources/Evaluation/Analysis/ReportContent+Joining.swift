@@ -2,42 +2,42 @@ import Files
 import Statistics
 
 extension ReportContent {
-    /// A system of one of several runs.
-    package struct RunSystem {
-        var system: System
+    /// A variant of one of several runs.
+    package struct RunVariant {
+        var variant: Variant
         /// The place of its store.
         var store: String
         var run: Int64
         /// The number of its experiment, if that has several test sets. Each of these has another run.
         var experiment: Int64?
 
-        package init(_ system: System, store: String, run: Int64, experiment: Int64?) {
-            self.system = system
+        package init(_ variant: Variant, store: String, run: Int64, experiment: Int64?) {
+            self.variant = variant
             self.store = store
             self.run = run
             self.experiment = experiment
         }
     }
 
-    /// What a report of several runs calls their systems, so that different ones have different names: by their folders, with as
+    /// What a report of several runs calls their variants, so that different ones have different names: by their folders, with as
     /// much of the paths as tells them apart.
     ///
     /// - Parameter areScoredAlike: whether two of them that have the same videos also have the same scores.
-    package static func names(of rows: [RunSystem], areScoredAlike: (Int, Int) -> Bool) -> [String] {
+    package static func names(of rows: [RunVariant], areScoredAlike: (Int, Int) -> Bool) -> [String] {
         // Where a run made the videos, its own folder says more.
         let folders = rows.map { row -> [String] in
-            let own = row.system.weights == nil ? row.system.folder : nil
+            let own = row.variant.weights == nil ? row.variant.folder : nil
             return (own ?? row.store).split(separator: "/").map(String.init)
         }
-        var names = rows.map(\.system.id)
+        var names = rows.map(\.variant.id)
         func places(_ name: String) -> [Int] { names.indices.filter { names[$0] == name } }
         func areDifferent(_ name: String) -> Bool {
             let places = places(name)
-            return Set(places.compactMap { rows[$0].system.contents }).count > 1
+            return Set(places.compactMap { rows[$0].variant.contents }).count > 1
                 || places.contains { one in places.contains { one < $0 && !areScoredAlike(one, $0) } }
         }
-        // The default name of a single system of imported videos says nothing beside others.
-        let unnamed = System.unnamed
+        // The default name of a single variant of imported videos says nothing beside others.
+        let unnamed = Variant.unnamed
         if Set(names).count > 1 || areDifferent(unnamed) {
             for place in places(unnamed) { names[place] = folders[place].last ?? unnamed }
         }
@@ -67,9 +67,9 @@ extension ReportContent {
         return names
     }
 
-    /// Joins several runs over the same samples into one report, with all their systems and metrics.
+    /// Joins several runs over the same samples into one report, with all their variants and metrics.
     ///
-    /// A system that is in several runs has the scores of all of them. Different systems have different names.
+    /// A variant that is in several runs has the scores of all of them. Different variants have different names.
     /// - Returns: nil for runs over different samples.
     /// - Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for a metric that was computed in different ways.
     package static func joined(_ contents: [ReportContent]) throws -> ReportContent? {
@@ -83,26 +83,26 @@ extension ReportContent {
         var counts = joined.valueCounts
         joined.sources = contents.flatMap { content in
             let own = content.valueCounts
-            return content.systems.map { system in
+            return content.variants.map { variant in
                 // The first run with any of the values has them all, or no run is their source.
-                let whole = own[system.id]?.filter { metric, count in
-                    counts[system.id]?.removeValue(forKey: metric) == count
+                let whole = own[variant.id]?.filter { metric, count in
+                    counts[variant.id]?.removeValue(forKey: metric) == count
                 }
                 return Source(
-                    run: content.provenance.reference ?? "", title: system.title, system: system.id,
+                    run: content.provenance.reference ?? "", title: variant.title, variantID: variant.id,
                     metrics: whole?.keys.sorted() ?? [], experiment: content.provenance.experiment)
             }
         }
         return joined
     }
 
-    /// Numbers of values by system and metric.
+    /// Numbers of values by variant and metric.
     private var valueCounts: [String: [String: Int]] {
         var counts: [String: [String: Int]] = [:]
         for score in scores where score.value != nil {
-            counts[score.video.system, default: [:]][score.metric, default: 0] += 1
+            counts[score.video.variantID, default: [:]][score.metric, default: 0] += 1
         }
-        for value in setValues { counts[value.system, default: [:]][value.metric, default: 0] += 1 }
+        for value in setValues { counts[value.variantID, default: [:]][value.metric, default: 0] += 1 }
         return counts
     }
 
@@ -122,7 +122,7 @@ extension ReportContent {
         sampleGroups = RelatedSamples.groups(contents.map(\.sampleGroups))
         groupingNotes = contents.flatMap(\.groupingNotes).uniqued()
         // Imported ratings know neither the seeds nor the settings of a model; the run with its videos does.
-        systems = contents.flatMap(\.systems).grouped(by: \.id).map { alike in
+        variants = contents.flatMap(\.variants).grouped(by: \.id).map { alike in
             alike.first { $0.contents != nil } ?? alike[0]
         }
         // A value goes before the lack of one, whichever run has it.
@@ -140,10 +140,10 @@ extension ReportContent {
             !scored.contains(Place(video: $0.video, metric: $0.stage))
         }
         setValues = contents.flatMap { $0.setValues.map($0.withReference) }.uniqued {
-            [$0.system, $0.metric]
+            [$0.variantID, $0.metric]
         }
-        setGaps = contents.flatMap(\.setGaps).uniqued().filter { set($0.system, $0.metric) == nil }
-        costs = contents.flatMap(\.costs).uniqued(by: \.system)
+        setGaps = contents.flatMap(\.setGaps).uniqued().filter { set($0.variantID, $0.metric) == nil }
+        costs = contents.flatMap(\.costs).uniqued(by: \.variantID)
         curves = contents.flatMap(\.curves).uniqued { Place(video: $0.video, metric: $0.id) }
         timelines = Self.joinedTimelines(of: contents)
         reference = contents.lazy.compactMap(\.reference).first
@@ -191,10 +191,10 @@ extension ReportContent {
         var found: [Column: SampleSequence] = [:]
         var fixed: Set<Column> = []
         for content in contents {
-            for (system, counts) in content.valueCounts {
+            for (variantID, counts) in content.valueCounts {
                 for metric in counts.keys {
-                    let column = Column(system: system, metric: metric)
-                    if let sequence = content.sequence(of: system, metric) {
+                    let column = Column(variantID: variantID, metric: metric)
+                    if let sequence = content.sequence(of: variantID, metric) {
                         found[column] = found[column] ?? sequence
                     } else {
                         fixed.insert(column)
@@ -240,8 +240,8 @@ extension ReportContent {
     private static func conflicts(among contents: [ReportContent]) -> [String: BasisDifference] {
         let columns = contents.flatMap { content in
             content.computedMetrics.map { metric in
-                let system = content.setValues.first { $0.metric == metric.id }?.system
-                return ScoreColumn(system ?? "", metric, in: content, scores: [])
+                let variantID = content.setValues.first { $0.metric == metric.id }?.variantID
+                return ScoreColumn(variantID ?? "", metric, in: content, scores: [])
             }
         }
         var found: [String: BasisDifference] = [:]

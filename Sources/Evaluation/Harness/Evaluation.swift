@@ -83,7 +83,7 @@ public struct Evaluation: Sendable {
     /// Scores finished videos.
     ///
     /// - Parameters:
-    ///   - videos: files, folders, patterns or manifests. Several folders are several systems, compared with each other.
+    ///   - videos: files, folders, patterns or manifests. Several folders are several variants, compared with each other.
     ///   - metrics: the usual ones unless told otherwise.
     ///   - prompts: a file of prompts by video name.
     ///   - images: a folder of input images, matched by name.
@@ -172,12 +172,12 @@ public struct EvaluationReport: Sendable {
     /// The mean over videos, or the value of the whole set, as the metric defines it (a consistency of 97.41 in a table is
     /// 0.9741).
     ///
-    /// - Parameter system: a name in the tables; the first one unless told otherwise.
+    /// - Parameter variant: a name in the tables; the first one unless told otherwise.
     /// - Returns: nil where there is no value; the report says why.
-    public func value(of metric: MetricName, system: String? = nil) -> Double? {
-        guard let system = system ?? report.content.systems.first?.id,
+    public func value(of metric: MetricName, system variant: String? = nil) -> Double? {
+        guard let variantID = variant ?? report.content.variants.first?.id,
             let id = MetricRegistry.ids(named: metric.id).first
         else { return nil }
-        return report.aggregates.group(system: system, metric: id)?.summary.mean
+        return report.aggregates.group(variantID: variantID, metric: id)?.summary.mean
     }
 }

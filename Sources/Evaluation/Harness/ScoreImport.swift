@@ -87,17 +87,17 @@ package struct ScoreImport {
 
     private func plan(command: PlanCommand) throws -> ResolvedPlan {
         let hash = try SHA256.hex(ofFile: file)
-        let systems = table.entries.grouped(by: \.system).map { entries in
-            let name = entries[0].system
+        let variants = table.entries.grouped(by: \.variantID).map { entries in
+            let name = entries[0].variantID
             let indices = Set(entries.map(\.index)).sorted()
-            return System.imported(
+            return Variant.imported(
                 name, settings: ["system": name, "scores": hash],
                 seeds: indices == [0] ? [] : indices.map(UInt64.init))
         }
         let scored = Set(table.entries.map(\.sample))
         let places = suite.samples.enumerated().filter { scored.contains($1.id) }
         let plan = RunPlan(
-            suite: try RunPlan.SuiteReference(suite), selection: places.map(\.element.id), systems: systems,
+            suite: try RunPlan.SuiteReference(suite), selection: places.map(\.element.id), variants: variants,
             seeds: [0], metrics: metrics.map(\.descriptor.info), weights: "none", encoding: "as found",
             arithmetic: "none",
             command: command, directory: FileManager.default.currentDirectoryPath)
@@ -106,7 +106,7 @@ package struct ScoreImport {
             members: try places.map {
                 try SampleRecord($0.element, position: $0.offset, suite: suite, fromImage: true)
             },
-            sources: systems.map { PlannedSystem($0, .files(SystemVideos($0.id, []))) }, metrics: [],
+            sources: variants.map { PlannedVariant($0, .files(VariantVideos($0.id, []))) }, metrics: [],
             features: FeatureExtractors { preconditionFailure("imported scores need no weights of \($0)") },
             encoding: .standard)
         try resolved.ratings.add(metrics, from: table, in: plan)
@@ -131,7 +131,7 @@ package struct ScoreImport {
             for (place, unit) in units.enumerated() {
                 guard !entries[place].isEmpty else {
                     let reason = Reason.noVideo(
-                        system: resolved.plan.systems[unit.system].id, number: unit.seed)
+                        variantID: resolved.plan.variants[unit.variantIndex].id, number: unit.seed)
                     try store.fail(video: unit.video, cause: reason)
                     continue
                 }

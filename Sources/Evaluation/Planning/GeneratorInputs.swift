@@ -14,7 +14,7 @@ package struct GeneratorInputs {
         self.decoder = decoder
     }
 
-    private var generating: [PlannedSystem] { resolved.sources.filter { $0.abilities != nil } }
+    private var generating: [PlannedVariant] { resolved.sources.filter { $0.abilities != nil } }
 
     var warnings: [String] {
         get throws {
@@ -25,7 +25,7 @@ package struct GeneratorInputs {
 
     /// The first videos of the first generator.
     package var firstRequests: [RequestPreview] {
-        let models = generating.filter { $0.system.isControl != true }
+        let models = generating.filter { $0.variant.isControl != true }
         guard let source = models.first ?? generating.first, let seed = resolved.plan.seeds.first else {
             return []
         }
@@ -33,7 +33,7 @@ package struct GeneratorInputs {
             let file = sample.image ?? (sample.video ?? sample.reference).map { "a frame of \($0)" }
             return RequestPreview(
                 sample: sample.id,
-                image: source.system.generator?.generatesFirstFrame == true
+                image: source.variant.generator?.generatesFirstFrame == true
                     ? "generated" : file ?? "rendered",
                 prompt: sample.prompt ?? "", negativePrompt: source.negativePrompt,
                 seed: SampleSeed.derive(planSeed: seed, sampleID: sample.id))

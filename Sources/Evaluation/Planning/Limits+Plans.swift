@@ -30,7 +30,7 @@ extension Limits {
 
     static func checkTexts(of suite: any Suite) throws {
         try checkNames(suite.samples.map(\.category), of: "a category")
-        try checkNames(suite.finished?.systems.map(\.name) ?? [], of: "a model")
+        try checkNames(suite.finished?.importedModels.map(\.name) ?? [], of: "a model")
         for sample in suite.samples + (suite.finished?.table.rows.map(\.found) ?? []) {
             try require(
                 sample.prompt?.utf8.count ?? 0, atMost: promptBytes, "bytes",
@@ -39,8 +39,8 @@ extension Limits {
         }
     }
 
-    static func checkVideos(samples: Int, _ systems: [System], seeds: Int) throws {
-        let perSample = systems.reduce(0) { $0 + ($1.kind == .generated ? seeds : max(1, $1.seeds.count)) }
+    static func checkVideos(samples: Int, _ variants: [Variant], seeds: Int) throws {
+        let perSample = variants.reduce(0) { $0 + ($1.kind == .generated ? seeds : max(1, $1.seeds.count)) }
         try require(
             samples * perSample, atMost: videos, "videos over all samples, models and seeds", of: "the run",
             advice: "Use --limit or fewer seeds.")

@@ -8,16 +8,16 @@ import Media
 // What is known about the scores before the first video.
 extension PlanResolver {
     func addFacts(to plan: inout RunPlan, _ sources: RunSources, _ clips: PlannedClips) throws {
-        let systems = clips.variants.systems
+        let variants = clips.variants.variants
         let altered = try alterations(of: sources.suite, about: sources.samples)
         let caution = (sources.suite as? DatasetSuite)?.caution
-        let others = ([caution] + systems.map(\.wrongStarts?.warning)).compactMap(\.self)
+        let others = ([caution] + variants.map(\.wrongStarts?.warning)).compactMap(\.self)
         plan.findings.notes += altered.map {
             Note.fact(ScoreFact(.alteredDataset, note: $0.withoutFullStop)).at(.warning)
         }
         plan.findings.notes += others.map { .warning($0.withoutFullStop) }
         var misnamed: [Int: [String]] = [:]
-        for (position, system) in systems.enumerated() { misnamed[position] = system.wrongStarts?.samples }
+        for (position, variant) in variants.enumerated() { misnamed[position] = variant.wrongStarts?.samples }
         plan.findings.wrongStarts = misnamed.keys.sorted().unlessEmpty
         plan.findings.misnamedSamples = misnamed.unlessEmpty
         try addStorage(to: &plan, clips.frames)
@@ -45,14 +45,14 @@ extension PlanResolver {
         }
 
         guard let prescribed = plan.suite.clipStride else { return facts }
-        let models = clips.variants.systems.filter(\.system.competes)
+        let models = clips.variants.variants.filter(\.variant.competes)
         for alike in models.grouped(by: \.abilities?.frameStride) {
             guard let stride = alike[0].abilities?.frameStride, stride != Double(prescribed) else { continue }
             let kind = ScoreFact.Kind.otherStride(stride)
-            let titles = alike.map(\.system.withShownTitle.title)
+            let titles = alike.map(\.variant.withShownTitle.title)
             let owners = alike.count < models.count ? " of \(PlanWarnings.listed(titles))" : ""
             let note = "the protocol cuts at stride \(prescribed), but \(kind.text(owners: owners))"
-            facts.append(ScoreFact(kind, variants: alike.map(\.system.id), metrics: metrics, note: note))
+            facts.append(ScoreFact(kind, variants: alike.map(\.variant.id), metrics: metrics, note: note))
         }
         return facts
     }

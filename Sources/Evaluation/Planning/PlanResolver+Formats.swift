@@ -9,10 +9,10 @@ extension PlanResolver {
     func addStorage(to plan: inout RunPlan, _ planner: FramePlanner) throws {
         var reader = VideoHeader.Reader(planner.makeDecoder)
         var storage: [Int: PixelStorage] = [:]
-        for video in planner.videos where storage[video.address.system] == nil {
+        for video in planner.videos where storage[video.address.variantIndex] == nil {
             guard let path = video.path else { continue }
-            let system = video.address.system
-            storage[system] =
+            let variantIndex = video.address.variantIndex
+            storage[variantIndex] =
                 try PixelStorage(nameOf: path)
                 ?? reader.fact("storage", of: path) {
                     PixelStorage(try MediaDecoder().head(of: path).properties)
@@ -23,25 +23,25 @@ extension PlanResolver {
 
     /// Says which verdicts the formats will cost, while other options can still save days of generating.
     func foreseenDoubts(in plan: RunPlan, _ clips: PlannedClips) throws -> [Note] {
-        guard plan.systems.contains(where: { $0.kind == .generated }),
-            plan.systems.count(where: \.competes) > 1
+        guard plan.variants.contains(where: { $0.kind == .generated }),
+            plan.variants.count(where: \.competes) > 1
         else {
             return []
         }
         var reader = VideoHeader.Reader(clips.frames.makeDecoder)
-        var systems: [System] = []
+        var variants: [Variant] = []
         var formats: [String: ScoreBasis] = [:]
-        for (position, planned) in clips.variants.systems.enumerated() {
-            var system = planned.system
-            system.protocols = system.comparisonProtocols(planned.videoForm)
-            systems.append(system)
+        for (position, planned) in clips.variants.variants.enumerated() {
+            var variant = planned.variant
+            variant.protocols = variant.comparisonProtocols(planned.videoForm)
+            variants.append(variant)
 
             var header = planned.size.map {
                 VideoHeader(
                     width: $0.width, height: $0.height, frames: $0.frames,
                     rate: planned.videoFormat?.framesPerSecond)
             }
-            let first = clips.frames.videos.first { $0.address.system == position }
+            let first = clips.frames.videos.first { $0.address.variantIndex == position }
             if let path = first?.path { header = try reader.headerWithLength(of: path) }
 
             var format = ScoreBasis()
@@ -55,11 +55,11 @@ extension PlanResolver {
             let rateFactor =
                 first?.path.map(RateFactor.of) ?? Double(plan.encoding.trimmingPrefix("h264-crf"))
             format.values[.compression] = plan.compression(
-                ofSystem: position, file: first?.path, rateFactor: rateFactor)
-            formats[system.id] = format
+                ofVariant: position, file: first?.path, rateFactor: rateFactor)
+            formats[variant.id] = format
         }
         return Doubt.foreseen(
-            among: systems, formats: formats, metrics: plan.metrics.filter { $0.unavailable == nil },
+            among: variants, formats: formats, metrics: plan.metrics.filter { $0.unavailable == nil },
             allowed: plan.hashed.reportSettings?.allowed ?? Allowances()
         ).map { Note($0.text.withoutFullStop, .warning, about: $0.topic) }
     }
@@ -88,10 +88,10 @@ extension RunPlan {
     /// How a model's videos keep their pixels, in the words of `PixelEncoding`; nil if that is unknown.
     ///
     /// - Parameter file: one of its videos. A script may return files of its own, which are kept as they are.
-    package func compression(ofSystem position: Int, file: String?, rateFactor: Double?) -> String? {
+    package func compression(ofVariant position: Int, file: String?, rateFactor: Double?) -> String? {
         if let rateFactor { return PixelEncoding.text(ofRateFactor: rateFactor) }
         let ofGenerated = encodesLosslessly ? PixelStorage.lossless : .compressed
-        let usual = systems[position].kind == .generated ? ofGenerated : findings.pixelStorage?[position]
+        let usual = variants[position].kind == .generated ? ofGenerated : findings.pixelStorage?[position]
         return (file.flatMap(PixelStorage.init(nameOf:)) ?? usual)?.rawValue
     }
 }

@@ -40,10 +40,11 @@ public struct PlanResolver: Sendable {
         try convert(&sources, toProtocol: configuration.comparison)
         let variants = try PlannedVariants(sources, configuration)
         try Limits.checkVideos(
-            samples: sources.samples.count, variants.systems.map(\.system), seeds: configuration.seeds.count)
-        for system in variants.systems { try system.abilities?.check(configuration.compute.precision) }
-        let members = try members(of: sources, for: variants.systems)
-        if variants.systems.contains(where: { $0.system.kind == .generated }),
+            samples: sources.samples.count, variants.variants.map(\.variant), seeds: configuration.seeds.count
+        )
+        for variant in variants.variants { try variant.abilities?.check(configuration.compute.precision) }
+        let members = try members(of: sources, for: variants.variants)
+        if variants.variants.contains(where: { $0.variant.kind == .generated }),
             let warning = try warningAboutRenamed(members, of: sources.suite)
         {
             sources.warnings.append(warning)
@@ -74,10 +75,10 @@ public struct PlanResolver: Sendable {
             ? withMetricsOfSuite(metrics, draft) : draft.complete(metrics)
     }
 
-    private func members(of sources: RunSources, for systems: [PlannedSystem]) throws -> [SampleRecord] {
+    private func members(of sources: RunSources, for variants: [PlannedVariant]) throws -> [SampleRecord] {
         try PlanningProgress.map(sources.selection.places, "reading input image") { place in
             let input = sources.readInput.map { InputImage(of: place.sample, in: sources.suite, read: $0) }
-            if let input { for system in systems { try system.check(input, of: place.sample) } }
+            if let input { for variant in variants { try variant.check(input, of: place.sample) } }
             return try SampleRecord(
                 place.sample, position: place.position, suite: sources.suite, input: input)
         }
@@ -89,11 +90,11 @@ public struct PlanResolver: Sendable {
         _ clips: PlannedClips,
         _ features: FeatureExtractors, _ configuration: RunConfiguration
     ) throws -> RunPlan {
-        let systems = clips.variants.systems
+        let variants = clips.variants.variants
         var columns = try sources.selection.metrics.map { try Self.column($0, features) }
         clips.pairs?.mark(&columns)
         var plan = RunPlan(
-            configuration, suite, sources.samples, systems, columns, weights: sources.weights)
+            configuration, suite, sources.samples, variants, columns, weights: sources.weights)
         if suite.settings != sources.suite.protocolSettings {
             plan.prescribed = sources.suite.protocolSettings
         }
@@ -112,7 +113,7 @@ public struct PlanResolver: Sendable {
 
         if columns.contains(where: \.readsImageWindow) {
             let windows = try clips.frames.imageWindows(
-                of: systems, members, in: sources.suite)
+                of: variants, members, in: sources.suite)
             if windows.contains(where: { $0 != nil }) { plan.hashed.imageWindows = windows }
         }
         plan.hashed.cuts = clips.cuts
@@ -138,7 +139,7 @@ public struct PlanResolver: Sendable {
         let rated = try sources.ratings(in: plan)
         plan.findings.notes += rated.notes
         var resolved = ResolvedPlan(
-            plan: plan, suite: sources.suite, members: members, sources: clips.variants.systems,
+            plan: plan, suite: sources.suite, members: members, sources: clips.variants.variants,
             metrics: available, features: features, encoding: configuration.encoding,
             reference: reference.source)
         resolved.settingWarnings =

@@ -35,7 +35,7 @@ package struct PlanWarnings {
     private var cutWarnings: [String] {
         let readers = plan.metrics.filter(\.readsReferences)
         let areUnread = !readers.isEmpty && readers.allSatisfy(lacksWeights)
-        let areScored = plan.systems.contains { $0.kind == .reference }
+        let areScored = plan.variants.contains { $0.kind == .reference }
         return areUnread && !areScored ? [] : resolved.cutWarnings
     }
 
@@ -121,7 +121,7 @@ package struct PlanWarnings {
         }
         let demands = metric.demands(framesPerSecond: plan.suite.settings.framesPerSecond)
         let samples = resolved.members.count { plan.lack(of: column, on: $0) == nil }
-        let texts = zip(plan.systems, resolved.sources).compactMap { system, source -> String? in
+        let texts = zip(plan.variants, resolved.sources).compactMap { variant, source -> String? in
             guard samples > 0, let size = source.size else { return nil }
             if size.frames < demands.frames {
                 return "the videos have \(size.frames) frames, and at least \(demands.frames) are needed"
@@ -130,7 +130,7 @@ package struct PlanWarnings {
                 return "the frames are \(size.width)×\(size.height), and both sides need at least "
                     + "\(demands.side) pixels"
             }
-            let videos = samples * max(1, system.seeds.count)
+            let videos = samples * max(1, variant.seeds.count)
             let vectorsPerVideo = metric.descriptor.takesImages ? size.frames : 1
             guard videos * vectorsPerVideo < demands.vectors else { return nil }
             let needed = (demands.vectors + vectorsPerVideo - 1) / vectorsPerVideo
@@ -141,9 +141,9 @@ package struct PlanWarnings {
 
     /// The models that the report will compare. Folders of finished videos are what they are, so only plans that generate
     /// videos are told to use more samples.
-    private var compared: [System] {
-        guard plan.systems.contains(where: { $0.kind == .generated }) else { return [] }
-        return plan.systems.filter(\.competes)
+    private var compared: [Variant] {
+        guard plan.variants.contains(where: { $0.kind == .generated }) else { return [] }
+        return plan.variants.filter(\.competes)
     }
 
     private var fewSamples: [String] {
@@ -177,12 +177,12 @@ package struct PlanWarnings {
 
     /// About the videos that will be generated. For finished ones, the report has the same advice.
     private var metricAdvice: [String] {
-        let videos = zip(plan.systems, resolved.sources).flatMap { system, source -> [VideoMetadata] in
+        let videos = zip(plan.variants, resolved.sources).flatMap { variant, source -> [VideoMetadata] in
             guard let size = source.size else { return [] }
             let video = VideoMetadata(
                 width: size.width, height: size.height, frames: size.frames,
                 framesPerSecond: source.framesPerSecond ?? plan.suite.settings.framesPerSecond)
-            return Array(repeating: video, count: plan.selection.count * max(1, system.seeds.count))
+            return Array(repeating: video, count: plan.selection.count * max(1, variant.seeds.count))
         }
         return MetricRegistry.advice(on: plan.metrics.map(\.id), for: videos)
     }
@@ -193,14 +193,14 @@ package struct PlanWarnings {
         }
     }
 
-    /// Imported systems in a suite; for scored folders, matching has told this already.
+    /// Imported models in a suite; for scored folders, matching has told this already.
     private var missingVideos: [String] {
         guard resolved.suite.finished == nil else { return [] }
-        return zip(plan.systems, resolved.sources).compactMap { system, source in
+        return zip(plan.variants, resolved.sources).compactMap { variant, source in
             guard case .files(let videos) = source.producer else { return nil }
             let lacking = plan.selection.filter { videos.readable(of: [$0]).isEmpty }
             guard !lacking.isEmpty else { return nil }
-            return "\(system.title) has no video for \(lacking.count) of \(plan.selection.count) samples "
+            return "\(variant.title) has no video for \(lacking.count) of \(plan.selection.count) samples "
                 + "(\(Self.listed(lacking)))"
         }
     }
@@ -237,7 +237,7 @@ package struct ComparisonFamily: Sendable {
 
     /// The planned comparisons of a plan, or all pairs of its models if it has no factors.
     package static func all(of plan: RunPlan) -> [ComparisonFamily] {
-        let design = Design(plan.systems)
+        let design = Design(plan.variants)
         let models = design.variants.count
         let needed = Evidence.samplesNeeded(for: design, suites: plan.invocation.suiteCount)
         func family(_ factors: [String], _ count: Int) -> ComparisonFamily {

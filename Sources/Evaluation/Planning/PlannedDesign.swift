@@ -2,35 +2,35 @@ import Analysis
 import Benchmarks
 import Files
 
-/// The systems of a plan with all that reports need to know of their design: models, factors and the baseline.
+/// The variants of a plan with all that reports need to know of their design: models, factors and the baseline.
 package struct PlannedDesign {
     /// In the order of their levels.
-    private(set) var systems: [PlannedSystem]
+    private(set) var variants: [PlannedVariant]
     /// What was guessed, and a baseline that takes no effect.
     private(set) var notes: [String] = []
 
     /// - Throws: `RunnerError.option` for a baseline that names no variant or several.
-    init(_ planned: [PlannedSystem], _ configuration: RunConfiguration) throws {
-        systems = planned
+    init(_ planned: [PlannedVariant], _ configuration: RunConfiguration) throws {
+        variants = planned
         if let name = configuration.baseline {
             try markBaseline(name, mayBeAbsent: configuration.suiteCount > 1)
         }
-        let guess = FactorGuess(systems.map(\.system))
-        for (index, system) in guess.systems.enumerated() { systems[index].system = system }
-        systems = systems.inOrderOfLevels(\.system)
+        let guess = FactorGuess(variants.map(\.variant))
+        for (index, variant) in guess.variants.enumerated() { variants[index].variant = variant }
+        variants = variants.inOrderOfLevels(\.variant)
         notes += guess.notes
     }
 
     /// - Parameter mayBeAbsent: whether the variant may belong to another suite of the sweep.
     private mutating func markBaseline(_ name: String, mayBeAbsent: Bool) throws {
-        let variants = systems.map(\.system).filter(\.competes)
-        let found = Self.variants(called: name, among: variants)
-        if found.count == 1, let index = systems.firstIndex(where: { $0.system.id == found[0].id }) {
-            systems[index].system.isBaseline = true
+        let designed = variants.map(\.variant).filter(\.competes)
+        let found = Self.variants(called: name, among: designed)
+        if found.count == 1, let index = variants.firstIndex(where: { $0.variant.id == found[0].id }) {
+            variants[index].variant.isBaseline = true
             return
         }
 
-        let known = (found.isEmpty ? variants : found).map { "“\($0.id)”" }
+        let known = (found.isEmpty ? designed : found).map { "“\($0.id)”" }
         let choices = (known.prefix(8) + (known.count > 8 ? ["…"] : [])).joined(separator: ", ")
         guard found.isEmpty, mayBeAbsent else {
             throw RunnerError.option(
@@ -41,20 +41,20 @@ package struct PlannedDesign {
     }
 
     /// By its name, by levels such as `cfg=7.5,steps=25`, by the value of its only factor, or by its folder.
-    package static func variants(called name: String, among all: [System]) -> [System] {
+    package static func variants(called name: String, among all: [Variant]) -> [Variant] {
         let titles = all.withShortTitles.map(\.title)
         let assignments = name.split(separator: ",").map {
             $0.split(separator: "=", maxSplits: 1).map(String.init)
         }
-        func has(_ system: System, _ assignment: [String]) -> Bool {
+        func has(_ variant: Variant, _ assignment: [String]) -> Bool {
             guard assignment.count == 2 else { return false }
-            return system.settings?.contains { setting in
+            return variant.settings?.contains { setting in
                 Spelling(setting.name) == Spelling(assignment[0])
                     && isSame(setting.level ?? setting.value, assignment[1])
             } == true
         }
-        func described(_ system: System) -> [VariantSetting] {
-            system.settings?.filter { $0.level != nil || $0.origin?.isDescriptive == true } ?? []
+        func described(_ variant: Variant) -> [VariantSetting] {
+            variant.settings?.filter { $0.level != nil || $0.origin?.isDescriptive == true } ?? []
         }
 
         let folder = name.standardizedPath.fileName

@@ -6,7 +6,7 @@ import Media
 
 /// What metrics read beside each video of a plan.
 ///
-/// A generated video has the inputs of its sample. A finished one may have its own: two systems' folders can hold other prompts
+/// A generated video has the inputs of its sample. A finished one may have its own: two variants' folders can hold other prompts
 /// or reference videos for the same sample.
 package struct PlannedInputs {
     private let resolved: ResolvedPlan
@@ -22,7 +22,7 @@ package struct PlannedInputs {
         own = resolved.suite.finishedVideos(of: resolved.members.map(\.sample))
     }
 
-    /// The sample that all systems share.
+    /// The sample that all variants share.
     package func member(_ id: String) -> SampleRecord {
         guard let member = members[id] else {
             preconditionFailure("the run holds only samples of its plan, found \(id)")
@@ -71,7 +71,7 @@ package struct PlannedInputs {
     ///
     /// - Parameter content: SHA-256 of its file.
     package func scored(_ unit: RunUnit, at path: String, content: String) -> ScoredFile {
-        let isFound = resolved.plan.systems[unit.system].kind == .imported
+        let isFound = resolved.plan.variants[unit.variantIndex].kind == .imported
         // A custom generator tells the rate of its arrays; other people's have the suite's.
         let rate = isFound ? nil : unit.file?.framesPerSecond
         let name = isFound ? path.withoutEnding : unit.sample
@@ -105,7 +105,7 @@ package struct PlannedInputs {
                 movements[unit.sample] = movements[unit.sample] ?? values.movement
             }
             lines.append(
-                "\(unit.system) \(unit.sample) \(unit.seed) \((try? CanonicalJSON.text(values)) ?? "")")
+                "\(unit.variantIndex) \(unit.sample) \(unit.seed) \((try? CanonicalJSON.text(values)) ?? "")")
         }
         plan.inputs.movementsInPaths = movements.isEmpty ? nil : movements
         plan.hashed.ownInputsHash = lines.isEmpty ? nil : SHA256.hex(of: lines.joined(separator: "\n").utf8)
@@ -113,10 +113,10 @@ package struct PlannedInputs {
 
     /// The videos that came finished, before a store has rows for them.
     private var finishedUnits: [RunUnit] {
-        resolved.sources.enumerated().flatMap { system, source -> [RunUnit] in
+        resolved.sources.enumerated().flatMap { variantIndex, source -> [RunUnit] in
             guard case .files(let videos) = source.producer else { return [] }
             return videos.readable(of: resolved.plan.selection).map {
-                RunUnit(expected: $0.sample, system: system, seed: $0.index, video: -1)
+                RunUnit(expected: $0.sample, variantIndex: variantIndex, seed: $0.index, video: -1)
             }
         }
     }

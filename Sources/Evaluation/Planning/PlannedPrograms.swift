@@ -45,7 +45,7 @@ extension ResolvedPlan {
     package var programs: [Program] {
         let models = sources.compactMap { source in
             source.custom.map {
-                Program(user: source.system.id, code: $0.code, results: "videos", warnings: $0.warnings)
+                Program(user: source.variant.id, code: $0.code, results: "videos", warnings: $0.warnings)
             }
         }
         let metrics = judges.map {

@@ -11,7 +11,7 @@ package struct PlannedVideos {
 
     private struct Video {
         var key: GenerationKey
-        var system: Int
+        var variantIndex: Int
         var sample: String
     }
 
@@ -32,7 +32,8 @@ package struct PlannedVideos {
             let number = Int64(-1 - shared.units.count)
             shared.units.append(
                 RunUnit(
-                    expected: video.sample, system: video.system, seed: video.key.seed, video: number))
+                    expected: video.sample, variantIndex: video.variantIndex, seed: video.key.seed,
+                    video: number))
             shared.scores[number] = columns
         }
         return shared
@@ -40,15 +41,15 @@ package struct PlannedVideos {
 
     private static func videos(of resolved: ResolvedPlan) throws -> [Video] {
         let plan = resolved.plan
-        return try plan.systems.enumerated().filter { $1.kind != .imported }.flatMap { index, system in
-            let generator = try system.generatorHash(arithmetic: plan.arithmetic)
+        return try plan.variants.enumerated().filter { $1.kind != .imported }.flatMap { index, variant in
+            let generator = try variant.generatorHash(arithmetic: plan.arithmetic)
             return resolved.members.flatMap { member in
-                (system.seeds.isEmpty ? [0] : system.seeds).map { seed in
+                (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
                     // The suite's own clips are written for each sample; only generated videos are found by their keys.
                     let key = GenerationKey(
-                        generator: system.kind == .generated ? generator : generator + member.hash,
+                        generator: variant.kind == .generated ? generator : generator + member.hash,
                         sample: member, seed: seed.stored, encoding: plan.encoding)
-                    return Video(key: key, system: index, sample: member.id)
+                    return Video(key: key, variantIndex: index, sample: member.id)
                 }
             }
         }

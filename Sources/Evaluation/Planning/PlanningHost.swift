@@ -19,5 +19,5 @@ package protocol PlanningHost: Sendable {
     /// Returns the path of the table; nil in a dry run.
     func save(correction: VideoTable) throws -> String?
     /// The path of a copy of a video that follows the protocol; nil in a dry run.
-    func copy(of video: ImportedSystem.Video, following rule: ComparisonProtocol) throws -> String?
+    func copy(of video: ImportedModel.Video, following rule: ComparisonProtocol) throws -> String?
 }

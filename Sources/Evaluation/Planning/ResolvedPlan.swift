@@ -8,22 +8,22 @@ import Metrics
 import Tensor
 import Workers
 
-/// A system of a plan, with what makes its videos.
-package struct PlannedSystem: Sendable {
+/// A variant of a plan, with what makes its videos.
+package struct PlannedVariant: Sendable {
     package enum Producer: Sendable {
         /// Loads a generator. Called once, and only if videos are missing.
         case generator(@Sendable () throws -> any VideoGenerator)
         /// Finished videos, matched to the samples.
-        case files(SystemVideos)
+        case files(VariantVideos)
         /// The suite's own real clips, in frames.
         case reference(@Sendable (Sample) throws -> [RGBImage]?)
     }
 
-    package var system: System
+    package var variant: Variant
     package var producer: Producer
     package var negativePrompt = ""
     package var cost: GenerationCost?
-    /// Equal for the variants of one generator, which share their loaded networks; nil for a system that shares none.
+    /// Equal for the variants of one generator, which share their loaded networks; nil for a variant that shares none.
     package var model: Int?
     /// nil unless a program of the user's generates its videos.
     package private(set) var custom: ExternalGenerator?
@@ -38,36 +38,37 @@ package struct PlannedSystem: Sendable {
 
     package var isFullSize: Bool { abilities?.isFullSize == true }
 
-    package init(_ system: System, _ producer: Producer, cost: GenerationCost? = nil) {
-        (self.system, self.producer, self.cost) = (system, producer, cost)
+    package init(_ variant: Variant, _ producer: Producer, cost: GenerationCost? = nil) {
+        (self.variant, self.producer, self.cost) = (variant, producer, cost)
     }
 
     init(_ generator: any VideoGenerator) {
         let abilities = generator.abilities
         self.init(
-            System(
+            Variant(
                 id: abilities.title ?? generator.identity.id, generator: generator.identity,
                 toggles: abilities.components.includesPaperComponents ? generator.currentAblation : nil),
             .generator { generator }, cost: abilities.cost)
         (format, firstFrameCheck) = (abilities.format, generator.firstFrameCheck)
-        if abilities.isSmallModel { system.isSmallModel = true }
+        if abilities.isSmallModel { variant.isSmallModel = true }
         self.abilities = abilities
         custom = generator as? ExternalGenerator
     }
 
-    /// - Parameter isPlain: whether its samples tell its videos apart, so that the system need not.
-    init(_ found: ImportedSystem, isPlain: Bool = false, label: VariantLabel? = nil) {
+    /// - Parameter isPlain: whether its samples tell its videos apart, so that the variant need not.
+    init(_ found: ImportedModel, isPlain: Bool = false, label: VariantLabel? = nil) {
         self.init(
-            isPlain ? .imported(found.name) : .imported(found), .files(SystemVideos(found.name, found.videos))
+            isPlain ? .imported(found.name) : .imported(found),
+            .files(VariantVideos(found.name, found.videos))
         )
-        system.model = label?.model
-        system.settings = label?.settings.isEmpty == false ? label?.settings : nil
+        variant.model = label?.model
+        variant.settings = label?.settings.isEmpty == false ? label?.settings : nil
     }
 
     /// Whether networks in this process generate its videos. A control has none.
     package var isBundledModel: Bool {
         guard case .generator = producer else { return false }
-        return custom == nil && system.isControl != true
+        return custom == nil && variant.isControl != true
     }
 
     /// Frames, width and height of its videos, where they are known before they are made.
@@ -80,7 +81,7 @@ package struct PlannedSystem: Sendable {
 
     /// The format of its videos, for a control to imitate. Bundled generators state their rate only as a setting.
     var videoFormat: VideoFormat? {
-        let setting = system.settings?.first { $0.name == "fps" }.flatMap { Double($0.value) }
+        let setting = variant.settings?.first { $0.name == "fps" }.flatMap { Double($0.value) }
         guard let size, let rate = framesPerSecond ?? setting else { return nil }
         return VideoFormat(frames: size.frames, width: size.width, height: size.height, framesPerSecond: rate)
     }
@@ -102,44 +103,44 @@ package struct PlannedSystem: Sendable {
         }
     }
 
-    /// The system with a negative prompt, which decides the pixels as the generator's settings do.
+    /// The variant with a negative prompt, which decides the pixels as the generator's settings do.
     func avoiding(_ negativePrompt: String) -> Self {
         guard !negativePrompt.isEmpty else { return self }
         var planned = self
         planned.negativePrompt = negativePrompt
-        planned.system.generator?.settings[GeneratorIdentity.negativePromptKey] = negativePrompt
+        planned.variant.generator?.settings[GeneratorIdentity.negativePromptKey] = negativePrompt
         return planned
     }
 }
 
-/// Finished videos of one system, by sample and number.
-package struct SystemVideos: Sendable {
+/// Finished videos of one variant, by sample and number.
+package struct VariantVideos: Sendable {
     private let name: String
-    private let videos: [String: [ImportedSystem.Video]]
+    private let videos: [String: [ImportedModel.Video]]
 
-    package init(_ name: String, _ videos: [ImportedSystem.Video]) {
+    package init(_ name: String, _ videos: [ImportedModel.Video]) {
         (self.name, self.videos) = (name, Dictionary(grouping: videos, by: \.sample))
     }
 
-    package func readable(of samples: [String]) -> [ImportedSystem.Video] {
+    package func readable(of samples: [String]) -> [ImportedModel.Video] {
         samples.flatMap { videos[$0] ?? [] }.filter { !$0.sha256.isEmpty }
     }
 
-    func video(of sample: String, number: Int) -> ImportedSystem.Video? {
+    func video(of sample: String, number: Int) -> ImportedModel.Video? {
         videos[sample]?.first { $0.index == number }
     }
 
-    /// Throws: `Reason.noVideo` where the system has no such video.
+    /// Throws: `Reason.noVideo` where the variant has no such video.
     package func path(sample: String, number: Int) throws -> String {
         guard let video = video(of: sample, number: number) else {
-            throw Reason.noVideo(system: name, number: number)
+            throw Reason.noVideo(variantID: name, number: number)
         }
         return video.file
     }
 }
 
-extension System {
-    /// What an imported system's identity calls the protocol that its videos were brought to.
+extension Variant {
+    /// What an imported model's identity calls the protocol that its videos were brought to.
     static let protocolSetting = "protocol"
     static let nameSetting = "system"
 
@@ -160,13 +161,13 @@ extension System {
         }
     }
 
-    static func imported(_ system: ImportedSystem) -> System {
+    static func imported(_ importedModel: ImportedModel) -> Variant {
         .imported(
-            system.name,
+            importedModel.name,
             settings: [
-                nameSetting: system.name, "videos": system.contentHash,
-                protocolSetting: system.comparison ?? nativeProtocol,
-            ], seeds: system.indices == [0] ? [] : system.indices.map(UInt64.init))
+                nameSetting: importedModel.name, "videos": importedModel.contentHash,
+                protocolSetting: importedModel.comparison ?? nativeProtocol,
+            ], seeds: importedModel.indices == [0] ? [] : importedModel.indices.map(UInt64.init))
     }
 }
 
@@ -180,7 +181,7 @@ public struct ResolvedPlan: Sendable {
     @Boxed private var boxedPlan: RunPlan
     package var suite: any Suite
     package var members: [SampleRecord]
-    package var sources: [PlannedSystem]
+    package var sources: [PlannedVariant]
     /// Those that can be computed.
     package var metrics: [any Metric]
     /// The metrics that tables give, and their values.
@@ -207,11 +208,11 @@ public struct ResolvedPlan: Sendable {
     /// Whether some of them are too short, which a warning says before the first video.
     package var hasShortReferences = false
     package init(
-        plan: RunPlan, suite: any Suite, members: [SampleRecord], sources: [PlannedSystem],
+        plan: RunPlan, suite: any Suite, members: [SampleRecord], sources: [PlannedVariant],
         metrics: [any Metric], features: FeatureExtractors, encoding: VideoEncoding,
         reference: ReferenceSource = .none
     ) {
-        precondition(sources.count == plan.systems.count, "every system has one source of videos")
+        precondition(sources.count == plan.variants.count, "every system has one source of videos")
         boxedPlan = plan
         (self.suite, self.members, self.sources) = (suite, members, sources)
         (self.metrics, self.features, self.encoding) = (metrics, features, encoding)
@@ -229,11 +230,11 @@ extension ResolvedPlan {
     }
 
     /// Whether any videos are made, not found.
-    package var makesVideos: Bool { plan.systems.contains { $0.kind != .imported } }
+    package var makesVideos: Bool { plan.variants.contains { $0.kind != .imported } }
 
     /// SHA-256 of a video's file, as far as it is known without reading it.
     package func content(of unit: RunUnit) -> String? {
-        guard case .files(let videos) = sources[unit.system].producer else { return unit.file?.sha256 }
+        guard case .files(let videos) = sources[unit.variantIndex].producer else { return unit.file?.sha256 }
         return videos.video(of: unit.sample, number: unit.seed)?.sha256
     }
 

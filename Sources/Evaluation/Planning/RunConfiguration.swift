@@ -22,28 +22,28 @@ public struct RunConfiguration: Sendable {
     }
 
     public var task: Task
-    /// Ids of the generators. Empty for a plan that only scores imported systems.
+    /// Ids of the generators. Empty for a plan that only scores imported models.
     public var generators = [ChosenGenerator(ConsistI2VGenerator.id)]
-    /// Files of imported systems.
-    public var systems: [String] = []
+    /// Files of imported models.
+    package var importedModels: [String] = []
     /// Folders and patterns of finished videos that are matched with the suite's samples, as `score` takes them.
     package var folders: [String] = []
     /// The variant that the others are compared with, by any of its names; nil for the usual one.
     package var baseline: String?
     /// The variants of each model that lack some of its components; nil for the model as it is.
     public var ablations: AblationRows?
-    /// Names of the systems to run; empty for all. The suite's real clips are kept if set metrics need them.
-    public var onlySystems: [String] = []
+    /// Names of the variants to run; empty for all. The suite's real clips are kept if set metrics need them.
+    package var onlyVariants: [String] = []
     /// Real videos (files, folders, patterns) or `.npz` statistics for set metrics; empty for the suite's own real
     /// clips.
     public var reference: [String] = []
-    /// Whether the reference clips of a test set of videos are scored too, as the system "real clips".
+    /// Whether the reference clips of a test set of videos are scored too, as the variant "real clips".
     package var scoresRealClips = false
     /// The annotation file of a dataset; nil for those that its suite looks for.
     public var annotations: String?
     /// Which of the user's own files are used, and which columns of their tables.
     public var input = InputOptions()
-    /// What the user says of file names, of prompts, images, real clips and systems; nil if nothing.
+    /// What the user says of file names, of prompts, images, real clips and variants; nil if nothing.
     public var match: SampleMatching.Choice?
     /// How real clips are fitted to the videos that they are compared with one by one.
     public var fitting = PairFitting()
@@ -110,12 +110,12 @@ public struct RunConfiguration: Sendable {
         set { request = PlanCommand(text: newValue) }
     }
 
-    /// The same run with other systems, also in its command line.
+    /// The same run with other variants, also in its command line.
     ///
     /// - Parameter names: empty for all.
-    package func selecting(systems names: [String]) -> RunConfiguration {
+    package func selecting(variants names: [String]) -> RunConfiguration {
         var other = self
-        other.onlySystems = names
+        other.onlyVariants = names
         other.request?.remove("--row")
         other.request?.options += .init("--row", each: names)
         return other

@@ -66,17 +66,17 @@ struct StoppingPlanner {
                 "a metric that the samples can be scored with", found: metric.id,
                 "It would be skipped: \(lack).")
         }
-        let systems = zip(plan.systems, resolved.sources).map { system, source in
-            var row = system
-            row.protocols = system.comparisonProtocols(source.videoForm)
+        let variants = zip(plan.variants, resolved.sources).map { variant, source in
+            var row = variant
+            row.protocols = variant.comparisonProtocols(source.videoForm)
             return row
         }
         let seed = plan.seeds.first ?? 0
         let rule = StoppingRule(
-            metrics: plan.metrics.map(\.id).filter(deciding.contains), systems: systems, seed: seed,
+            metrics: plan.metrics.map(\.id).filter(deciding.contains), variants: variants, seed: seed,
             order: SampleOrder.of(resolved.members.map(\.sample), seed: seed))
         guard !rule.pairs.isEmpty else {
-            let models = systems.filter(\.competes).map(\.title)
+            let models = variants.filter(\.competes).map(\.title)
             throw Self.rejection(
                 "at least two models or variants with the same protocol",
                 found: models.joined(separator: ", "),
@@ -117,7 +117,7 @@ extension RunPlan {
 extension ResolvedPlan {
     fileprivate var hasReferenceVideos: Bool {
         switch reference {
-        case .system, .videos: true
+        case .variant, .videos: true
         case .none, .statistics: false
         }
     }

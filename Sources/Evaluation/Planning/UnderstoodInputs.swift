@@ -34,12 +34,12 @@ package struct UnderstoodInputs: Sendable {
 
     package init(_ resolved: ResolvedPlan, _ configuration: RunConfiguration) throws {
         let plan = resolved.plan
-        for (system, source) in zip(plan.systems, resolved.sources) {
+        for (variant, source) in zip(plan.variants, resolved.sources) {
             guard case .files(let files) = source.producer else { continue }
             let counts = files.readable(of: plan.selection).grouped(by: \.sample).map(\.count)
             models.append(
                 Model(
-                    id: system.id, videos: counts.reduce(0, +), samples: counts.count,
+                    id: variant.id, videos: counts.reduce(0, +), samples: counts.count,
                     seedsPerSample: (counts.min() ?? 0)...(counts.max() ?? 0)))
         }
         if resolved.members.contains(where: { $0.category != Manifest.defaultCategory }) {

@@ -5,16 +5,16 @@ import Store
 /// finished work. None of it changes a number, and none of it is known while a single plan is made.
 package struct RunAssignment: Sendable {
     package var role: ExperimentRole
-    /// Positions of the systems that the command works on and answers for. Without a selection, it works on all.
-    package var selectedSystems: Set<Int>?
-    /// Paths of the stores of other results folders that have some of the same systems.
+    /// Positions of the variants that the command works on and answers for. Without a selection, it works on all.
+    package var selectedVariants: Set<Int>?
+    /// Paths of the stores of other results folders that have some of the same variants.
     package var relatedStores: [String] = []
     /// The device checks of the other stores that the run takes scores or features from.
     package var borrowedChecks: [DeviceComparison] = []
-    /// The name of each generator's folder of videos, by the generator's hash. Other generators use the id of their system.
+    /// The name of each generator's folder of videos, by the generator's hash. Other generators use the id of their variant.
     package var folderNames: [String: String] = [:]
 
     package init(role: ExperimentRole) { self.role = role }
 
-    package func selects(system: Int) -> Bool { selectedSystems?.contains(system) ?? true }
+    package func selects(variantIndex: Int) -> Bool { selectedVariants?.contains(variantIndex) ?? true }
 }

@@ -11,7 +11,7 @@ package enum SuiteError: Error, Sendable, Equatable {
     case notADataset(suite: String)
     case alreadyFrozen(file: String)
     case unknownProtocol(id: String, known: [String])
-    case badSystemName(String)
+    case badModelName(String)
     case unwritable(file: String, reason: String)
     case unreadable(file: String, reason: String)
     case definition(file: String, reason: String)
@@ -50,7 +50,7 @@ extension SuiteError: UserFacingError, ReasonedError {
     package var exitCode: Int32 {
         switch self {
         case .unknownSuite, .needsData, .needsDataset, .takesNoData, .notADataset, .alreadyFrozen,
-            .unknownProtocol, .badSystemName, .unclearColumns:
+            .unknownProtocol, .badModelName, .unclearColumns:
             64
         case .unwritable: 1
         default: 65
@@ -74,7 +74,7 @@ extension SuiteError: UserFacingError, ReasonedError {
         case .unknownProtocol(let id, let known):
             "unknown protocol “\(id)”; \(Self.suggestion(id, known))known: "
                 + (["native"] + known).joined(separator: ", ")
-        case .badSystemName(let name):
+        case .badModelName(let name):
             "“\(name)” cannot be the name of a model. Use a valid file name that has no “/” or “,” "
                 + "and does not begin with “.”"
         case .unwritable(let file, let reason):

@@ -250,14 +250,15 @@ extension LiveView {
                 "<dt>\(HTMLText.escaped($0.metric))</dt><dd>\(HTMLText.escaped($0.value))</dd>"
             }
             return """
-                <div class="clip" id="video-\(video.id)"><div class="title">\(HTMLText.escaped(video.key.system))</div>\
+                <div class="clip" id="video-\(video.id)"><div class="title">\(HTMLText.escaped(video.key.variantID))</div>\
                 \(picture)<div>\(HTMLText.escaped(video.key.name))</div><dl>\(scores.joined())</dl></div>
                 """
         }
         let problems = status.report.content.failureGroups.map { group -> [Span] in
             let videos = group.videos.isEmpty ? "" : " (\(group.names(atMost: 5)))"
             return [
-                .text("\(group.stages.joined(separator: ", ")) of \(group.system): \(group.reason)\(videos)")
+                .text(
+                    "\(group.stages.joined(separator: ", ")) of \(group.variantID): \(group.reason)\(videos)")
             ]
         }
         let renderer = try HTMLRenderer(title: "", anchors: "report?run=\(place.name)")
@@ -328,13 +329,15 @@ extension LiveView {
                 + (try HTMLRenderer(title: "", anchors: "report?run=\(one.name)").part(blocks)))
     }
 
-    /// Systems to compare: none for those that belong together by name, or for the only one of each run.
+    /// Variants to compare: none for those that belong together by name, or for the only one of each run.
     private static func pairs(_ runs: [Report]) -> [RunComparison.Pair] {
-        let titles = runs.map { $0.content.systems.filter(\.competes).map(\.title) }
+        let titles = runs.map { $0.content.variants.filter(\.competes).map(\.title) }
         guard titles.contains(where: { $0.count > 1 }), Set(titles[0]).isDisjoint(with: titles[1]) else {
             return []
         }
-        let all = titles[0].flatMap { one in titles[1].map { RunComparison.Pair(system: one, baseline: $0) } }
+        let all = titles[0].flatMap { one in
+            titles[1].map { RunComparison.Pair(variantID: one, baseline: $0) }
+        }
         return Array(all.prefix(mostPairs))
     }
 

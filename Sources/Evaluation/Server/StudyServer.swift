@@ -65,7 +65,7 @@ package struct StudyServer: Sendable {
         }
     }
 
-    /// What a rater's browser gets. Nothing in it tells which system made a video.
+    /// What a rater's browser gets. Nothing in it tells which model made a video.
     ///
     /// - Parameter isServed: whether answers can be sent; else the browser keeps them.
     private func pages(of rater: Int, isServed: Bool) throws -> JSONObject {

@@ -2,7 +2,7 @@ internal import Hashing
 
 /// How an experiment judges the scores of a run. Other settings make another experiment with the same work, and compute nothing.
 package struct AnalysisSettings: Sendable, Hashable, Codable {
-    struct Variant: Sendable, Hashable, Codable {
+    struct VariantFactors: Sendable, Hashable, Codable {
         var title: String
         var model: String?
         /// By the name of a factor: its level.
@@ -21,13 +21,13 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
     /// The manifest's column `group`, by sample.
     private var sampleGroups: [String: String]?
     /// nil if an earlier version has not recorded the factors of all variants.
-    var variants: [Variant]?
+    var variants: [VariantFactors]?
 
     private enum CodingKeys: String, CodingKey { case baseline, margins, allowed, sampleGroups, variants }
 
     /// The parts of a stored plan that matter here. Plans of all versions have this shape.
     private struct Plan: Decodable {
-        struct Variant: Decodable {
+        struct StoredVariant: Decodable {
             var id: String?
             var title: String?
             var model: String?
@@ -46,7 +46,7 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
 
         }
 
-        var variants: [Variant]?
+        var variants: [StoredVariant]?
         var reportSettings: ReportSettings?
         var declaredGroups: [String: String]?
         var hasRecordedFactors: Bool?
@@ -69,7 +69,7 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
         variants = plan.variants?.map { variant in
             var levels: [String: String] = [:]
             for setting in variant.settings ?? [] { levels[setting.name] = setting.level }
-            return Variant(title: variant.title ?? "", model: variant.model, levels: levels)
+            return VariantFactors(title: variant.title ?? "", model: variant.model, levels: levels)
         }
     }
 

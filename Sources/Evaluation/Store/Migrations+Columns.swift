@@ -72,7 +72,7 @@ extension Migrations {
         for gap in column.details.setGaps {
             let cause = Reason(parts: gap.reason) ?? .other(gap.reason.joined(separator: " "))
             let failure = SetFailure(
-                system: gap.subject, metric: metric.id, isOmission: gap.isOmission, cause: cause)
+                variantIndex: gap.subject, metric: metric.id, isOmission: gap.isOmission, cause: cause)
             try Store.insert(failure, run: run, in: database)
         }
         guard !column.details.sets.isEmpty, let source = column.details.sources.first else { return }

@@ -72,9 +72,9 @@ package struct EarlierCommand {
 
     /// `--systems` named imported models, whose files `--model` lists today.
     private func moveImportedModels(in command: inout PlanCommand) {
-        guard let systems = command.value(of: "--systems") else { return }
+        guard let variants = command.value(of: "--systems") else { return }
         let folder = (command.value(of: "--out") ?? "runs/\(testSet)") + "/systems"
-        let names = Self.list(systems)
+        let names = Self.list(variants)
         let others = importedModels.filter { model in
             !names.contains { $0 == model || $0.hasSuffix("/\(model).json") }
         }

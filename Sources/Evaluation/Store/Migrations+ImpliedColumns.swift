@@ -156,11 +156,11 @@ struct ImpliedColumns {
             guard let theirs = equal.first(where: { $0.label == video.label }) ?? equal.first else {
                 return false
             }
-            for var set in sets where set.system == theirs.variant {
-                set.system = video.variant
+            for var set in sets where set.variantIndex == theirs.variant {
+                set.variantIndex = video.variant
                 details.sets.append(set)
             }
-            for failure in failures where failure.system == theirs.variant {
+            for failure in failures where failure.variantIndex == theirs.variant {
                 details.setGaps.append(
                     .init(subject: video.variant, reason: failure.cause.parts, isOmission: failure.isOmission)
                 )

@@ -85,7 +85,7 @@ private struct JSONChanges {
 
 /// The fields of a stored plan that some version has left out or named otherwise.
 private struct EarlierPlan: Decodable {
-    struct Variant: Decodable {
+    struct EarlierVariant: Decodable {
         var id: String?
         var generator: GeneratorIdentity?
         var settings: [VariantSetting]?
@@ -98,7 +98,7 @@ private struct EarlierPlan: Decodable {
 
         var name: String { id ?? label ?? "" }
         var isImported: Bool { generator?.id == GeneratorIdentity.externalID }
-        var isGenerated: Bool { !isImported && generator?.id != System.reference.generator?.id }
+        var isGenerated: Bool { !isImported && generator?.id != Variant.reference.generator?.id }
     }
 
     struct Metric: Decodable {
@@ -140,7 +140,7 @@ private struct EarlierPlan: Decodable {
 
     var suite: TestSet
     var selection: [String]
-    var variants: [Variant]
+    var variants: [EarlierVariant]
     var metrics: [Metric]
     var arithmetic: String
     var metricArithmetic: String?
@@ -200,12 +200,14 @@ private struct EarlierPlan: Decodable {
         return changes
     }
 
-    private static func complete(_ variant: Variant, at path: String, _ changes: inout JSONChanges) throws {
+    private static func complete(_ variant: EarlierVariant, at path: String, _ changes: inout JSONChanges)
+        throws
+    {
         if variant.id == nil {
             try changes.set("\(path).id", to: variant.name)
             try changes.set("\(path).title", to: variant.name)
             try changes.set("\(path).seeds", to: variant.indices ?? [])
-            if variant.kind == System.Kind.reference.rawValue { try changes.set("\(path).isReal", to: true) }
+            if variant.kind == Variant.Kind.reference.rawValue { try changes.set("\(path).isReal", to: true) }
         }
         if variant.settings == nil, variant.isGenerated, let generator = variant.generator {
             try changes.set("\(path).settings", to: generator.optionValues)

@@ -7,8 +7,8 @@ package struct RunRequest: Sendable, Hashable {
     package var suite: SuiteRecord
     /// The samples that the run covers, in the suite's order.
     package var samples: [SampleRecord]
-    /// The systems, in the order of the plan.
-    package var systems: [System]
+    /// The variants, in the order of the plan.
+    package var variants: [Variant]
     /// How video files are written, such as `h264-crf10`.
     package var encoding: String
     /// Settings that change the last digits of generated videos, such as `fp32`.
@@ -25,11 +25,11 @@ package struct RunRequest: Sendable, Hashable {
 
     package init(
         planHash: String, plan: String, suite: SuiteRecord, samples: [SampleRecord],
-        systems: [System], encoding: String, arithmetic: String, metrics: [MetricInfo], codeVersion: String,
+        variants: [Variant], encoding: String, arithmetic: String, metrics: [MetricInfo], codeVersion: String,
         machine: String
     ) {
         (self.planHash, self.plan, self.suite) = (planHash, plan, suite)
-        (self.samples, self.systems, self.encoding) = (samples, systems, encoding)
+        (self.samples, self.variants, self.encoding) = (samples, variants, encoding)
         (self.arithmetic, self.metrics, self.codeVersion) = (arithmetic, metrics, codeVersion)
         self.machine = machine
     }
@@ -174,8 +174,8 @@ package struct ScoreRecord: Sendable, Hashable, Codable {
 
 /// One metric's value for a set of videos.
 package struct SetScore: Sendable, Hashable, Codable {
-    /// Position of the system in the run.
-    package var system: Int
+    /// Position of the variant in the run.
+    package var variantIndex: Int
     /// Id of the metric.
     package var metric: String
     /// Number of videos with a value.
@@ -192,15 +192,16 @@ package struct SetScore: Sendable, Hashable, Codable {
     package var engine: EngineRecord?
 
     private enum CodingKeys: String, CodingKey {
-        case system, metric, count, referenceCount, value, standardError, biasCorrected, details, engine
+        case variantIndex = "system", metric, count, referenceCount, value, standardError, biasCorrected,
+            details, engine
     }
 
     package init(
-        system: Int, metric: String, count: Int, referenceCount: Int? = nil, value: Double,
+        variantIndex: Int, metric: String, count: Int, referenceCount: Int? = nil, value: Double,
         standardError: Double? = nil, biasCorrected: Double? = nil, details: String,
         engine: EngineRecord? = nil
     ) {
-        (self.system, self.metric, self.value, self.details) = (system, metric, value, details)
+        (self.variantIndex, self.metric, self.value, self.details) = (variantIndex, metric, value, details)
         (self.count, self.referenceCount, self.engine) = (count, referenceCount, engine)
         (self.standardError, self.biasCorrected) = (standardError, biasCorrected)
     }
@@ -208,8 +209,8 @@ package struct SetScore: Sendable, Hashable, Codable {
 
 /// Why a metric has no value for a set of videos.
 package struct SetFailure: Sendable, Hashable {
-    /// Position of the system in the run.
-    package var system: Int
+    /// Position of the variant in the run.
+    package var variantIndex: Int
     /// Id of the metric.
     package var metric: String
     /// Whether there is nothing to compare with, so that the missing value is not an error.
@@ -221,7 +222,9 @@ package struct SetFailure: Sendable, Hashable {
         set { cause = .other(newValue) }
     }
 
-    package init(system: Int, metric: String, isOmission: Bool, cause: Reason) {
-        (self.system, self.metric, self.isOmission, self.cause) = (system, metric, isOmission, cause)
+    package init(variantIndex: Int, metric: String, isOmission: Bool, cause: Reason) {
+        (self.variantIndex, self.metric, self.isOmission, self.cause) = (
+            variantIndex, metric, isOmission, cause
+        )
     }
 }

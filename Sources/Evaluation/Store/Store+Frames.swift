@@ -32,25 +32,25 @@ extension FrameSelection {
     }
 }
 
-/// One video of one system in a run. Two systems may share a video and read it in different ways.
+/// One video of one variant in a run. Two variants may share a video and read it in different ways.
 package struct RunVideo: Sendable, Hashable {
-    package var system: Int
+    package var variantIndex: Int
     package var video: Int64
 
     package init(_ unit: RunUnit) {
-        system = unit.system
+        variantIndex = unit.variantIndex
         video = unit.video
     }
 
     fileprivate init(_ row: Row) {
-        system = row["position"]
+        variantIndex = row["position"]
         video = row["video"]
     }
 }
 
 /// How a run reads the frames of one video.
 package struct FrameReading: Sendable, Hashable {
-    fileprivate var system: Int
+    fileprivate var variantIndex: Int
     fileprivate var sample: String
     fileprivate var seed: Int
     fileprivate var crop: String
@@ -60,7 +60,7 @@ package struct FrameReading: Sendable, Hashable {
 
     /// - Parameter image: the hash of the input image; nil for none.
     package init(of unit: RunUnit, _ selection: FrameSelection, _ pairing: FramePairing, image: String?) {
-        system = unit.system
+        variantIndex = unit.variantIndex
         sample = unit.sample
         seed = unit.seed
         crop = selection.storedCrop(image: image)
@@ -70,7 +70,7 @@ package struct FrameReading: Sendable, Hashable {
     }
 
     fileprivate init(_ row: Row) {
-        system = row["variant"]
+        variantIndex = row["variant"]
         sample = row["sample_name"]
         seed = row["seed"]
         crop = row["crop"]
@@ -147,7 +147,7 @@ extension Store {
                 try database.insert(
                     or: .replace, into: "run_frames",
                     [
-                        "run": run, "variant": reading.system, "sample_name": reading.sample,
+                        "run": run, "variant": reading.variantIndex, "sample_name": reading.sample,
                         "seed": reading.seed,
                         "crop": reading.crop, "rate": reading.rate, "pair_start": reading.pairStart,
                         "pair_spacing": reading.pairSpacing,

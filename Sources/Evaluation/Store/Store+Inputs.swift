@@ -18,7 +18,7 @@ extension Store {
                     try values.storedLabels,
                     values.scene, values.movement?.rawValue, values.clip, inputs.imagePath, inputs.clipPath,
                     inputs.sourcePath, run,
-                    unit.system, unit.video,
+                    unit.variantIndex, unit.video,
                 ])
         }
     }

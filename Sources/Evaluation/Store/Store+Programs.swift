@@ -117,25 +117,25 @@ extension Store {
     /// Stores a run and its videos under other keys of the same custom models. Only for the copy of a shard that is merged.
     ///
     /// - Parameters:
-    ///   - systems: the run's variants with their new identities.
+    ///   - variants: the run's variants with their new identities.
     ///   - programs: the new records, by the former keys.
     package func rekey(
-        run: Int64, plan: String, planHash: String, systems: [System], arithmetic: String,
+        run: Int64, plan: String, planHash: String, variants: [Variant], arithmetic: String,
         programs: [String: ProgramRecord]
     ) throws {
         try write { database in
             try database.run("UPDATE run SET plan = ?, plan_hash = ? WHERE id = ?", [plan, planHash, run])
-            for system in systems {
-                let hash = try system.generatorHash(arithmetic: arithmetic)
+            for variant in variants {
+                let hash = try variant.generatorHash(arithmetic: arithmetic)
                 let generator = try database.number(
-                    "SELECT generator FROM variant WHERE run = ? AND label = ?", [run, system.id])
+                    "SELECT generator FROM variant WHERE run = ? AND label = ?", [run, variant.id])
                 // A trial in the shard's folder may have the new key already.
                 try database.run(
                     "UPDATE generator SET hash = hash || ' trial' WHERE hash = ? AND id <> ?",
                     [hash, generator])
                 try database.run(
                     "UPDATE generator SET hash = ?, identity = ? WHERE id = ?",
-                    [hash, try system.identity(arithmetic: arithmetic), generator])
+                    [hash, try variant.identity(arithmetic: arithmetic), generator])
             }
             for (key, record) in programs {
                 try database.run(

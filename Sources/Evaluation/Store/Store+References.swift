@@ -14,16 +14,16 @@ package struct ReferenceRecord: Sendable, Hashable {
     package var path: String
     /// nil if the file cannot be read.
     package var sha256: String?
-    /// The position of the only system that is compared with it; nil for all.
-    package var system: Int?
+    /// The position of the only variant that is compared with it; nil for all.
+    package var variantIndex: Int?
     package var status: Status
     /// nil exactly if it is used by all metrics.
     package var reason: String?
 
-    package init(path: String, sha256: String?, system: Int?, status: Status, reason: String?) {
+    package init(path: String, sha256: String?, variantIndex: Int?, status: Status, reason: String?) {
         self.path = path
         self.sha256 = sha256
-        self.system = system
+        self.variantIndex = variantIndex
         self.status = status
         self.reason = reason
     }
@@ -39,7 +39,7 @@ extension Store {
                 try database.insert(
                     into: "run_reference",
                     [
-                        "run": run, "position": position, "variant": record.system, "path": record.path,
+                        "run": run, "position": position, "variant": record.variantIndex, "path": record.path,
                         "sha256": record.sha256, "status": record.status.rawValue, "reason": record.reason,
                     ])
             }
@@ -49,7 +49,7 @@ extension Store {
     package func references(run: Int64) throws -> [ReferenceRecord] {
         try fetch("SELECT * FROM run_reference WHERE run = ? ORDER BY position", arguments: [run]) { row in
             ReferenceRecord(
-                path: row["path"], sha256: row["sha256"], system: row["variant"],
+                path: row["path"], sha256: row["sha256"], variantIndex: row["variant"],
                 status: ReferenceRecord.Status(rawValue: row["status"]) ?? .failed, reason: row["reason"])
         }
     }

@@ -42,8 +42,8 @@ extension Store {
             for (position, metric) in request.metrics.enumerated() {
                 try database.insert(into: "run_metric", Self.row(of: metric, at: position, in: run))
             }
-            for (position, system) in request.systems.enumerated() {
-                try Self.insert(system, at: position, of: request, run: run, in: database)
+            for (position, variant) in request.variants.enumerated() {
+                try Self.insert(variant, at: position, of: request, run: run, in: database)
             }
             try database.run(
                 Schema.derivingSeeds(where: "video.id IN (SELECT video FROM run_video WHERE run = ?)"), [run])
@@ -117,21 +117,21 @@ extension Store {
             or: .ignore, into: "run_sample", ["run": run, "position": sample.position, "sample": row])
     }
 
-    /// A system with a video for each of the run's samples and its seeds.
+    /// A variant with a video for each of the run's samples and its seeds.
     private static func insert(
-        _ system: System, at position: Int, of request: RunRequest, run: Int64, in database: Database
+        _ variant: Variant, at position: Int, of request: RunRequest, run: Int64, in database: Database
     ) throws {
         let generator = try database.identifier(
             in: "generator",
             [
-                "hash": try system.generatorHash(arithmetic: request.arithmetic),
-                "name": system.generator?.id, "version": system.generator?.version,
-                "identity": try system.identity(arithmetic: request.arithmetic),
-                "provenance": system.weights?.rawValue ?? "external",
+                "hash": try variant.generatorHash(arithmetic: request.arithmetic),
+                "name": variant.generator?.id, "version": variant.generator?.version,
+                "identity": try variant.identity(arithmetic: request.arithmetic),
+                "provenance": variant.weights?.rawValue ?? "external",
             ])
         try database.insert(
             or: .ignore, into: "variant",
-            ["run": run, "position": position, "label": system.id, "generator": generator])
+            ["run": run, "position": position, "label": variant.id, "generator": generator])
         try database.execute(
             sql: """
                 INSERT OR IGNORE INTO video (sample, generator, seed, encoding, status)
@@ -146,7 +146,7 @@ extension Store {
             arguments: [
                 "run": run, "system": position, "generator": generator, "encoding": request.encoding,
                 // Videos that came finished and alone have no number.
-                "seeds": try CanonicalJSON.text(system.storedSeeds),
+                "seeds": try CanonicalJSON.text(variant.storedSeeds),
             ])
     }
 
@@ -263,7 +263,7 @@ extension Store {
         }
     }
 
-    /// All videos of a run, sorted by system, sample and seed.
+    /// All videos of a run, sorted by variant, sample and seed.
     package func units(run: Int64) throws -> [RunUnit] {
         try fetch(
             """
@@ -285,8 +285,8 @@ extension Store {
     /// The videos of a plan that the store has, whichever run made them.
     package func units(of request: RunRequest) throws -> [RunUnit] {
         let samples = Set(request.samples.map(\.hash))
-        return try request.systems.enumerated().flatMap { position, system in
-            let seeds = Set(system.storedSeeds)
+        return try request.variants.enumerated().flatMap { position, variant in
+            let seeds = Set(variant.storedSeeds)
             return try fetch(
                 """
                 SELECT ? AS variant, sample.name, sample.hash, video.*
@@ -296,7 +296,7 @@ extension Store {
                 WHERE generator.hash = ? AND video.encoding = ? AND video.is_current
                 """,
                 arguments: [
-                    position, try system.generatorHash(arithmetic: request.arithmetic), request.encoding,
+                    position, try variant.generatorHash(arithmetic: request.arithmetic), request.encoding,
                 ]
             ) { row in (sample: row["hash"] as String, unit: try Self.unit(row)) }
             .filter { samples.contains($0.sample) && seeds.contains($0.unit.seed) }.map(\.unit)
@@ -326,7 +326,7 @@ extension Store {
 
     private static func unit(_ row: Row) throws -> RunUnit {
         RunUnit(
-            video: row["id"], system: row["variant"], sample: row["name"], seed: row["seed"],
+            video: row["id"], variantIndex: row["variant"], sample: row["name"], seed: row["seed"],
             status: RunUnit.Status(rawValue: row["status"]) ?? .planned,
             cause: try reason(row["reason"], parts: row["reason_parts"]),
             file: try file(row), isAbsent: row["is_absent"])
@@ -342,7 +342,7 @@ extension Store {
     }
 }
 
-extension System {
+extension Variant {
     /// SQLite's integers are signed, so seeds from 2^63 on are stored as negative numbers with the same bits.
     fileprivate var storedSeeds: [Int] { (seeds.isEmpty ? [0] : seeds).map { Int(truncatingIfNeeded: $0) } }
 }

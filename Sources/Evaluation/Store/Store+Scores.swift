@@ -243,7 +243,7 @@ extension Store {
                 sql: """
                     UPDATE set_score SET details = json_patch(details, json_object('compared', json(?1)))
                     WHERE (run, variant, metric) = (?2, ?3, ?4) AND json_extract(details, '$.compared') IS NOT json(?1)
-                    """, arguments: [text, run, score.system, score.metric])
+                    """, arguments: [text, run, score.variantIndex, score.metric])
         }
     }
 
@@ -253,7 +253,7 @@ extension Store {
             for table in ["set_score", "set_failure"] {
                 try database.execute(
                     sql: "DELETE FROM \(table) WHERE run = ? AND variant = ? AND metric = ?",
-                    arguments: [run, score.system, score.metric])
+                    arguments: [run, score.variantIndex, score.metric])
             }
             try Self.insert(score, run: run, in: database)
         }
@@ -263,7 +263,7 @@ extension Store {
         try database.insert(
             into: "set_failure",
             [
-                "run": run, "variant": failure.system, "metric": failure.metric,
+                "run": run, "variant": failure.variantIndex, "metric": failure.metric,
                 "is_omission": failure.isOmission, "reason": failure.reason,
                 "parts": try CanonicalJSON.text(failure.cause.parts),
             ])
@@ -273,7 +273,7 @@ extension Store {
         try database.insert(
             into: "set_score",
             [
-                "run": run, "variant": score.system, "metric": score.metric, "category": "",
+                "run": run, "variant": score.variantIndex, "metric": score.metric, "category": "",
                 "count": score.count, "reference_count": score.referenceCount, "value": score.value,
                 "standard_error": score.standardError, "bias_corrected": score.biasCorrected,
                 "details": score.details, "engine": try identifier(score.engine, in: database),
@@ -294,7 +294,7 @@ extension Store {
                 """, arguments: [run]
         ).map {
             SetScore(
-                system: $0["variant"], metric: $0["metric"], count: $0["count"],
+                variantIndex: $0["variant"], metric: $0["metric"], count: $0["count"],
                 referenceCount: $0["reference_count"], value: $0["value"],
                 standardError: $0["standard_error"], biasCorrected: $0["bias_corrected"],
                 details: $0["details"], engine: Self.engine($0))
@@ -304,8 +304,8 @@ extension Store {
     /// The details of a stored value of a set.
     package struct SetDetails: Sendable {
         package var json: String
-        /// The name of the system that it was computed for, which its warnings mention.
-        package var system: String
+        /// The name of the variant that it was computed for, which its warnings mention.
+        package var variantID: String
     }
 
     /// What any run has stored under this key, computed by the same program with the same kernels.
@@ -317,7 +317,7 @@ extension Store {
             WHERE metric = ? AND code = ? AND kernels = ? AND json_extract(details, '$.inputs') = ?
             LIMIT 1
             """, arguments: [metric, engine?.code, engine?.kernels, key]
-        ) { SetDetails(json: $0["details"], system: $0["label"]) }.first
+        ) { SetDetails(json: $0["details"], variantID: $0["label"]) }.first
     }
 
     /// Whether an earlier program has left a run with error estimates of an earlier revision.
@@ -330,7 +330,7 @@ extension Store {
         ) { _ in true }.isEmpty
     }
 
-    /// Metrics without a set value, with the reason, sorted by system and metric.
+    /// Metrics without a set value, with the reason, sorted by variant and metric.
     package func setFailures(run: Int64) throws -> [SetFailure] {
         try read { try Self.setFailures(run: run, in: $0) }
     }
@@ -341,7 +341,7 @@ extension Store {
             arguments: [run]
         ).map {
             SetFailure(
-                system: $0["variant"], metric: $0["metric"], isOmission: $0["is_omission"],
+                variantIndex: $0["variant"], metric: $0["metric"], isOmission: $0["is_omission"],
                 cause: try Self.reason($0["reason"], parts: $0["parts"]) ?? "")
         }
     }

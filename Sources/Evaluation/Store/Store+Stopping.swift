@@ -8,7 +8,7 @@ extension Store {
         try write { database in
             let removal = try database.cachedStatement(
                 sql: "DELETE FROM run_video WHERE run = ? AND variant = ? AND video = ?")
-            for unit in units { try removal.execute(arguments: [run, unit.system, unit.video]) }
+            for unit in units { try removal.execute(arguments: [run, unit.variantIndex, unit.video]) }
             try database.execute(
                 sql: """
                     DELETE FROM run_score WHERE run = :run AND video NOT IN (SELECT video FROM run_video WHERE run = :run);

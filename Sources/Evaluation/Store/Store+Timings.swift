@@ -48,8 +48,8 @@ extension Store {
     /// The stage `generate` is the model's own time. Versions that recorded no `generate.wait` included loading and writing in
     /// it, which are subtracted here.
     ///
-    /// - Parameter system: of these videos alone; nil for all.
-    package func stages(run: Int64, system: Int? = nil) throws -> [Timing] {
+    /// - Parameter variantIndex: of these videos alone; nil for all.
+    package func stages(run: Int64, variantIndex: Int? = nil) throws -> [Timing] {
         try fetch(
             """
             SELECT stage, count(*) AS videos,
@@ -65,7 +65,7 @@ extension Store {
             JOIN timing USING (video)
             WHERE timing.session <= (SELECT session FROM run WHERE id = :run) AND stage NOT LIKE 'score.%'
             GROUP BY stage
-            """, arguments: ["run": run, "system": system]
+            """, arguments: ["run": run, "system": variantIndex]
         ) { Timing($0) }
     }
 

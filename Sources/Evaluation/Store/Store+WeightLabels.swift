@@ -28,15 +28,15 @@ extension Store {
                     [network.weights.sha256])
             }
         }
-        for system in request.systems where system.weights == .unverified {
+        for variant in request.variants where variant.weights == .unverified {
             try database.execute(
                 sql: """
                     UPDATE generator SET provenance = 'unverified', identity = ?
                     WHERE provenance = 'official' AND hash = ?
                     """,
                 arguments: [
-                    try system.identity(arithmetic: request.arithmetic),
-                    try system.generatorHash(arithmetic: request.arithmetic),
+                    try variant.identity(arithmetic: request.arithmetic),
+                    try variant.generatorHash(arithmetic: request.arithmetic),
                 ])
         }
     }

@@ -29,17 +29,17 @@ package struct BlindStudy: Sendable, Codable, Equatable {
         package var file: String
         package var sample: String
         package var category: String
-        /// Id of the system in the report; nil for clips of checks.
-        package var system: String?
+        /// Id of the model in the report; nil for clips of checks.
+        package var variantID: String?
         package var seed: UInt64?
 
-        private enum CodingKeys: String, CodingKey { case file, sample, category, system, seed }
+        private enum CodingKeys: String, CodingKey { case file, sample, category, variantID = "system", seed }
 
         package init(
-            file: String, sample: String, category: String, system: String? = nil, seed: UInt64? = nil
+            file: String, sample: String, category: String, variantID: String? = nil, seed: UInt64? = nil
         ) {
             (self.file, self.sample, self.category) = (file, sample, category)
-            (self.system, self.seed) = (system, seed)
+            (self.variantID, self.seed) = (variantID, seed)
         }
     }
 
@@ -62,19 +62,22 @@ package struct BlindStudy: Sendable, Codable, Equatable {
     package var form: Form
     package var words: StudyWords
     package var sources: [Source]
-    /// Ids of the systems, in the report's order.
-    package var systems: [String]
+    /// Ids of the models, in the report's order.
+    package var variantIDs: [String]
     package var clips: [Clip]
     /// The pages of every rater.
     package var raters: [[Task]]
 
-    private enum CodingKeys: String, CodingKey { case form, words, sources, systems, clips, raters }
+    private enum CodingKeys: String, CodingKey {
+        case form, words, sources, variantIDs = "systems", clips, raters
+    }
 
     package init(
-        form: Form, words: StudyWords, sources: [Source], systems: [String], clips: [Clip], raters: [[Task]]
+        form: Form, words: StudyWords, sources: [Source], variantIDs: [String], clips: [Clip],
+        raters: [[Task]]
     ) {
         (self.form, self.words, self.sources) = (form, words, sources)
-        (self.systems, self.clips, self.raters) = (systems, clips, raters)
+        (self.variantIDs, self.clips, self.raters) = (variantIDs, clips, raters)
     }
 
     /// Whether an answer fits its page, so that nothing else is ever stored.

@@ -19,10 +19,10 @@ package struct StudyResults {
     private struct Judgement {
         var rater: Int
         var sample: Int
-        var system: Int
+        var variantIndex: Int
         /// `best`: whether it was chosen; `scale`: the rating; `pairs`: 1 for the first, 0 for the other, ½ for neither.
         var value: Double
-        /// The other system of a pair.
+        /// The other model of a pair.
         var other = -1
     }
 
@@ -46,7 +46,7 @@ package struct StudyResults {
             }
         }
         self.excluded = excluded
-        let names = study.clips.filter { $0.system != nil }.map(\.sample)
+        let names = study.clips.filter { $0.variantID != nil }.map(\.sample)
         var samples: [String: Int] = [:]
         for name in names where samples[name] == nil { samples[name] = samples.count }
         self.samples = samples
@@ -138,17 +138,17 @@ package struct StudyResults {
     private func judgements(of rater: Int, _ task: BlindStudy.Task, _ choice: [Int]) -> [Judgement] {
         let shown = task.clips.enumerated().compactMap { place, number -> Judgement? in
             let clip = study.clips[number]
-            guard let system = study.systems.firstIndex(where: { $0 == clip.system }),
+            guard let variantIndex = study.variantIDs.firstIndex(where: { $0 == clip.variantID }),
                 let sample = samples[clip.sample]
             else { return nil }
             let value = study.form == .scale ? Double(choice[place]) : choice.contains(place) ? 1 : 0
-            return Judgement(rater: rater, sample: sample, system: system, value: value)
+            return Judgement(rater: rater, sample: sample, variantIndex: variantIndex, value: value)
         }
         guard study.form == .pairs else { return shown }
-        let pair = shown.sorted { $0.system < $1.system }
+        let pair = shown.sorted { $0.variantIndex < $1.variantIndex }
         var judgement = pair[0]
         if choice.isEmpty { judgement.value = 0.5 }
-        judgement.other = pair[1].system
+        judgement.other = pair[1].variantIndex
         return [judgement]
     }
 
@@ -171,30 +171,33 @@ package struct StudyResults {
         let clusters = min(raters.count, judged.count)
         // So few may all agree by chance.
         let isKnown = clusters > 3
-        let order = study.systems.indices.filter { values[$0].isFinite }.sorted { values[$0] > values[$1] }
+        let order = study.variantIDs.indices.filter { values[$0].isFinite }.sorted { values[$0] > values[$1] }
         // Strengths differ by a factor, whose uncertainty does not depend on how large they are.
         let scale = { study.form == .pairs ? log(max($0, 1e-3)) : $0 }
         func difference(_ one: Int, _ other: Int) -> PigeonholeBootstrap.Resampled {
             resampled[one].combined(with: resampled[other]) { scale($0) - scale($1) }
         }
-        let results = order.map { system in
+        let results = order.map { variantIndex in
             let isBest =
-                !isKnown || system == order[0]
-                || (bootstrap.interval(difference(order[0], system)).map { $0.lower <= 0 } ?? true)
+                !isKnown || variantIndex == order[0]
+                || (bootstrap.interval(difference(order[0], variantIndex)).map { $0.lower <= 0 } ?? true)
             return People.Result(
-                system: study.systems[system], value: values[system],
+                variantID: study.variantIDs[variantIndex], value: values[variantIndex],
                 interval: study.form == .scale
-                    ? bootstrap.interval(resampled[system])?.clamped(lower: 1, upper: 5)
-                    : bootstrap.interval(ofShare: resampled[system], clusters: clusters),
-                answers: judgements.count { $0.system == system || $0.other == system }, isBest: isBest)
+                    ? bootstrap.interval(resampled[variantIndex])?.clamped(lower: 1, upper: 5)
+                    : bootstrap.interval(ofShare: resampled[variantIndex], clusters: clusters),
+                answers: judgements.count { $0.variantIndex == variantIndex || $0.other == variantIndex },
+                isBest: isBest)
         }
         let needs = zip(order, isKnown ? order.dropFirst() : []).map { better, other in
             People.Need(
-                system: study.systems[better], other: study.systems[other],
+                variantID: study.variantIDs[better], other: study.variantIDs[other],
                 answers: missing(
                     difference: scale(values[better]) - scale(values[other]), difference(better, other),
                     answers: Set(
-                        judgements.map { [$0.rater, $0.sample, $0.other < 0 ? -1 : $0.system, $0.other] }
+                        judgements.map {
+                            [$0.rater, $0.sample, $0.other < 0 ? -1 : $0.variantIndex, $0.other]
+                        }
                     )
                     .count))
         }
@@ -206,7 +209,7 @@ package struct StudyResults {
             correlations: correlations(judgements, content))
     }
 
-    /// Share of answers, mean rating, or strength of every system; NaN without an answer.
+    /// Share of answers, mean rating, or strength of every model; NaN without an answer.
     private func values(_ judgements: [Judgement], _ weights: (raters: [Double], samples: [Double])?)
         -> [Double]
     {
@@ -214,17 +217,17 @@ package struct StudyResults {
             weights.map { $0.raters[judgement.rater] * $0.samples[judgement.sample] } ?? 1
         }
         guard study.form == .pairs else {
-            var (sums, counts) = (study.systems.map { _ in 0.0 }, study.systems.map { _ in 0.0 })
+            var (sums, counts) = (study.variantIDs.map { _ in 0.0 }, study.variantIDs.map { _ in 0.0 })
             for judgement in judgements {
                 let weight = weight(judgement)
-                sums[judgement.system] += weight * judgement.value
-                counts[judgement.system] += weight
+                sums[judgement.variantIndex] += weight * judgement.value
+                counts[judgement.variantIndex] += weight
             }
             return zip(sums, counts).map { $1 > 0 ? $0 / $1 : .nan }
         }
-        var counts = BradleyTerry.Counts(systems: study.systems.count)
+        var counts = BradleyTerry.Counts(variantCount: study.variantIDs.count)
         for judgement in judgements {
-            let (one, other, weight) = (judgement.system, judgement.other, weight(judgement))
+            let (one, other, weight) = (judgement.variantIndex, judgement.other, weight(judgement))
             switch judgement.value {
             case 1: counts.wins[one][other] += weight
             case 0: counts.wins[other][one] += weight
@@ -263,9 +266,9 @@ package struct StudyResults {
     /// By sample: the ratings that each video or pair got.
     private func units(_ judgements: [Judgement]) -> [[[Double]]] {
         Dictionary(grouping: judgements, by: \.sample).sorted { $0.key < $1.key }.map { _, own in
-            let units = Dictionary(grouping: own) { [$0.system, $0.other] }
+            let units = Dictionary(grouping: own) { [$0.variantIndex, $0.other] }
                 .sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { $0.value.map(\.value) }
-            // A pair counts in both directions, so that it does not matter which system is named first.
+            // A pair counts in both directions, so that it does not matter which model is named first.
             return study.form == .pairs ? units + units.map { $0.map { 1 - $0 } } : units
         }
     }
@@ -287,22 +290,23 @@ extension StudyResults {
         // What people say of a video: the mean over its judgements, of a pair also the other one's.
         var opinions: [[Int]: [Double]] = [:]
         for judgement in judgements {
-            opinions[[judgement.sample, judgement.system], default: []].append(judgement.value)
+            opinions[[judgement.sample, judgement.variantIndex], default: []].append(judgement.value)
             if judgement.other >= 0 {
                 opinions[[judgement.sample, judgement.other], default: []].append(1 - judgement.value)
             }
         }
         let scores = Dictionary(grouping: content.scores.filter { $0.value != nil }, by: \.metric)
-        let systems = Dictionary(uniqueKeysWithValues: zip(study.systems, study.systems.indices))
+        let variantIndices = Dictionary(uniqueKeysWithValues: zip(study.variantIDs, study.variantIDs.indices))
         let judged = Dictionary(
-            study.clips.filter { $0.system != nil }.map { ([$0.sample, $0.system ?? ""], $0) },
+            study.clips.filter { $0.variantID != nil }.map { ([$0.sample, $0.variantID ?? ""], $0) },
             uniquingKeysWith: { first, _ in first })
         return content.metrics.flatMap { metric -> [People.Correlation] in
             let sign = metric.direction == .lower ? -1.0 : 1
             let points = (scores[metric.id] ?? []).compactMap { score -> (category: String, Point)? in
-                guard let clip = judged[[score.video.sample, score.video.system]],
+                guard let clip = judged[[score.video.sample, score.video.variantID]],
                     clip.seed == score.video.seed, let sample = samples[clip.sample],
-                    let system = systems[score.video.system], let own = opinions[[sample, system]],
+                    let variantIndex = variantIndices[score.video.variantID],
+                    let own = opinions[[sample, variantIndex]],
                     let value = score.value
                 else { return nil }
                 let mean = own.reduce(0, +) / Double(own.count)

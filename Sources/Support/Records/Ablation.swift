@@ -18,7 +18,7 @@ package struct Ablation: Sendable, Hashable, Codable {
     }
 
     /// What follows the method's name in tables, such as `w/o FrameInit & T.Cond.`; nil for the whole method. Stored ids of
-    /// systems contain it, so its words must stay.
+    /// variants contain it, so its words must stay.
     package var label: String? {
         let off = removed.map { name in
             [Component.temporalConditioning, .spatialConditioning].contains { $0.rawValue == name }

@@ -11,7 +11,7 @@ package enum Limits {
     /// Of one run, over all models, factors and ablations.
     package static let variants = 2_500
     package static let seeds = 100_000
-    /// Of one run, over all systems and seeds.
+    /// Of one run, over all variants and seeds.
     package static let videos = 5_000_000
     package static let videosInArray = 200_000
     /// Of one video; more than two hours at 60 frames a second. Sets of images may be larger.

@@ -51,8 +51,8 @@ public enum MetricInput: String, Sendable, Codable, CaseIterable {
 public enum Reason: Error, Sendable, Hashable {
     /// The sample lacks what the metric needs.
     case lacks(MetricInput)
-    /// The system never had this video of the sample; those of one sample are numbered from 0.
-    case noVideo(system: String, number: Int)
+    /// The variant never had this video of the sample; those of one sample are numbered from 0.
+    case noVideo(variantID: String, number: Int)
     /// Others of the report's videos were scored with the metric.
     case unscored(metric: String)
     /// The metric cannot be had from what is there.
@@ -108,8 +108,8 @@ public enum Reason: Error, Sendable, Hashable {
     package var matter: String {
         switch self {
         case .lacks(let input): input.lack
-        case .noVideo(let system, let number):
-            "\(system) has no video\(number > 0 ? " \(number)" : "") for this sample"
+        case .noVideo(let variantID, let number):
+            "\(variantID) has no video\(number > 0 ? " \(number)" : "") for this sample"
         case .unscored: "not scored yet"
         case .leftOut(let metric, let reason):
             "\(metric) has no value: \(reason.matter)\(reason.remedy == nil ? "." : "")"
@@ -189,7 +189,7 @@ extension Reason {
     package var parts: [String] {
         switch self {
         case .lacks(let input): ["lacks", input.rawValue]
-        case .noVideo(let system, let number): ["no video", system, "\(number)"]
+        case .noVideo(let variantID, let number): ["no video", variantID, "\(number)"]
         case .unscored(let metric): ["unscored", metric]
         case .leftOut(let metric, let reason): ["left out", metric] + reason.parts
         case .tooShort(let reader, let needed, let found):
@@ -212,7 +212,7 @@ extension Reason {
         case ("lacks", 1):
             guard let input = MetricInput(rawValue: rest[0]) else { return nil }
             self = .lacks(input)
-        case ("no video", 2): self = .noVideo(system: rest[0], number: Int(rest[1]) ?? 0)
+        case ("no video", 2): self = .noVideo(variantID: rest[0], number: Int(rest[1]) ?? 0)
         case ("unscored", 1): self = .unscored(metric: rest[0])
         case ("left out", 2...), ("about", 2...):
             guard let reason = Reason(parts: rest.dropFirst()) else { return nil }

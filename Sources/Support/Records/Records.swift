@@ -1,4 +1,4 @@
-// What a plan is made of: samples, the systems that answer them, and the metrics that compare the answers.
+// What a plan is made of: samples, the variants that answer them, and the metrics that compare the answers.
 
 import Hashing
 
@@ -18,7 +18,7 @@ package struct Sample: Sendable, Hashable, Codable {
     /// Why there is no prompt although a prompt file was found.
     package var promptIssue: String?
     /// Who made the video, where a manifest lists those of several models.
-    package var system: String?
+    package var model: String?
     /// Finished video file.
     package var video: String?
     /// The real video of the same input, for comparison.
@@ -41,7 +41,8 @@ package struct Sample: Sendable, Hashable, Codable {
     /// Without the frame rate, which plans record only where it changes a score, the generator's columns, the group and
     /// the row.
     private enum CodingKeys: String, CodingKey {
-        case id, category, prompt, promptSource, image, imageGuess, promptIssue, system, video, reference,
+        case id, category, prompt, promptSource, image, imageGuess, promptIssue, model = "system", video,
+            reference,
             objects,
             scene, labels, motion
     }
@@ -123,8 +124,8 @@ package struct SampleRecord: Sendable, Hashable {
     package subscript<Value>(dynamicMember field: KeyPath<Sample, Value>) -> Value { sample[keyPath: field] }
 }
 
-/// One system in the tables: a generator with its settings, another model's videos, or a suite's real videos.
-public struct System: Sendable, Codable, Hashable {
+/// One variant in the tables: a generator with its settings, another model's videos, or a suite's real videos.
+public struct Variant: Sendable, Codable, Hashable {
     /// The id of a single folder of videos that nobody has named.
     package static let unnamed = "videos"
 
@@ -158,7 +159,7 @@ public struct System: Sendable, Codable, Hashable {
     public var protocols: [String]?
     /// Whether these are the suite's real videos, which are not ranked; nil for no.
     public var isReal: Bool?
-    /// In reports: SHA-256 over the videos, to distinguish systems with the same name.
+    /// In reports: SHA-256 over the videos, to distinguish variants with the same name.
     public var contents: String?
     /// In reports: the folder that contains all videos.
     public var folder: String?
@@ -200,16 +201,16 @@ public struct System: Sendable, Codable, Hashable {
     }
 }
 
-extension System {
+extension Variant {
     /// Existing videos of any model.
     package static func imported(_ name: String, settings: [String: String] = [:], seeds: [UInt64] = [])
-        -> System
+        -> Variant
     {
-        System(id: name, generator: .external(settings), seeds: seeds)
+        Variant(id: name, generator: .external(settings), seeds: seeds)
     }
 
     /// The real clips of a suite.
-    package static let reference = System(
+    package static let reference = Variant(
         id: "real clips",
         generator: GeneratorIdentity(id: "reference", version: 1, settings: [:], weights: []),
         isReal: true)
@@ -258,12 +259,12 @@ extension System {
     /// Whether weights could be verified does not change the pixels. Unverified weights are therefore hashed like
     /// official ones, so that stored videos are found under either label.
     package func generatorHash(arithmetic: String) throws -> String {
-        var system = self
+        var variant = self
         for (index, weights) in (generator?.weights ?? []).enumerated()
         where weights.provenance == .unverified {
-            system.generator?.weights[index].provenance = .official
+            variant.generator?.weights[index].provenance = .official
         }
-        return SHA256.hex(of: try system.identity(arithmetic: arithmetic).utf8)
+        return SHA256.hex(of: try variant.identity(arithmetic: arithmetic).utf8)
     }
 }
 

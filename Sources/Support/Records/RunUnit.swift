@@ -1,12 +1,12 @@
-/// One video of a run: a sample, a system and a seed.
+/// One video of a run: a sample, a variant and a seed.
 package struct RunUnit: Sendable, Hashable {
     /// Progress of the video.
     package enum Status: String, Sendable, Codable { case planned, finished, failed }
 
     /// Row id of the video.
     package var video: Int64
-    /// Position of the system in the run.
-    package var system: Int
+    /// Position of the variant in the run.
+    package var variantIndex: Int
     /// Id of the sample.
     package var sample: String
     package var seed: Int
@@ -20,19 +20,19 @@ package struct RunUnit: Sendable, Hashable {
     }
     /// The video file; nil if there is none yet.
     package var file: VideoFile?
-    /// Whether the system never had this video, which is no failure of a file.
+    /// Whether the variant never had this video, which is no failure of a file.
     package var isAbsent = false
     /// What metrics read beside it; nil in runs of earlier formats, whose videos have the inputs of their samples.
     /// Boxed, because it would be two thirds of a unit, and a run has several lists of all its units.
     @Boxed package var inputs: RecordedInputs? = nil
 
     package init(
-        video: Int64, system: Int, sample: String, seed: Int, status: Status, cause: Reason? = nil,
+        video: Int64, variantIndex: Int, sample: String, seed: Int, status: Status, cause: Reason? = nil,
         file: VideoFile? = nil,
         isAbsent: Bool = false
     ) {
         self.video = video
-        self.system = system
+        self.variantIndex = variantIndex
         self.sample = sample
         self.seed = seed
         self.status = status
@@ -62,14 +62,14 @@ extension RunUnit {
     /// A video that is not stored yet, but that an earlier plan of the same command generates.
     ///
     /// - Parameter video: a negative number, which no row has.
-    package init(expected sample: String, system: Int, seed: Int, video: Int64) {
-        self.init(video: video, system: system, sample: sample, seed: seed, status: .finished)
+    package init(expected sample: String, variantIndex: Int, seed: Int, video: Int64) {
+        self.init(video: video, variantIndex: variantIndex, sample: sample, seed: seed, status: .finished)
     }
 
     /// A video that no run was asked for.
-    package init(absent sample: String, system: Int, seed: Int, cause: Reason) {
+    package init(absent sample: String, variantIndex: Int, seed: Int, cause: Reason) {
         self.init(
-            video: 0, system: system, sample: sample, seed: seed, status: .failed, cause: cause,
+            video: 0, variantIndex: variantIndex, sample: sample, seed: seed, status: .failed, cause: cause,
             isAbsent: true)
     }
 }

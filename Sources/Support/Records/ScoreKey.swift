@@ -1,6 +1,6 @@
 import Hashing
 
-/// What metrics read beside a video. Each video has its own: two systems may have other prompts for the same sample.
+/// What metrics read beside a video. Each video has its own: two variants may have other prompts for the same sample.
 package struct VideoInputs: Sendable, Hashable, Codable {
     package var prompt: String?
     /// SHA-256 of the input image.
@@ -86,7 +86,7 @@ package struct VideoInputs: Sendable, Hashable, Codable {
 
 /// Everything that one score is computed from. A stored score is reused if, and only if, its key is equal.
 ///
-/// Names of systems, categories and paths are no part of it. The computation gets its inputs from the key, so it cannot read
+/// Names of variants, categories and paths are no part of it. The computation gets its inputs from the key, so it cannot read
 /// one that the key lacks.
 package struct ScoreKey: Sendable, Hashable {
     package let metric: String

@@ -17,7 +17,7 @@ package enum StandInModel: String, Sendable, Hashable, Codable {
     }
 }
 
-extension System {
+extension Variant {
     package var standIn: StandInModel? {
         if isSmallModel == true { return .small }
         switch weights {
@@ -34,7 +34,7 @@ extension System {
     /// model never passes for the published one. A name that the user has chosen stays.
     package func shown(_ name: String) -> String {
         let published = String(name.prefix { $0 != " " })
-        // A report keeps no generator for its systems, so the bundled models are known by their titles.
+        // A report keeps no generator for its variants, so the bundled models are known by their titles.
         guard ["ConsistI2V", "Look-back"].contains(published) else { return name }
         switch standIn {
         case .small:
@@ -45,15 +45,15 @@ extension System {
         }
     }
 
-    package var withShownTitle: System {
-        var system = self
-        system.title = shown(title)
-        return system
+    package var withShownTitle: Variant {
+        var variant = self
+        variant.title = shown(title)
+        return variant
     }
 }
 
-extension [System] {
-    /// What the readers of these systems' numbers have to know about their generators.
+extension [Variant] {
+    /// What the readers of these variants' numbers have to know about their generators.
     package var standInFacts: [ScoreFact] {
         var facts: [ScoreFact] = []
         for alike in grouped(by: \.standIn) {

@@ -7,7 +7,7 @@ package struct VariantSetting: Sendable, Hashable, Codable {
         case plan
         /// The suite's protocol, its entry in a plan, or a column of its manifest.
         case suite
-        case system
+        case model = "system"
         case commandLine = "command line"
         /// A field of a path pattern.
         case path

@@ -158,8 +158,8 @@ struct CompareCommand: ExampleCommand {
     ///
     /// - Parameter reports: the new run's and the baseline's, for each pair of runs.
     private func compare(_ reports: [[Report]], of pairing: SuitePairing) throws -> SuiteComparisons {
-        let pair = system.flatMap { system in
-            baseline.map { RunComparison.Pair(system: system, baseline: $0) }
+        let pair = system.flatMap { variantID in
+            baseline.map { RunComparison.Pair(variantID: variantID, baseline: $0) }
         }
         try margin.settings.margins?.check(
             against: reports.flatMap { $0[0].content.metrics }.uniqued(by: \.id))
@@ -231,7 +231,7 @@ struct CompareCommand: ExampleCommand {
 
     /// A table for every pair of models, then the conclusion.
     private static func text(_ gate: RegressionGate) -> String {
-        let tables = gate.checks.grouped { [$0.pair.system, $0.pair.baseline] }.map { checks in
+        let tables = gate.checks.grouped { [$0.pair.variantID, $0.pair.baseline] }.map { checks in
             var table = ConsoleTable(
                 ["metric"], numbers: ["new", "baseline", "difference", "interval", "N"], ["verdict", "gate"])
             table.rows = checks.map { check in
@@ -267,7 +267,7 @@ struct CompareCommand: ExampleCommand {
             return run.shownName(model) + (experiment.map { " (\($0), \(testSet))" } ?? "")
         }
         return
-            "\(first): \(name(pair.system, comparison.run)); \(second): \(name(pair.baseline, comparison.baselineRun))"
+            "\(first): \(name(pair.variantID, comparison.run)); \(second): \(name(pair.baseline, comparison.baselineRun))"
             .withoutControlCharacters
     }
 
@@ -277,7 +277,7 @@ struct CompareCommand: ExampleCommand {
             ["metric"], numbers: ["first", "second", "difference", "interval", "d", "p", "pairs"], ["verdict"]
         )
         for finding in comparison.findings where finding.category == nil {
-            guard finding.system == pair.system, finding.baseline == pair.baseline,
+            guard finding.variantID == pair.variantID, finding.baseline == pair.baseline,
                 let metric = comparison.run.content.metrics.first(where: { $0.id == finding.metric })
             else { continue }
             let test = finding.assessment
@@ -310,7 +310,7 @@ struct CompareCommand: ExampleCommand {
             + (comparison.caveats + comparison.doubts + comparison.unpairedModels).map(
                 \.withoutControlCharacters)
             + comparison.notices
-            + comparison.apart.map { "not compared: \($0.system) and \($0.baseline): \($0.reason)" }
+            + comparison.apart.map { "not compared: \($0.variantID) and \($0.baseline): \($0.reason)" }
             + comparison.gaps.map { "not compared: \($0.metric): \($0.reason)" })
             .joined(separator: "\n")
     }

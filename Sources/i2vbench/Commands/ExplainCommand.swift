@@ -139,7 +139,7 @@ extension CellExplanation {
                 "reference",
                 metric.reference.map { $0 + (metric.referenceHash.map { ", SHA-256 \($0)" } ?? "") }
             ),
-            ("variant", "\(generator.system) (\(generator.kind))"),
+            ("variant", "\(generator.variantID) (\(generator.kind))"),
             ("model", "\(generator.id) version \(generator.version), identity \(generator.hash)"),
             ("made by", generator.code.map { "i2vbench \($0)" }),
             ("settings", settings.isEmpty ? nil : settings.joined(separator: " ")),

@@ -69,16 +69,16 @@ struct ImportCommand: ExampleCommand {
         let choice = try own.choice(named: suite, data: data)
         var input = testSet.options
         input.sharesPatterns = true
-        let system = SystemImport(
+        let modelImport = ModelImport(
             suite: try own.open(choice, annotations: annotations, input: input), comparison: rule)
         let progress = messages.progress("videos")
-        let outcome = try system.run(
+        let outcome = try modelImport.run(
             name: name, videos: videos, rule: match, input: input,
             folder: resultsFolder(of: choice) + "/systems"
         ) { progress.update(done: $0, of: $1) }
-        progress.finish("\(outcome.system.videos.count) imported")
+        progress.finish("\(outcome.importedModel.videos.count) imported")
         try messages.show(outcome.json, outcome.text(testSet: suite, all: messages.verbose))
-        for case let warning? in [outcome.system.warning, outcome.advice] {
+        for case let warning? in [outcome.importedModel.warning, outcome.advice] {
             printToStandardError(.warning(warning))
         }
         if !outcome.isComplete { throw ExitStatus.partial.exit }
@@ -176,16 +176,16 @@ func titled(_ title: String, _ names: [String], all: Bool) -> [String] {
         + (rest > 0 ? ["  and \(rest) more; --verbose or --json list all"] : [])
 }
 
-extension SystemImport.Outcome {
-    private var rule: String { system.comparison ?? "native" }
+extension ModelImport.Outcome {
+    private var rule: String { importedModel.comparison ?? "native" }
     private var wrongFirstFrames: [VideoMatch.Stray] {
         wrongStarts.map { VideoMatch.Stray(file: $0.row.video, reason: $0.reason) }
     }
 
     fileprivate var json: JSONObject {
         [
-            "name": system.name, "suite": system.suite, "file": file, "protocol": rule,
-            "videos": system.videos.count, "files": match.files,
+            "name": importedModel.name, "suite": importedModel.suite, "file": file, "protocol": rule,
+            "videos": importedModel.videos.count, "files": match.files,
             "samples_without_video": match.samplesWithout, "videos_without_sample": match.strays,
             "unusable": unusable, "wrong_first_frames": wrongFirstFrames,
         ]
@@ -198,10 +198,10 @@ extension SystemImport.Outcome {
             ("unusable videos", unusable.map { "\($0.file): \($0.reason)" }),
             ("first frames to check", wrongFirstFrames.map { "\($0.file): \($0.reason)" }),
         ]
-        let count = CountText.text(system.videos.count, "video")
+        let count = CountText.text(importedModel.videos.count, "video")
         var lines =
             [
-                "\(file): \(count) of \(system.name) for \(testSet), \(rule)", match.files.summary,
+                "\(file): \(count) of \(importedModel.name) for \(testSet), \(rule)", match.files.summary,
             ] + match.files.notes
         for (title, names) in lists where !names.isEmpty { lines += titled(title, names, all: all) }
         return lines.joined(separator: "\n")

@@ -87,9 +87,9 @@ struct ReproduceCommand: ExampleCommand {
         {
             switch answer {
             case .measured(let explanation):
-                place.row = explanation.generator.system
+                place.row = explanation.generator.variantID
                 place.metrics.append(explanation.metric.id)
-            case .total(let total): place = (total.system, total.terms.map(\.metric))
+            case .total(let total): place = (total.variantID, total.terms.map(\.metric))
             case .published(let published):
                 throw RunnerError.option(
                     "cell", expected: "a number that the experiment computed",
@@ -110,7 +110,7 @@ struct ReproduceCommand: ExampleCommand {
             lines.append("the plans differ: `i2vbench compare` lists the changes")
         }
         lines += check.differences.prefix(20).map { difference in
-            let place = [difference.system, difference.metric, difference.sample].compactMap { $0 }
+            let place = [difference.variantID, difference.metric, difference.sample].compactMap { $0 }
             let found = difference.found.map { "\($0)" } ?? "no value"
             let seed = difference.seed.map { " seed \($0)" } ?? ""
             return "  \(place.joined(separator: "/"))\(seed): expected \(difference.expected), found \(found)"

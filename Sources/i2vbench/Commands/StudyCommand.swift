@@ -134,17 +134,17 @@ extension StudyCommand {
                 form, samples, raters, ratings ?? min(3, raters)
             )
             (maker.checks, maker.seed, maker.real) = (checks, seed, real)
-            maker.systems = systems.map(HarnessOptions.list) ?? []
+            maker.variantNames = systems.map(HarnessOptions.list) ?? []
             let folder =
                 out.map { URL(fileURLWithPath: $0, isDirectory: true) }
                 ?? StoredRun.studyFolder(store: first.report.store, run: first.report.record.id)
             let (study, notes) = try maker.make(found, in: folder)
             notes.forEach { printToStandardError(.routine($0)) }
-            let shown = Set(study.clips.filter { $0.system != nil }.map(\.sample)).count
+            let shown = Set(study.clips.filter { $0.variantID != nil }.map(\.sample)).count
             let pages = study.raters.map(\.count)
             let range = Set([pages.min() ?? 0, pages.max() ?? 0]).sorted().map(String.init)
             print(
-                "\(study.systems.count) models, \(CountText.text(shown, "sample")), "
+                "\(study.variantIDs.count) models, \(CountText.text(shown, "sample")), "
                     + "\(CountText.text(pages.count, "rater")), pages per rater: "
                     + "\(range.joined(separator: " to "))")
             print("study: \(folder.relativePath)")

@@ -108,7 +108,7 @@ struct MergeCommand: ShortHelpCommand {
     }
 }
 
-struct SystemOption: ParsableArguments {
+struct ModelOption: ParsableArguments {
     @Option(
         name: .customLong("row"),
         help: .value(

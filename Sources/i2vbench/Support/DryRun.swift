@@ -42,7 +42,7 @@ struct DryRun {
             let more: JSONObject = [
                 "name": preview.plan.invocation.reportFolder, "shared_videos": preview.sharedVideos,
                 "downloads": files,
-                "first_samples": preview.firstRequests, "factors": Design(preview.plan.systems).records,
+                "first_samples": preview.firstRequests, "factors": Design(preview.plan.variants).records,
                 "comparisons": ComparisonFamily.all(of: preview.plan).map(\.record),
                 "inputs": preview.inputs.record,
                 "warnings": PlanText(preview).problems + shortages,

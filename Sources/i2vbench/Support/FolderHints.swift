@@ -10,8 +10,8 @@ enum FolderHints {
     static func hint(for report: Report, words: [String]) -> String? {
         let content = report.content
         guard words.allSatisfy(isFolder) else { return nil }
-        if words.count == 1, content.systems.count == 1 { return severalModels(in: words[0], content) }
-        let isEachAModel = words.count == content.systems.count
+        if words.count == 1, content.variants.count == 1 { return severalModels(in: words[0], content) }
+        let isEachAModel = words.count == content.variants.count
         if isEachAModel, let hint = oneModel(in: words, content) { return hint }
 
         let parents = Set(words.map(\.parentFolder))
@@ -20,7 +20,8 @@ enum FolderHints {
             return "each folder was scored as a model.\n"
                 + samplesAdvice(words[0].parentFolder, words[0])
         }
-        guard content.systems.count > 1, report.design.factors.isEmpty, let pattern = PatternSuggestion(words)
+        guard content.variants.count > 1, report.design.factors.isEmpty,
+            let pattern = PatternSuggestion(words)
         else { return nil }
         return "the folders were scored as separate models, under their own names.\n"
             + "      To make \(pattern.factors.joined(separator: " and ")) \(pattern.factors.count == 1 ? "a factor" : "factors"): "
@@ -73,7 +74,7 @@ enum FolderHints {
     /// Folders without a sample in common may be parts of one model's videos.
     private static func oneModel(in folders: [String], _ content: ReportContent) -> String? {
         let present = content.scores.filter { $0.cause?.isAbsence != true }.map(\.video)
-        let models = Dictionary(grouping: present, by: \.sample).values.map { Set($0.map(\.system)).count }
+        let models = Dictionary(grouping: present, by: \.sample).values.map { Set($0.map(\.variantID)).count }
         guard models.max() == 1 else { return nil }
         let patterns = folders.prefix(2).map { pattern($0, "*" + videoExtension(in: $0)) }
         return "the folders have no video in common, and each is scored as a separate model.\n"

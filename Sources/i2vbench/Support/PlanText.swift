@@ -50,7 +50,7 @@ struct PlanText {
     }
 
     var text: String {
-        let isGenerating = plan.systems.contains { $0.kind == .generated }
+        let isGenerating = plan.variants.contains { $0.kind == .generated }
         let asked = isGenerating ? plan.prescribed : nil
         let sizes = asked.map {
             "\(Self.form(plan.suite.settings)); the test set's default is \(Self.form($0))"
@@ -58,7 +58,7 @@ struct PlanText {
         let shared = preview.flatMap {
             $0.sharedVideos > 0 ? " (\($0.sharedVideos) shared with an earlier test set)" : nil
         }
-        let settings = SettingsSummary(plan.systems, Design(plan.systems))
+        let settings = SettingsSummary(plan.variants, Design(plan.variants))
         let facts: [Fact] = [
             Fact("name", [isNamed ? plan.invocation.reportFolder : nil]),
             Fact(
@@ -72,7 +72,7 @@ struct PlanText {
             Fact(
                 "found", [plan.files?.summary] + (plan.files?.notes ?? []).filter { !problems.contains($0) }),
             Fact("first", preview?.firstRequests.map(Self.text) ?? []),
-            Fact("models", plan.systems.map { $0.id + label($0) }),
+            Fact("models", plan.variants.map { $0.id + label($0) }),
             Fact("factors", settings.varied),
             Fact("note", planNotes),
             Fact("differing", settings.differing),
@@ -152,7 +152,7 @@ struct PlanText {
 
     /// What was assumed about a test set's files. Generating takes too long to learn that at the end.
     private var fileNotes: [String] {
-        plan.systems.contains { $0.kind == .generated } ? plan.files?.notes ?? [] : []
+        plan.variants.contains { $0.kind == .generated } ? plan.files?.notes ?? [] : []
     }
 
     private static func text(of request: RequestPreview) -> String {
@@ -224,9 +224,9 @@ struct PlanText {
     /// The time of the work that a GPU would take over. Custom models choose their device themselves.
     var secondsOfNetworksOnCPU: Double {
         guard !plan.arithmetic.hasSuffix("-cuda") else { return 0 }
-        let hasBundledModel = plan.systems.contains { system in
-            system.kind == .generated && system.isControl != true
-                && system.generator?.id != GeneratorIdentity.customID
+        let hasBundledModel = plan.variants.contains { variant in
+            variant.kind == .generated && variant.isControl != true
+                && variant.generator?.id != GeneratorIdentity.customID
         }
         let hasNetworks = plan.metrics.contains { $0.components?.isEmpty == false || $0.unavailable != nil }
         let generating = hasBundledModel ? estimate.generationSeconds : nil
@@ -236,7 +236,7 @@ struct PlanText {
 
     /// The option that replaces a full-size ConsistI2V by the small one; nil if the plan has none, or is an ablation.
     var optionForSmallModel: String? {
-        let hasLargeModel = plan.systems.contains {
+        let hasLargeModel = plan.variants.contains {
             $0.generator?.id == ConsistI2VGenerator.id && $0.weights != .demo
         }
         return hasLargeModel && !isAblation ? "--model small" : nil
@@ -256,18 +256,18 @@ struct PlanText {
         plan.noteTexts(at: .warning).map(Note.warning) + (fileNotes + planNotes + advice).map(Note.routine)
     }
 
-    private var isAblation: Bool { Set(plan.systems.compactMap(\.toggles)).count > 1 }
+    private var isAblation: Bool { Set(plan.variants.compactMap(\.toggles)).count > 1 }
 
     /// An ablation of the small model is in vain, which comes before anything else.
     var emptyAblation: Note? {
-        guard plan.systems.standInFacts.contains(where: { $0.kind == .emptyAblation }) else { return nil }
+        guard plan.variants.standInFacts.contains(where: { $0.kind == .emptyAblation }) else { return nil }
         return .warning(ScoreFact.Kind.emptyAblation.text())
     }
 
     private var advice: [String] {
         var lines: [String] = []
         if !DemoSuites.ids.contains(plan.suite.id), !isAblation,
-            plan.systems.contains(where: { $0.standIn == .demo })
+            plan.variants.contains(where: { $0.standIn == .demo })
         {
             lines.append("for photographs, use --model small instead of the demo model")
         }
@@ -281,7 +281,7 @@ struct PlanText {
 
     /// `ConsistI2V on clips: 10 samples, 1 seed, about 30 s`; nil for scoring that takes less than a minute.
     var headline: String? {
-        let variants = plan.systems.filter { $0.kind != .reference }
+        let variants = plan.variants.filter { $0.kind != .reference }
         let isGenerating = variants.contains { $0.kind == .generated }
         let seconds = (estimate.generationSeconds ?? 0) + (estimate.scoringSeconds ?? 0)
         guard isGenerating || seconds > Self.longWork else { return nil }
@@ -321,15 +321,15 @@ struct PlanText {
 
     private static let awaited = " (official weights, to be downloaded)"
 
-    private func label(_ system: System) -> String {
-        if let found = preview?.inputs.models.first(where: { $0.id == system.id }) {
+    private func label(_ variant: Variant) -> String {
+        if let found = preview?.inputs.models.first(where: { $0.id == variant.id }) {
             return " (\(CountText.text(found.videos, "video")) of \(CountText.text(found.samples, "sample")))"
         }
-        guard system.kind == .generated else { return "" }
-        if system.isControl == true { return " (control)" }
-        if preview?.hasStandInGenerator == true, system.weights == .synthetic { return Self.awaited }
-        if system.standIn == .small { return " (the small model, not the published one)" }
-        return " (\(system.weights?.rawValue ?? "external") weights)"
+        guard variant.kind == .generated else { return "" }
+        if variant.isControl == true { return " (control)" }
+        if preview?.hasStandInGenerator == true, variant.weights == .synthetic { return Self.awaited }
+        if variant.standIn == .small { return " (the small model, not the published one)" }
+        return " (\(variant.weights?.rawValue ?? "external") weights)"
     }
 
     private func label(_ metric: MetricInfo) -> String {

@@ -245,7 +245,7 @@ final class ConsoleObserver: NoteObserver {
     private func announceHeadline(_ text: PlanText) {
         let plan = text.plan
         // If the official model cannot be downloaded, a list of weights may put a built-in one in its place.
-        let builtInModels = plan.systems.count { $0.weights == .demo }
+        let builtInModels = plan.variants.count { $0.weights == .demo }
         let topic = Note.Topic.plan("\(plan.suiteName) with \(builtInModels) built-in models")
         guard !hasAnnounced(topic), let headline = text.headline else { return }
         receive(Note(headline, about: topic))

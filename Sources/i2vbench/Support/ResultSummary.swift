@@ -44,18 +44,18 @@ extension Report {
     ///
     /// - Parameter folder: where the report lies; nil where none was written.
     func summary(folder: URL?) -> JSONObject {
-        let rows = content.systems.map { system in
+        let rows = content.variants.map { variant in
             (
-                name: system.title,
+                name: variant.title,
                 metrics: Dictionary(
-                    uniqueKeysWithValues: content.metrics.map { ($0.id, value(of: $0, system)) })
+                    uniqueKeysWithValues: content.metrics.map { ($0.id, value(of: $0, variant)) })
             )
         }
         let files = content.files ?? []
         let own = files.first { !$0.isReference }
         let failures = content.failureGroups.map { group -> JSONObject in
             [
-                "system": group.system, "metrics": group.stages, "reason": group.reason,
+                "system": group.variantID, "metrics": group.stages, "reason": group.reason,
                 "n": group.videos.count, "videos": group.videos.map(\.sample),
             ]
         }
@@ -64,7 +64,7 @@ extension Report {
         var summary: JSONObject = [
             // The metrics in the tables' order, which the keys above do not keep.
             "order": content.metrics.map(\.id),
-            "videos": content.systems.reduce(0) { $0 + content.suite.videos(of: $1) },
+            "videos": content.variants.reduce(0) { $0 + content.suite.videos(of: $1) },
             "files_seen": own?.seen, "left_out": own?.leftOut ?? [],
             "reference_videos": files.first(where: \.isReference), "failures": failures,
             "notes": notes + warnings, "suite_status": content.provenance.suiteStatus,
@@ -80,12 +80,12 @@ extension Report {
 
     /// A metric's value for all videos of a row, unscaled, with its standard error and the number of videos behind it; or why
     /// there is none.
-    private func value(of metric: MetricInfo, _ system: System) -> JSONObject {
-        if let group = aggregates.group(system: system.id, metric: metric.id) {
-            let set = content.set(system.id, metric.id)
+    private func value(of metric: MetricInfo, _ variant: Variant) -> JSONObject {
+        if let group = aggregates.group(variantID: variant.id, metric: metric.id) {
+            let set = content.set(variant.id, metric.id)
             let error =
                 set == nil
-                ? aggregates.standardError(system: system.id, metric: metric.id) : set?.standardError
+                ? aggregates.standardError(variantID: variant.id, metric: metric.id) : set?.standardError
             return [
                 "value": ExplicitNull(value: group.summary.mean), "error": ExplicitNull(value: error),
                 "n": group.summary.count, "parts": set?.parts,
@@ -93,8 +93,9 @@ extension Report {
         }
         let reason =
             metric.unavailable.map { "\($0.reason) \($0.remedy)" }
-            ?? content.setGaps.first { $0.system == system.id && $0.metric == metric.id }?.cause.description
-            ?? content.scores.first { $0.video.system == system.id && $0.metric == metric.id }?.cause?
+            ?? content.setGaps.first { $0.variantID == variant.id && $0.metric == metric.id }?.cause
+            .description
+            ?? content.scores.first { $0.video.variantID == variant.id && $0.metric == metric.id }?.cause?
             .description
         let nothing = ExplicitNull<Double>(value: nil)
         return ["value": nothing, "error": nothing, "n": 0, "reason": reason]

@@ -44,13 +44,13 @@ struct RunTables {
     private static let mostEventNotices = 2
     private static let mostFailureLines = 10
 
-    /// The totals of VBench's leaderboards, a line for each system.
+    /// The totals of VBench's leaderboards, a line for each variant.
     var totals: [String] { report.vbenchScoreLines + i2vTotals }
 
     private var i2vTotals: [String] {
         report.shownTotals.map { totals in
             func text(_ value: Double?) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
-            let name = content.systems.count > 1 ? " of \(totals.system)" : ""
+            let name = content.variants.count > 1 ? " of \(totals.variantID)" : ""
             guard let total = totals.total else {
                 return "VBench-I2V total\(name): \(text(totals.lowest)) to \(text(totals.highest)), without "
                     + totals.missing.joined(separator: ", ")
@@ -62,8 +62,8 @@ struct RunTables {
     }
 
     var perVideo: String {
-        let several = content.systems.count > 1
-        let seeded = content.systems.contains { !$0.seeds.isEmpty }
+        let several = content.variants.count > 1
+        let seeded = content.variants.contains { !$0.seeds.isEmpty }
         // Distribution metrics have no value for a single video.
         let metrics = content.metrics.filter { $0.describesSets != true }
         let marks = WeightMarks([content])
@@ -71,13 +71,13 @@ struct RunTables {
             ["video"] + (several ? ["model"] : []), numbers: (seeded ? ["seed"] : []) + metrics.map(\.title))
         let scores = Dictionary(grouping: content.scores, by: \.video)
         for video in content.scores.map(\.video).uniqued() {
-            guard let system = content.systems.first(where: { $0.id == video.system }) else { continue }
+            guard let variant = content.variants.first(where: { $0.id == video.variantID }) else { continue }
             let values = metrics.map { metric in
                 let value = scores[video]?.first { $0.metric == metric.id }?.value
                 return NumberFormat.cell(value, of: metric) + (value == nil ? "" : marks.mark(metric))
             }
             let seed = seeded ? [video.seed.map(String.init) ?? ""] : []
-            table.rows.append([video.sample] + (several ? [system.title] : []) + seed + values)
+            table.rows.append([video.sample] + (several ? [variant.title] : []) + seed + values)
         }
         return table.text(repeatingLeading: 1 + (several ? 1 : 0) + (seeded ? 1 : 0))
     }
@@ -91,7 +91,7 @@ struct RunTables {
             return "\(status.label): \(caution)."
         }
         guard !videos.isEmpty else { return nil }
-        let total = content.systems.reduce(0) { $0 + content.suite.videos(of: $1) }
+        let total = content.variants.reduce(0) { $0 + content.suite.videos(of: $1) }
         return "unfinished: \(videos.count) of \(CountText.text(total, "video")) not scored yet. "
             + "If the experiment was interrupted, repeat its command to resume."
     }
@@ -174,14 +174,14 @@ struct RunTables {
             // A suite that has its own samples for each metric skips most scores by design.
             .filter { if case .otherSamples? = $0.cause { false } else { true } }
             .map { ReportContent.Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "") }
-        // What all systems lack is said once.
+        // What all variants lack is said once.
         return sets
             + FailureGroup.all(of: skipped).grouped { $0.stages + [$0.reason] }.map { alike in
-                let (group, systems) = (alike[0], alike.map(\.system).uniqued())
+                let (group, variantIDs) = (alike[0], alike.map(\.variantID).uniqued())
                 let count = alike.reduce(0) { $0 + $1.videos.count }
                 let videos =
-                    systems.count > 1
-                    ? "\(count) videos of \(systems.joined(separator: ", "))" : described(group)
+                    variantIDs.count > 1
+                    ? "\(count) videos of \(variantIDs.joined(separator: ", "))" : described(group)
                 let lacksImages = content.suite.id != "videos" && group.cause == .lacks(.firstFrame)
                 let reason = lacksImages ? group.cause.descriptionForTestSet : group.reason
                 let verb = group.stages.count == 1 ? "was" : "were"
@@ -193,7 +193,8 @@ struct RunTables {
 
     /// `6 videos (a, b, c and 3 more)`.
     private func described(_ group: FailureGroup) -> String {
-        CountText.text(group.videos.count, "video") + (content.systems.count > 1 ? " of \(group.system)" : "")
+        CountText.text(group.videos.count, "video")
+            + (content.variants.count > 1 ? " of \(group.variantID)" : "")
             + " (\(group.names(atMost: listsFailures ? .max : 3)))"
     }
 }

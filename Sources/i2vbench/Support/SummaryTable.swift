@@ -13,7 +13,7 @@ struct SummaryTable {
     private let weights: WeightMarks
     /// The rows and columns of the table.
     private let measures: [MainTable.Measure]
-    private let systems: [System]
+    private let variants: [Variant]
     /// In a sweep, the measures of suites that have a single model. They are listed as text, which takes far fewer lines.
     private let listed: [MainTable.Measure]
 
@@ -35,29 +35,29 @@ struct SummaryTable {
         self.main = main
         weights = WeightMarks(main.measures.map { main.report(of: $0).content })
         let listed = main.measures.filter {
-            $0.suite != nil && main.report(of: $0).content.systems.count(where: \.competes) == 1
+            $0.suite != nil && main.report(of: $0).content.variants.count(where: \.competes) == 1
         }
         let tabled = main.measures.filter { !listed.contains($0) }
         self.listed = listed
         measures = tabled
-        systems = main.systems.filter { system in
-            listed.isEmpty || tabled.contains { main.result($0, system) != nil }
+        variants = main.variants.filter { variant in
+            listed.isEmpty || tabled.contains { main.result($0, variant) != nil }
         }
     }
 
     /// `ucf-101, 10 videos: FVD ↓ 27.39, FID ↓ 8.30`
     private var listing: [String] {
         listed.grouped(by: \.suite).flatMap { alike -> [String] in
-            guard let system = main.report(of: alike[0]).content.systems.first(where: \.competes) else {
+            guard let variant = main.report(of: alike[0]).content.variants.first(where: \.competes) else {
                 return []
             }
             let values = alike.map { measure in
-                let cell = cell(measure, system)
+                let cell = cell(measure, variant)
                 return "\(measure.metric.title)\(measure.metric.direction.arrow) \(cell.value)\(cell.marks)"
                     .replacing(" ", with: "\u{A0}")
             }
-            let counts = alike.compactMap { main.result($0, system)?.videos }
-            let model = main.systems.count(where: \.competes) > 1 ? "\(main.labels[system.id]), " : ""
+            let counts = alike.compactMap { main.result($0, variant)?.videos }
+            let model = main.variants.count(where: \.competes) > 1 ? "\(main.labels[variant.id]), " : ""
             let line =
                 "\(alike[0].suite ?? "") (\(model)\(CountText.text(counts.max() ?? 0, "video"))): "
                 + values.joined(separator: ", ")
@@ -105,9 +105,9 @@ struct SummaryTable {
 
     private var tableLines: [String] {
         var layouts: [Layout] = categories.isEmpty ? [] : [.categoryColumns, .categoryRows]
-        if hasIntervals, isDetailed || systems.count == 1 { layouts.append(.withIntervals) }
+        if hasIntervals, isDetailed || variants.count == 1 { layouts.append(.withIntervals) }
         layouts.append(.named)
-        if main.labels.keysIdentify(systems) { layouts.append(.numbered) }
+        if main.labels.keysIdentify(variants) { layouts.append(.numbered) }
         let layout = (layouts + [.variantRows]).first { table($0).fitsLine } ?? layouts[layouts.count - 1]
         let text =
             layout == .variantRows
@@ -117,7 +117,7 @@ struct SummaryTable {
     }
 
     private var hasIntervals: Bool {
-        measures.contains { measure in systems.contains { main.result(measure, $0)?.interval != nil }
+        measures.contains { measure in variants.contains { main.result(measure, $0)?.interval != nil }
         }
     }
 
@@ -125,7 +125,7 @@ struct SummaryTable {
 
     /// Those that get a column or a row; none unless there is one model.
     private var categories: [String] {
-        guard !isDetailed, systems.count(where: \.competes) == 1,
+        guard !isDetailed, variants.count(where: \.competes) == 1,
             let measure = measures.first(where: main.hasVideoScores)
         else { return [] }
         let names = main.report(of: measure).content.suite.categories.map(\.name)
@@ -140,21 +140,21 @@ struct SummaryTable {
 
     private func series(_ layout: Layout) -> [Series] {
         let isByCategory = [.categoryColumns, .categoryRows].contains(layout)
-        let headings = (isDetailed ? nil : main.headingsOfChain) ?? systems.map(main.heading)
-        return systems.enumerated().flatMap { place, system -> [Series] in
-            let cells = measures.map { cell($0, system, withInterval: layout == .withIntervals) }
-            guard isByCategory, system.competes else {
-                let title = layout == .numbered && system.competes ? "\(place + 1)" : headings[place]
+        let headings = (isDetailed ? nil : main.headingsOfChain) ?? variants.map(main.heading)
+        return variants.enumerated().flatMap { place, variant -> [Series] in
+            let cells = measures.map { cell($0, variant, withInterval: layout == .withIntervals) }
+            guard isByCategory, variant.competes else {
+                let title = layout == .numbered && variant.competes ? "\(place + 1)" : headings[place]
                 return [
                     Series(
-                        title: systems.count == 1 && layout != .variantRows ? "value" : title, cells: cells)
+                        title: variants.count == 1 && layout != .variantRows ? "value" : title, cells: cells)
                 ]
             }
             let ofCategories = categories.map { category in
-                Series(title: category, cells: measures.map { cell($0, system, category: category) })
+                Series(title: category, cells: measures.map { cell($0, variant, category: category) })
             }
             // Beside a control, the model needs its name.
-            let hasControl = systems.contains { $0.isControl == true }
+            let hasControl = variants.contains { $0.isControl == true }
             return [Series(title: hasControl ? headings[place] : "all", cells: cells)] + ofCategories
         }
     }
@@ -194,7 +194,7 @@ struct SummaryTable {
             ? ConsoleTable(["metric", "better"], numbers: titles + ["videos"])
             : ConsoleTable([corner], numbers: titles)
         if showsLevels {
-            table.rows = main.labels.keys.map { key in row(key.title, systems.map { key.texts[$0.id] ?? "" })
+            table.rows = main.labels.keys.map { key in row(key.title, variants.map { key.texts[$0.id] ?? "" })
             }
         }
         table.descriptionRows = table.rows.count
@@ -236,19 +236,21 @@ struct SummaryTable {
     }
 
     private func cell(
-        _ measure: MainTable.Measure, _ system: System, category: String? = nil, withInterval: Bool = false
+        _ measure: MainTable.Measure, _ variant: Variant, category: String? = nil, withInterval: Bool = false
     ) -> Cell {
         if category != nil, !main.hasVideoScores(measure) { return Cell(value: "") }
-        guard let result = main.result(measure, system, category: category) else {
+        guard let result = main.result(measure, variant, category: category) else {
             return Cell(value: NumberFormat.missing)
         }
-        let isBest = marksBest && main.cell(measure, system).emphasis == .best
+        let isBest = marksBest && main.cell(measure, variant).emphasis == .best
         var cell = Cell(value: NumberFormat.cell(result.mean, of: measure.metric))
         cell.marks = weights.mark(measure.metric) + (isBest ? "*" : "")
-        if !main.isUntested(measure), let mark = main.mark(measure, system) {
+        if !main.isUntested(measure), let mark = main.mark(measure, variant) {
             cell.marks += gap + mark.rawValue
         }
-        if main.systems.count > 1 || !isDetailed, result.lacksVideos { cell.marks += " (n=\(result.videos))" }
+        if main.variants.count > 1 || !isDetailed, result.lacksVideos {
+            cell.marks += " (n=\(result.videos))"
+        }
         if withInterval, let interval = result.interval {
             cell.interval = " " + NumberFormat.interval(interval, of: measure.metric)
         }
@@ -268,9 +270,9 @@ struct SummaryTable {
 
     /// The number of videos. If several models are ranked, only theirs count; the others show their own.
     private func videos(_ measure: MainTable.Measure) -> String {
-        let ranked = Set(main.report(of: measure).aggregates.common[measure.metric.id]?.systems ?? [])
-        let systems = self.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
-        let counts = Set(systems.compactMap { main.result(measure, $0)?.videos }).sorted()
+        let ranked = Set(main.report(of: measure).aggregates.common[measure.metric.id]?.variantIDs ?? [])
+        let variants = self.variants.filter { ranked.count < 2 || ranked.contains($0.id) }
+        let counts = Set(variants.compactMap { main.result(measure, $0)?.videos }).sorted()
         return [counts.first ?? 0, counts.last ?? 0].uniqued().map(String.init).joined(separator: "–")
     }
 
@@ -281,7 +283,7 @@ struct SummaryTable {
         var sentences = main.legend(hasVariantRows: layout == .variantRows, isBrief: !isDetailed)
         if marksBest,
             measures.contains(where: { measure in
-                systems.contains { main.cell(measure, $0).emphasis == .best }
+                variants.contains { main.cell(measure, $0).emphasis == .best }
             })
         {
             sentences.append("*\u{A0}Best.")

@@ -50,7 +50,7 @@ struct SweepArguments: ParsableArguments {
         sweep.part = part
         if noPaper { sweep.plan.paper = nil }
         sweep.filter.suites = narrowing.suites
-        sweep.filter.systems = narrowing.systems.names
+        sweep.filter.variants = narrowing.models.names
         sweep.plan.run.batch = sharing.batch
         work.apply(to: &sweep.context)
         sweep.withPublished = published.withPublished
@@ -120,7 +120,7 @@ struct PlanPartOptions: ParsableArguments {
         help: .value("name", "Run only this test set of the plan; can be repeated."))
     var suites: [String] = []
 
-    @OptionGroup var systems: SystemOption
+    @OptionGroup var models: ModelOption
 
-    var isWhole: Bool { suites.isEmpty && systems.names.isEmpty }
+    var isWhole: Bool { suites.isEmpty && models.names.isEmpty }
 }

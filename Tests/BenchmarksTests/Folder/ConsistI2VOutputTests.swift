@@ -20,7 +20,7 @@ struct ConsistI2VOutputTests {
 
     private func suite(videos: [String], at place: String = "") throws -> FolderSuite {
         for name in videos { try folder.write(name, to: "\(Self.output)/sample/\(name).mp4") }
-        return try SuiteRegistry().systems(["\(folder.path)/\(Self.output)\(place)"])
+        return try SuiteRegistry().importedModels(["\(folder.path)/\(Self.output)\(place)"])
     }
 
     @Test(arguments: ["", "/sample"])
@@ -36,7 +36,7 @@ struct ConsistI2VOutputTests {
     @Test func severalVideosOfAPromptAreSeedsOfOneSample() throws {
         let suite = try suite(videos: ["0-1-2-boats-one-w-a-sail", "0-2-2-boats-one-w-a-sail"])
         #expect(suite.samples.map(\.prompt) == [Self.prompts[0]])
-        #expect(suite.systems.flatMap(\.videos).map(\.index) == [1, 2])
+        #expect(suite.importedModels.flatMap(\.videos).map(\.index) == [1, 2])
     }
 
     @Test func aFolderWithOtherVideosKeepsThemAll() throws {

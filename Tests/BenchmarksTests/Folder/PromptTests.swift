@@ -40,7 +40,7 @@ struct PromptTests {
     @Test func promptsCountedFromAnotherNumberAreAssignedInOrder() throws {
         try videos(["0.mkv", "1.mkv", "2.mkv"])
         try folder.write("name,prompt\n1,one\n2,two\n3,three\n", to: "p.csv")
-        let suite = try SuiteRegistry().systems([folder.path], prompts: folder.path + "/p.csv")
+        let suite = try SuiteRegistry().importedModels([folder.path], prompts: folder.path + "/p.csv")
         let one = try SuiteRegistry().videos([folder.path], prompts: folder.path + "/p.csv")
         #expect(one.samples.map(\.prompt) == suite.samples.map(\.prompt))
         #expect(suite.samples.map(\.prompt) == ["one", "two", "three"])

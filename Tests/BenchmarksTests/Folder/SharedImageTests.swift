@@ -12,7 +12,7 @@ struct SharedImageTests {
     }
 
     private func suite() throws -> FolderSuite {
-        try SuiteRegistry().systems(["other", "ours", "third"].map { "\(folder.path)/\($0)" })
+        try SuiteRegistry().importedModels(["other", "ours", "third"].map { "\(folder.path)/\($0)" })
     }
 
     @Test func thoseOfOneModelAreUsedForAll() throws {

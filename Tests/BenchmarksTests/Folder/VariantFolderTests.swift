@@ -18,13 +18,13 @@ struct VariantFolderTests {
         options.exclude = exclude
         let root = scratch.path + "/"
         return try VideoSet(
-            systems: words.map { $0.replacing("@", with: root) },
+            models: words.map { $0.replacing("@", with: root) },
             prompts: prompts?.replacing("@", with: root),
             options: options)
     }
 
     private func videos(_ set: VideoSet) -> [String] {
-        set.systems.map {
+        set.importedModels.map {
             "\($0.name): " + $0.videos.map { "\($0.sample)#\($0.index)" }.joined(separator: " ")
         }
     }
@@ -60,7 +60,7 @@ struct VariantFolderTests {
             samples.flatMap { sample in ["depth", "gt", "ours", "ours_depth"].map { "p/\(sample)/\($0).mp4" }
             })
         let set = try read("@p/{sample}/{model}.mp4", exclude: ["gt"])
-        #expect(set.systems.map(\.name) == ["depth", "ours", "ours_depth"])
+        #expect(set.importedModels.map(\.name) == ["depth", "ours", "ours_depth"])
         #expect(set.samples.map(\.id) == samples)
     }
 
@@ -114,14 +114,14 @@ struct VariantFolderTests {
         let expected = ["full: a#0 a#1", "wo: a#0 a#1"]
         #expect(videos(try read("@full_seed0", "@full_seed1", "@wo_seed0", "@wo_seed1")) == expected)
         #expect(videos(try read("full=@full_*", "wo=@wo_*")) == expected)
-        #expect(try read("A=@full_seed0", "B=@full_seed1").systems.map(\.name) == ["A", "B"])
+        #expect(try read("A=@full_seed0", "B=@full_seed1").importedModels.map(\.name) == ["A", "B"])
     }
 
     @Test func namesAndPathsMayContainSlashesAndEqualsSigns() throws {
         try write(["cfg=1/a.mp4", "cfg=2/a.mp4"])
-        #expect(try read("w/o X=@cfg=1", "a=b=@cfg=2").systems.map(\.name) == ["w/o X", "a=b"])
-        #expect(try read("@cfg={cfg}/{sample}.mp4").systems.map(\.name) == ["cfg 1", "cfg 2"])
-        #expect(try read("ours=@cfg={cfg}").systems.map(\.name) == ["ours (cfg 1)", "ours (cfg 2)"])
+        #expect(try read("w/o X=@cfg=1", "a=b=@cfg=2").importedModels.map(\.name) == ["w/o X", "a=b"])
+        #expect(try read("@cfg={cfg}/{sample}.mp4").importedModels.map(\.name) == ["cfg 1", "cfg 2"])
+        #expect(try read("ours=@cfg={cfg}").importedModels.map(\.name) == ["ours (cfg 1)", "ours (cfg 2)"])
     }
 
     @Test func hydraJobsAreReadFromTheirOverrides() throws {
@@ -134,8 +134,8 @@ struct VariantFolderTests {
         try write(["m/multirun.yaml"], "hydra:\n  mode: MULTIRUN\n")
 
         let set = try read("@m/0", "@m/1", "@m/2", "@m/3/videos", "@m/multirun.yaml")
-        #expect(set.systems.map(\.name) == ["model.cfg 0", "model.cfg 1"])
-        #expect(set.systems.map(\.indices) == [[5, 6], [5, 6]])
+        #expect(set.importedModels.map(\.name) == ["model.cfg 0", "model.cfg 1"])
+        #expect(set.importedModels.map(\.indices) == [[5, 6], [5, 6]])
         #expect(
             set.table.rows.first { $0.model == "model.cfg 1" }?.label?.settings.map(\.value) == ["1", "25"])
         #expect(set.counts.summary.contains("multirun.yaml"))

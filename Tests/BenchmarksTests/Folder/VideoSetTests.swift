@@ -119,7 +119,7 @@ struct VideoSetTests {
         #expect(try VideoSet(paths: [folder.path + "/photos"]).samples.map(\.id) == ["a", "b", "c"])
     }
 
-    /// Systems differ in how they write an accent, and a copied folder may have both.
+    /// Variants differ in how they write an accent, and a copied folder may have both.
     @Test func accentsInTwoFormsAreTwoVideos() throws {
         try folder.video("accents/\u{e9}.mkv", greys: [1])
         try folder.video("accents/e\u{301}.mkv", greys: [2])

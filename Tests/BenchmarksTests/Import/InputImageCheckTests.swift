@@ -34,11 +34,11 @@ struct InputImageCheckTests {
     }
 
     /// Imports a video of `boat` that starts with a frame.
-    private func imported(startingWith frame: RGBImage) throws -> SystemImport.Outcome {
+    private func imported(startingWith frame: RGBImage) throws -> ModelImport.Outcome {
         let video = folder.path + "/boat.mp4"
         try VideoWriter.write(
             [frame, frame], to: video, frameRate: FrameRate(8), encoding: .h264(quality: 26))
-        return try SystemImport(suite: suite).run(
+        return try ModelImport(suite: suite).run(
             name: "Mine", videos: video, folder: folder.path + "/systems")
     }
 
@@ -71,7 +71,7 @@ struct InputImageCheckTests {
     @Test(arguments: Change.allCases) func aModelMayChangeItsInput(change: Change) throws {
         let outcome = try imported(startingWith: change.applied(to: Self.frame(0, ofScene: 0)))
         #expect(outcome.wrongStarts.map(\.start) == [])
-        #expect(outcome.system.warning == nil)
+        #expect(outcome.importedModel.warning == nil)
     }
 
     @Test(arguments: [Change.none, .stretched, .centreCrop, .tinted])
@@ -85,7 +85,7 @@ struct InputImageCheckTests {
     @Test func anOffsetExplainsALaterFrameButNoOtherSample() throws {
         func starts(_ frame: RGBImage, hasOffset: Bool) throws -> [InputImageCheck.Finding.Start]? {
             var row = VideoTable.Row(
-                unmatched: try imported(startingWith: frame).system.videos[0].file, model: "Mine")
+                unmatched: try imported(startingWith: frame).importedModel.videos[0].file, model: "Mine")
             row.sample.id = "boat"
             var reader = TableCheck.Reader()
             reader.offset = { _ in hasOffset ? 3 : 0 }
@@ -99,11 +99,11 @@ struct InputImageCheckTests {
     @Test func anUnrelatedImageIsNamedButOnlyAMixUpIsStored() throws {
         let outcome = try imported(startingWith: Self.frame(0, ofScene: 6))
         #expect(outcome.wrongStarts.map(\.start) == [.unknownImage])
-        #expect(try ImportedSystem(file: outcome.file).warning == nil)
+        #expect(try ImportedModel(file: outcome.file).warning == nil)
 
         let mixUp = try imported(startingWith: Self.frame(0, ofScene: 1))
         #expect(
-            try ImportedSystem(file: mixUp.file).warning?.hasPrefix("1 of 1 video of Mine does not start")
+            try ImportedModel(file: mixUp.file).warning?.hasPrefix("1 of 1 video of Mine does not start")
                 == true)
     }
 }

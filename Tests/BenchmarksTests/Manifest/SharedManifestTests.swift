@@ -22,7 +22,7 @@ struct SharedManifestTests {
 
     @Test func clipsOfOtherCodecs() throws {
         let folder = SharedParity.path("data/clips")
-        let suite = try SuiteRegistry().systems([folder])
+        let suite = try SuiteRegistry().importedModels([folder])
         #expect(suite.samples.count == 7)
         #expect(suite.samples[0].id == "R6llTwEh07w")
         #expect(suite.samples.allSatisfy { $0.promptSource == "description" && $0.prompt != nil })

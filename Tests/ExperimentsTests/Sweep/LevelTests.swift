@@ -8,8 +8,9 @@ import Testing
 
 @Testing.Suite("Levels as people type them")
 struct LevelTests {
-    /// The variants of a plan with one system.
-    private func variants(of system: String, _ options: String, in folder: PlanFolder) throws -> [System] {
+    /// The variants of a plan with one variant.
+    private func variants(of variantID: String, _ options: String, in folder: PlanFolder) throws -> [Variant]
+    {
         try """
         from i2vbench_worker import serve
         serve(lambda request: None, name="Mine", fps=8,
@@ -18,7 +19,7 @@ struct LevelTests {
         try """
         suites: [{suite: demo, limit: 1}]
         metrics: flicker
-        systems: [\(system)]
+        systems: [\(variantID)]
         options: {\(options)}
         """.write(toFile: folder.file, atomically: true, encoding: .utf8)
         let suites = try SuiteRegistry()
@@ -26,7 +27,7 @@ struct LevelTests {
         let sweep = try Sweep(
             file: folder.file, suites: suites, resolver: PlanResolver(suites: suites, locator: locator),
             only: PlanFilter(), threads: 1, command: "i2vbench sweep plan.yaml", directory: "/")
-        return sweep.runs[0].resolved.plan.systems.filter { $0.kind == .generated }
+        return sweep.runs[0].resolved.plan.variants.filter { $0.kind == .generated }
     }
 
     @Test(
@@ -38,16 +39,16 @@ struct LevelTests {
             ("layers", "[/a/one/x, /a/two/x]", ["one", "two"], ["/a/one/x", "/a/two/x"]),
         ])
     func customModel(option: String, written: String, levels: [String], values: [String]) throws {
-        let systems = try variants(of: "model.py", "\(option): \(written)", in: PlanFolder())
-        #expect(systems.map(\.id) == levels.map { "Mine (\(option) \($0))" })
-        #expect(systems.map { $0.generator?.settings[option] } == values)
+        let allVariants = try variants(of: "model.py", "\(option): \(written)", in: PlanFolder())
+        #expect(allVariants.map(\.id) == levels.map { "Mine (\(option) \($0))" })
+        #expect(allVariants.map { $0.generator?.settings[option] } == values)
     }
 
     @Test func noneLeavesOutAChoiceWithoutADefault() throws {
         let folder = try PlanFolder()
-        let systems = try variants(of: "consisti2v", "camera: [none, zoom_in]", in: folder)
-        #expect(systems.map(\.id) == ["ConsistI2V (camera none)", "ConsistI2V (camera zoom_in)"])
-        #expect(systems.map { $0.generator?.settings["camera"] } == [nil, "zoom_in"])
+        let allVariants = try variants(of: "consisti2v", "camera: [none, zoom_in]", in: folder)
+        #expect(allVariants.map(\.id) == ["ConsistI2V (camera none)", "ConsistI2V (camera zoom_in)"])
+        #expect(allVariants.map { $0.generator?.settings["camera"] } == [nil, "zoom_in"])
         #expect(throws: RunnerError.self) { try variants(of: "consisti2v", "tau: [none, 850]", in: folder) }
     }
 

@@ -32,8 +32,8 @@ final class PlanFolder {
         }
     }
 
-    /// A system as `i2vbench import` describes one, without videos.
-    func system(_ name: String, suite: String, protocol comparison: String? = nil) throws {
+    /// A variant as `i2vbench import` describes one, without videos.
+    func variant(_ name: String, suite: String, protocol comparison: String? = nil) throws {
         let rule = comparison.map { #","protocol":"\#($0)""# } ?? ""
         let text =
             #"{"format":"i2vbench-system/1","name":"\#(name)","suite":"\#(suite)","suite_hash":"ab"\#(rule),"videos":[]}"#

@@ -71,7 +71,7 @@ struct ShardTests {
         let parts = try (1...3).map { RunPart.shard(try Shard(position: $0, of: 3)).units(units) }
         #expect(parts.map(\.count).sorted() == [8, 10, 10])
         #expect(Set(parts.joined().map(\.video)).count == units.count && parts.joined().count == units.count)
-        // Every system's video of one sample and seed is in the same shard.
+        // Every variant's video of one sample and seed is in the same shard.
         for part in parts { #expect(Set(part.map { "\($0.sample) \($0.seed)" }).count * 2 == part.count) }
         let other = try Bench(samples: 7)
         let planned = try Runner(
@@ -79,8 +79,8 @@ struct ShardTests {
         ).run()
         let again = try other.open().units(run: planned.run)
         #expect(
-            RunPart.shard(try Shard("2/3")).units(again).map { "\($0.system) \($0.sample) \($0.seed)" }
-                == parts[1].map { "\($0.system) \($0.sample) \($0.seed)" })
+            RunPart.shard(try Shard("2/3")).units(again).map { "\($0.variantIndex) \($0.sample) \($0.seed)" }
+                == parts[1].map { "\($0.variantIndex) \($0.sample) \($0.seed)" })
     }
 
     @Test(

@@ -27,7 +27,7 @@ struct SweepPlanTests {
         let folder = try PlanFolder()
         try FileManager.default.createDirectory(
             atPath: folder.folder + "/clips", withIntermediateDirectories: true)
-        try folder.system("SEINE", suite: "folder")
+        try folder.variant("SEINE", suite: "folder")
         let plan = try folder.read(
             """
             name: table-6
@@ -60,7 +60,8 @@ struct SweepPlanTests {
                 && ofOwn.reference == [folder.folder + "/real"])
         #expect(
             ofOwn.limit == 3 && ofOwn.categories == ["cats", "dogs"])
-        #expect(own.systems == [folder.folder + "/SEINE.json"] && plan.testSets[0].systems.isEmpty)
+        #expect(
+            own.importedModels == [folder.folder + "/SEINE.json"] && plan.testSets[0].importedModels.isEmpty)
         let run = plan.run
         #expect(run.seeds == [0, 1, 7])
         #expect(try run.ablations?.ofConsistI2V == AblationRows("full,frameinit+tcond").ofConsistI2V)
@@ -74,7 +75,7 @@ struct SweepPlanTests {
         #expect(settings["steps"] == "4" && settings["text-guidance"] == "2")
         #expect(run.encoding == .ffv1 && plan.run.comparison == "native")
         let second = try plan.configurations()[1]
-        #expect(second.limit == 3 && second.systems == own.systems && second.seeds == run.seeds)
+        #expect(second.limit == 3 && second.importedModels == own.importedModels && second.seeds == run.seeds)
         #expect(
             plan.compute(threads: 1) == Compute(threads: 1, precision: .int16, allowsWinograd: false))
     }
@@ -250,9 +251,9 @@ struct SweepPlanTests {
     @Test("Protocols that contradict each other are refused")
     func protocols() throws {
         let folder = try PlanFolder()
-        try folder.system("SEINE", suite: "demo", protocol: "consisti2v-256")
-        try folder.system("DynamiCrafter", suite: "demo")
-        try folder.system("Other", suite: "ucf-101")
+        try folder.variant("SEINE", suite: "demo", protocol: "consisti2v-256")
+        try folder.variant("DynamiCrafter", suite: "demo")
+        try folder.variant("Other", suite: "ucf-101")
         #expect(
             try folder.problems("suites: demo\nsystems: [SEINE.json,\n  DynamiCrafter.json]") == [
                 "3: contradictory protocols: “SEINE” was imported with consisti2v-256, “DynamiCrafter” with native; "

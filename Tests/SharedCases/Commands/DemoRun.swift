@@ -6,7 +6,7 @@ import Testing
 
 /// A small run of the demo model as a process, and what it leaves behind.
 package enum DemoRun {
-    /// Four samples, two systems of the small model with one step each, real clips, and the metric of pixels.
+    /// Four samples, two variants of the small model with one step each, real clips, and the metric of pixels.
     package static func arguments(_ out: String) -> [String] {
         [
             "sweep", "demo", "--limit", "4", "--steps", "1", "--frames", "4", "--metrics",

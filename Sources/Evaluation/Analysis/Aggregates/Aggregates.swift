@@ -2,16 +2,16 @@ import Statistics
 
 /// All means of a report, computed from the scores of single videos, and the values of sets. Their order does not matter.
 ///
-/// Where ranked systems lack samples, the means of all of them are over the samples that they share
-/// (`CommonSamples`). Systems that are not ranked keep all of theirs.
+/// Where ranked variants lack samples, the means of all of them are over the samples that they share
+/// (`CommonSamples`). Variants that are not ranked keep all of theirs.
 public struct Aggregates: Sendable {
-    /// By system and metric: all videos first, then the categories in the suite's order. Groups without a value are
+    /// By variant and metric: all videos first, then the categories in the suite's order. Groups without a value are
     /// omitted.
     public private(set) var all: [Aggregate] = []
     /// By metric: who is ranked, and on which samples.
     package let common: [String: CommonSamples]
     private var places: [Place: Aggregate] = [:]
-    /// Those with a value, by system and metric, sorted by video.
+    /// Those with a value, by variant and metric, sorted by video.
     private let scores: [Place: [ReportContent.Score]]
     private let sets: [Place: ReportContent.SetValue]
     /// Where those of each category are among them: every video may have a category of its own.
@@ -29,14 +29,14 @@ public struct Aggregates: Sendable {
     private var unranked: Set<Place> = []
 
     private struct Place: Hashable {
-        var system: String
+        var variantID: String
         var metric: String
         var category: String?
     }
 
     /// - Parameter bootstrap: makes the intervals, each from its seed, so that none depends on which others there are.
     package init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) {
-        self.init(content, CommonSamples.all(in: content, ranked: content.rankedSystems.ranked), bootstrap)
+        self.init(content, CommonSamples.all(in: content, ranked: content.rankedVariants.ranked), bootstrap)
     }
 
     init(_ content: ReportContent, _ common: [String: CommonSamples], _ bootstrap: ClusterBootstrap) {
@@ -45,29 +45,29 @@ public struct Aggregates: Sendable {
         flaws = VideoFlaws(content)
         defects = ModelDefect.all(in: content, flaws)
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
-            Place(system: $0.video.system, metric: $0.metric)
+            Place(variantID: $0.video.variantID, metric: $0.metric)
         }.mapValues { $0.sorted { $0.video < $1.video } }
         unscored = content.scores.reduce(into: [:]) { counts, score in
             guard case .unscored? = score.cause else { return }
-            counts[Place(system: score.video.system, metric: score.metric), default: 0] += 1
+            counts[Place(variantID: score.video.variantID, metric: score.metric), default: 0] += 1
         }
         categories = scores.mapValues { all in Dictionary(grouping: all.indices) { all[$0].video.category } }
-        sets = Dictionary(content.setValues.map { (Place(system: $0.system, metric: $0.metric), $0) }) {
+        sets = Dictionary(content.setValues.map { (Place(variantID: $0.variantID, metric: $0.metric), $0) }) {
             first, _ in first
         }
-        for system in content.systems {
+        for variant in content.variants {
             for metric in content.metrics {
                 // A metric of sets has one value, which stands for the mean.
-                if let value = set(system.id, metric.id), var summary = Summary([value.value]) {
+                if let value = set(variant.id, metric.id), var summary = Summary([value.value]) {
                     summary.count = value.videos
                     all.append(
                         Aggregate(
-                            system: system.id, metric: metric.id,
-                            expectedVideos: content.suite.videos(of: system),
+                            variantID: variant.id, metric: metric.id,
+                            expectedVideos: content.suite.videos(of: variant),
                             samples: content.suite.samples, summary: summary,
                             interval: value.result.interval(bootstrap)?.clamped(to: metric)))
                     if all.last?.interval == nil {
-                        missingErrors[Place(system: system.id, metric: metric.id)] =
+                        missingErrors[Place(variantID: variant.id, metric: metric.id)] =
                             value.result.missingError ?? .notEstimated
                     }
                     continue
@@ -75,28 +75,28 @@ public struct Aggregates: Sendable {
                 let groups: [(String?, Int)] =
                     [(nil, content.suite.samples)] + content.suite.categories.map { ($0.name, $0.samples) }
                 all += groups.compactMap { name, samples in
-                    group(system.id, metric, name, expected: samples * max(1, system.seeds.count))
+                    group(variant.id, metric, name, expected: samples * max(1, variant.seeds.count))
                 }
             }
         }
-        // Systems with samples of their own lack none of the others'.
+        // Variants with samples of their own lack none of the others'.
         if content.scoredSamples.areDisjoint {
             for place in all.indices { all[place].expectedVideos = all[place].summary.count }
         }
         places = Dictionary(
             uniqueKeysWithValues: all.map {
-                (Place(system: $0.system, metric: $0.metric, category: $0.category), $0)
+                (Place(variantID: $0.variantID, metric: $0.metric, category: $0.category), $0)
             })
     }
 
     /// The mean over all videos (nil), or over those of one category; nil without a value.
     private func group(
-        _ system: String, _ metric: MetricInfo, _ category: String?, expected: Int
+        _ variantID: String, _ metric: MetricInfo, _ category: String?, expected: Int
     ) -> Aggregate? {
-        let members = compared(system, metric.id, category: category)
+        let members = compared(variantID, metric.id, category: category)
         return Summary(members.compactMap(\.value)).map { summary in
             Aggregate(
-                system: system, metric: metric.id, category: category, expectedVideos: expected,
+                variantID: variantID, metric: metric.id, category: category, expectedVideos: expected,
                 samples: Self.clusters(of: members).count, summary: summary,
                 interval: category == nil ? interval(metric, units(of: members)) : nil,
                 termWeightedMean: Self.termWeightedMean(members))
@@ -104,87 +104,93 @@ public struct Aggregates: Sendable {
     }
 
     /// Computes the interval for one category, or all videos (nil). Most reports need only a few of them.
-    public func interval(system: String, metric: MetricInfo, category: String?) -> Interval? {
-        guard let category else { return group(system: system, metric: metric.id)?.interval }
-        return interval(metric, units(of: compared(system, metric.id, category: category)))
+    package func interval(variantID: String, metric: MetricInfo, category: String?) -> Interval? {
+        guard let category else { return group(variantID: variantID, metric: metric.id)?.interval }
+        return interval(metric, units(of: compared(variantID, metric.id, category: category)))
     }
 
     /// Why the value for all videos has no interval; nil if it has one, or if there is no value.
-    package func missingInterval(system: String, metric: String) -> MissingEstimate? {
-        guard let group = group(system: system, metric: metric), group.interval == nil else { return nil }
-        return missingErrors[Place(system: system, metric: metric)] ?? .singleSample
+    package func missingInterval(variantID: String, metric: String) -> MissingEstimate? {
+        guard let group = group(variantID: variantID, metric: metric), group.interval == nil else {
+            return nil
+        }
+        return missingErrors[Place(variantID: variantID, metric: metric)] ?? .singleSample
     }
 
     /// Standard error of the mean over all videos, clustered by sample or group; nil for fewer than two of them.
     ///
     /// Formula: √(S/(S−1) · Σ_s (Σ_i (x_si − m))²) / N. With one video a sample it is the standard deviation over √N.
-    public func standardError(system: String, metric: String) -> Double? {
-        let clusters = units(of: compared(system, metric))
+    package func standardError(variantID: String, metric: String) -> Double? {
+        let clusters = units(of: compared(variantID, metric))
         return ClusteredMean(clusters.map { $0.compactMap(\.value) })?.standardError
     }
 
-    /// Whether a confound may explain the value of a system, which then cannot be the best.
+    /// Whether a confound may explain the value of a variant, which then cannot be the best.
     ///
     /// - Parameter category: nil for the value over all videos.
-    package func isUnranked(_ system: String, in metric: MetricInfo, category: String? = nil) -> Bool {
-        unranked.contains(Place(system: system, metric: metric.id, category: category))
+    package func isUnranked(_ variantID: String, in metric: MetricInfo, category: String? = nil) -> Bool {
+        unranked.contains(Place(variantID: variantID, metric: metric.id, category: category))
     }
 
     /// Takes the suspects of some confounds out of the ranking.
     mutating func unrank(_ pairs: [ConfoundedPair], in metric: MetricInfo, allowed: Allowances) {
-        for system in pairs.withoutCommonRanking(bestFirst: bestFirst(in: metric).map(\.system)) {
-            unranked.insert(Place(system: system, metric: metric.id))
+        for variantID in pairs.withoutCommonRanking(bestFirst: bestFirst(in: metric).map(\.variantID)) {
+            unranked.insert(Place(variantID: variantID, metric: metric.id))
         }
         for pair in pairs {
             for confound in pair.confounds where !allowed.contains(confound.kind) {
-                for system in pair.suspects(of: confound) {
+                for variantID in pair.suspects(of: confound) {
                     if pair.withholding.contains(confound.kind) {
-                        unranked.insert(Place(system: system, metric: metric.id))
+                        unranked.insert(Place(variantID: variantID, metric: metric.id))
                     }
                     // A result that holds for all videos can still be explained within a category.
                     guard confound.difference.effect(on: metric) != .slight else { continue }
-                    let touched = all(system, metric.id).filter { confound.touches($0.video.sample) }
+                    let touched = all(variantID, metric.id).filter { confound.touches($0.video.sample) }
                     unranked.formUnion(
-                        touched.map { Place(system: system, metric: metric.id, category: $0.video.category) })
+                        touched.map {
+                            Place(variantID: variantID, metric: metric.id, category: $0.video.category)
+                        })
                 }
             }
         }
     }
 
-    /// Whether most videos of a system are blank, frozen or copied. Beating it is no news.
-    package func isDefective(_ system: String) -> Bool {
-        defects.contains { $0.isSevere && $0.variant == system }
+    /// Whether most videos of a variant are blank, frozen or copied. Beating it is no news.
+    package func isDefective(_ variantID: String) -> Bool {
+        defects.contains { $0.isSevere && $0.variant == variantID }
     }
 
     /// Whether a mean is that of a trial: it comes from a run over half of the videos or fewer.
-    func isTrial(_ system: String, _ metric: String) -> Bool {
-        unscored[Place(system: system, metric: metric)].map { $0 >= all(system, metric).count } ?? false
+    func isTrial(_ variantID: String, _ metric: String) -> Bool {
+        unscored[Place(variantID: variantID, metric: metric)].map { $0 >= all(variantID, metric).count }
+            ?? false
     }
 
-    /// The value of a distribution metric, without a search through those of all systems.
-    package func set(_ system: String, _ metric: String) -> ReportContent.SetValue? {
-        sets[Place(system: system, metric: metric)]
+    /// The value of a distribution metric, without a search through those of all variants.
+    package func set(_ variantID: String, _ metric: String) -> ReportContent.SetValue? {
+        sets[Place(variantID: variantID, metric: metric)]
     }
 
     /// The scores behind a mean.
-    package func compared(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent
+    package func compared(_ variantID: String, _ metric: String, category: String? = nil) -> [ReportContent
         .Score]
     {
-        let all = all(system, metric, category: category)
-        guard let common = common[metric], common.limits(system) else { return all }
+        let all = all(variantID, metric, category: category)
+        guard let common = common[metric], common.limits(variantID) else { return all }
         return all.filter { common.includes($0.video, category: category) }
     }
 
     /// All scores with a value, sorted by video.
-    package func all(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent.Score] {
-        let place = Place(system: system, metric: metric)
+    package func all(_ variantID: String, _ metric: String, category: String? = nil) -> [ReportContent.Score]
+    {
+        let place = Place(variantID: variantID, metric: metric)
         let all = scores[place] ?? []
         return category.map { (categories[place]?[$0] ?? []).map { all[$0] } } ?? all
     }
 
-    /// The group with this system, metric and category (nil for all videos), if it has a value.
-    public func group(system: String, metric: String, category: String? = nil) -> Aggregate? {
-        places[Place(system: system, metric: metric, category: category)]
+    /// The group with this variant, metric and category (nil for all videos), if it has a value.
+    package func group(variantID: String, metric: String, category: String? = nil) -> Aggregate? {
+        places[Place(variantID: variantID, metric: metric, category: category)]
     }
 
     private func interval(_ metric: MetricInfo, _ clusters: [[ReportContent.Score]]) -> Interval? {
@@ -233,15 +239,15 @@ extension Interval {
     }
 }
 
-/// A metric's values over the videos of one system, in one category or all.
+/// A metric's values over the videos of one variant, in one category or all.
 public struct Aggregate: Sendable, Codable, Equatable {
-    /// Id of the system.
-    public var system: String
+    /// Id of the variant.
+    package var variantID: String
     /// Id of the metric.
     public var metric: String
     /// nil for all videos.
     public var category: String?
-    /// Number of videos that the system should have.
+    /// Number of videos that the variant should have.
     public var expectedVideos: Int
     /// Number of samples behind the values.
     public var samples: Int
@@ -256,7 +262,7 @@ public struct Aggregate: Sendable, Codable, Equatable {
     public var termWeightedMean: Double?
 
     private enum CodingKeys: String, CodingKey {
-        case system = "variant", metric, category, expectedVideos, samples, summary, interval,
+        case variantID = "variant", metric, category, expectedVideos, samples, summary, interval,
             termWeightedMean
     }
 
@@ -264,13 +270,13 @@ public struct Aggregate: Sendable, Codable, Equatable {
     public var isComplete: Bool { summary.count >= expectedVideos }
 }
 
-/// A per-frame curve, averaged over the videos of one system.
+/// A per-frame curve, averaged over the videos of one variant.
 package struct MeanCurve: Sendable, Codable, Equatable {
     package var id: String
     package var title: String
     package var axisTitle: String
-    /// Id of the system.
-    package var system: String
+    /// Id of the variant.
+    package var variantID: String
     /// Frame number of the first value, counted from 1 as in ``ReportContent/Curve``.
     package var firstFrame: Int
     /// Mean for each frame, over the videos that are long enough; nil if there are none.
@@ -279,14 +285,14 @@ package struct MeanCurve: Sendable, Codable, Equatable {
     package var counts: [Int]
 
     private enum CodingKeys: String, CodingKey {
-        case id, title, axisTitle, system = "variant", firstFrame, values, counts
+        case id, title, axisTitle, variantID = "variant", firstFrame, values, counts
     }
 
     /// All mean curves of a report, in order of first appearance.
     package static func all(in content: ReportContent) -> [MeanCurve] {
         content.curves.grouped(by: \.id).flatMap { curves in
-            let bySystem = Dictionary(grouping: curves, by: \.video.system)
-            return content.systems.compactMap { mean(of: bySystem[$0.id] ?? []) }
+            let byVariant = Dictionary(grouping: curves, by: \.video.variantID)
+            return content.variants.compactMap { mean(of: byVariant[$0.id] ?? []) }
         }
     }
 
@@ -304,7 +310,7 @@ package struct MeanCurve: Sendable, Codable, Equatable {
             }
         }
         return MeanCurve(
-            id: first.id, title: first.title, axisTitle: first.axisTitle, system: first.video.system,
+            id: first.id, title: first.title, axisTitle: first.axisTitle, variantID: first.video.variantID,
             firstFrame: start,
             values: zip(sums, counts).map { $1 > 0 ? $0 / Double($1) : nil }, counts: counts)
     }
@@ -312,22 +318,23 @@ package struct MeanCurve: Sendable, Codable, Equatable {
 
 /// How much of a metric's variance comes from samples, and how much from seeds.
 package struct SeedScatter: Sendable, Codable, Equatable {
-    package var system: String
+    package var variantID: String
     package var metric: String
     package var seeds: Int
     package var split: VarianceSplit
 
     private enum CodingKeys: String, CodingKey {
-        case system = "variant", metric, seeds, split
+        case variantID = "variant", metric, seeds, split
     }
 
-    /// For every system with several seeds and every metric of single videos.
+    /// For every variant with several seeds and every metric of single videos.
     package static func all(in content: ReportContent, _ aggregates: Aggregates) -> [SeedScatter] {
         content.metrics.flatMap { metric in
-            content.systems.filter { $0.seeds.count > 1 }.compactMap { system in
-                let samples = Aggregates.clusters(of: aggregates.all(system.id, metric.id))
+            content.variants.filter { $0.seeds.count > 1 }.compactMap { variant in
+                let samples = Aggregates.clusters(of: aggregates.all(variant.id, metric.id))
                 return VarianceSplit(samples.map { $0.compactMap(\.value) }).map {
-                    SeedScatter(system: system.id, metric: metric.id, seeds: system.seeds.count, split: $0)
+                    SeedScatter(
+                        variantID: variant.id, metric: metric.id, seeds: variant.seeds.count, split: $0)
                 }
             }
         }

@@ -5,7 +5,7 @@ import Statistics
 /// Their verdicts are those of `Evidence`, to which this adds the interval and the p value before any correction. It has all pairs
 /// or, among many variants, the planned ones and the best against the rest.
 public struct Comparisons: Sendable {
-    /// Sorted by pair of systems, then by metric. Empty for a run with a stopping rule.
+    /// Sorted by pair of variants, then by metric. Empty for a run with a stopping rule.
     public private(set) var all: [Comparison] = []
     /// The pairs that are tested in some metric: a row, and one above it.
     package private(set) var pairs: [Pair] = []
@@ -16,46 +16,46 @@ public struct Comparisons: Sendable {
     /// By metric. A pair is there in one of its two orders.
     private var assessments: [String: [Pair: Assessment]] = [:]
     private var tested: Set<Pair> = []
-    /// Those of them that do not depend on which system is best in a metric.
+    /// Those of them that do not depend on which variant is best in a metric.
     private var alwaysTested: Set<Pair> = []
 
-    /// Ids of two systems.
+    /// Ids of two variants.
     package struct Pair: Hashable {
-        package var system: String
+        package var variantID: String
         package var baseline: String
 
-        var reversed: Pair { Pair(system: baseline, baseline: system) }
+        var reversed: Pair { Pair(variantID: baseline, baseline: variantID) }
     }
 
-    /// None, for a system that is alone.
+    /// None, for a variant that is alone.
     init() {}
 
     init(
         _ content: ReportContent, _ design: Design, _ aggregates: Aggregates, _ bootstrap: ClusterBootstrap,
         _ evidence: Evidence
     ) {
-        let rows = RowPairs(content.systems)
+        let rows = RowPairs(content.variants)
         let awaited = content.stopping?.pairs.map(Pair.init) ?? []
         let asked = design.steps.map(Pair.init) + awaited + rows.againstStatedBaseline
         let common = design.testsAllPairs ? rows.all : rows.ordered(asked)
         alwaysTested = Set(common)
         // A model with another protocol than the ranked ones still has its own planned comparisons.
-        let apart = Set(RankedSystems(content).apart.filter { !$0.isShort }.map(\.system))
+        let apart = Set(RankedVariants(content).apart.filter { !$0.isShort }.map(\.variantID))
 
         for metric in content.metrics {
             func assessment(_ contrast: VariantContrast) -> Assessment? {
                 evidence.testWithInterval(contrast, in: metric, bootstrap)
             }
-            let order = aggregates.bestFirst(in: metric).map(\.system)
-            let againstBest = order.map { Pair(system: $0, baseline: order[0]) }
+            let order = aggregates.bestFirst(in: metric).map(\.variantID)
+            let againstBest = order.map { Pair(variantID: $0, baseline: order[0]) }
             let pairs = design.testsAllPairs ? common : rows.ordered(common + againstBest)
             tested.formUnion(pairs)
             for pair in pairs {
                 assessments[metric.id, default: [:]][pair] = assessment(
-                    VariantContrast(pair.system, against: pair.baseline))
+                    VariantContrast(pair.variantID, against: pair.baseline))
             }
 
-            let ranked = Set(aggregates.common[metric.id]?.systems ?? [])
+            let ranked = Set(aggregates.common[metric.id]?.variantIDs ?? [])
             for step in design.steps {
                 let ends = [step.baseline, step.variant]
                 guard ranked.isSuperset(of: ends) || apart.isSuperset(of: ends),
@@ -69,33 +69,36 @@ public struct Comparisons: Sendable {
         }
         pairs = rows.ordered(Array(tested))
         all = pairs.flatMap { pair in
-            content.metrics.compactMap { comparison(pair.system, with: pair.baseline, in: $0.id) }
+            content.metrics.compactMap { comparison(pair.variantID, with: pair.baseline, in: $0.id) }
         }
     }
 
     /// The comparisons among the selected variants.
     func showing(_ selection: Selection) -> Comparisons {
         var shown = self
-        shown.pairs.removeAll { !selection.shows($0.system) || !selection.shows($0.baseline) }
+        shown.pairs.removeAll { !selection.shows($0.variantID) || !selection.shows($0.baseline) }
         return shown
     }
 
-    /// The comparison of two systems in one metric, if any.
-    public func comparison(_ system: String, with baseline: String, in metric: String) -> Comparison? {
-        let pair = Pair(system: system, baseline: baseline)
+    /// The comparison of two variants in one metric, if any.
+    public func comparison(_ variantID: String, with baseline: String, in metric: String) -> Comparison? {
+        let pair = Pair(variantID: variantID, baseline: baseline)
         guard tested.contains(pair) else { return nil }
-        return assessment(of: system, against: baseline, in: metric).flatMap { Comparison(metric, pair, $0) }
+        return assessment(of: variantID, against: baseline, in: metric).flatMap {
+            Comparison(metric, pair, $0)
+        }
     }
 
-    /// One system minus another, whichever comes first in the tables; nil if they have no videos in common.
-    package func assessment(of system: String, against baseline: String, in metric: String) -> Assessment? {
-        let pair = Pair(system: system, baseline: baseline)
+    /// One variant minus another, whichever comes first in the tables; nil if they have no videos in common.
+    package func assessment(of variantID: String, against baseline: String, in metric: String) -> Assessment?
+    {
+        let pair = Pair(variantID: variantID, baseline: baseline)
         return assessments[metric]?[pair] ?? assessments[metric]?[pair.reversed]?.reversed
     }
 
-    /// Whether two systems were tested against each other in every metric that has tests.
-    package func hasTested(_ system: String, _ other: String) -> Bool {
-        let pair = Pair(system: system, baseline: other)
+    /// Whether two variants were tested against each other in every metric that has tests.
+    package func hasTested(_ variantID: String, _ other: String) -> Bool {
+        let pair = Pair(variantID: variantID, baseline: other)
         return alwaysTested.contains(pair) || alwaysTested.contains(pair.reversed)
     }
 
@@ -109,19 +112,19 @@ public struct Comparisons: Sendable {
 }
 
 extension Comparisons.Pair {
-    package init(_ step: Design.Step) { self.init(system: step.variant, baseline: step.baseline) }
+    package init(_ step: Design.Step) { self.init(variantID: step.variant, baseline: step.baseline) }
 
     /// Whether planned comparisons stand for this pair.
-    package func isCovered(by design: Design) -> Bool { design.covers([system, baseline]) }
+    package func isCovered(by design: Design) -> Bool { design.covers([variantID, baseline]) }
 }
 
 /// The pairs of a report's rows that may be compared: each a row and one above it.
 struct RowPairs {
-    private let rows: [System]
+    private let rows: [Variant]
     private let places: [String: Int]
 
-    init(_ systems: [System]) {
-        rows = systems.filter(\.competes)
+    init(_ variants: [Variant]) {
+        rows = variants.filter(\.competes)
         places = Dictionary(rows.enumerated().map { ($1.id, $0) }) { first, _ in first }
     }
 
@@ -137,7 +140,9 @@ struct RowPairs {
 
     /// Those of some pairs that are among `all`, once each and in its order.
     func ordered(_ pairs: [Comparisons.Pair]) -> [Comparisons.Pair] {
-        let indices = pairs.map { [places[$0.system], places[$0.baseline]].compactMap(\.self).sorted(by: >) }
+        let indices = pairs.map {
+            [places[$0.variantID], places[$0.baseline]].compactMap(\.self).sorted(by: >)
+        }
         return Set(indices.filter { $0.count == 2 && $0[0] != $0[1] }).sorted {
             $0.lexicographicallyPrecedes($1)
         }
@@ -146,11 +151,11 @@ struct RowPairs {
 
     private func pair(_ row: Int, above: Int) -> Comparisons.Pair? {
         guard rows[above].sharesProtocol(with: rows[row]) else { return nil }
-        return Comparisons.Pair(system: rows[row].id, baseline: rows[above].id)
+        return Comparisons.Pair(variantID: rows[row].id, baseline: rows[above].id)
     }
 }
 
-/// The difference between two systems in one metric, on the same samples and seeds.
+/// The difference between two variants in one metric, on the same samples and seeds.
 public struct Comparison: Sendable, Codable, Equatable {
     /// The test behind the verdict.
     public enum Method: String, Sendable, Codable {
@@ -162,11 +167,11 @@ public struct Comparison: Sendable, Codable, Equatable {
 
     /// Id of the metric.
     public var metric: String
-    /// Id of the system.
-    public var system: String
-    /// Id of the system it is compared with.
+    /// Id of the variant.
+    package var variantID: String
+    /// Id of the variant it is compared with.
     public var baseline: String
-    /// System minus baseline, unscaled.
+    /// Variant minus baseline, unscaled.
     public var difference: Double
     /// Number of pairs of videos, or of blocks for set values.
     public var count: Int
@@ -189,7 +194,7 @@ public struct Comparison: Sendable, Codable, Equatable {
     private var pageMargin: Double?
 
     private enum CodingKeys: String, CodingKey {
-        case metric, system = "variant", baseline, difference, count, method, pValue, adjustedPValue,
+        case metric, variantID = "variant", baseline, difference, count, method, pValue, adjustedPValue,
             isDecidable, verdict, interval, margin, tests, notTested, differences, kernel, pageVerdict,
             pageMargin
     }
@@ -203,7 +208,7 @@ public struct Comparison: Sendable, Codable, Equatable {
     fileprivate init?(_ metric: String, _ pair: Comparisons.Pair, _ assessment: Assessment) {
         guard let method = Method(rawValue: assessment.method.rawValue) else { return nil }
         self.metric = metric
-        system = pair.system
+        variantID = pair.variantID
         baseline = pair.baseline
         difference = assessment.difference
         count = assessment.count

@@ -2,7 +2,7 @@ import Statistics
 
 /// What a run with a stopping rule has decided, and how much work that took.
 package struct EarlyStopping: Sendable, Codable, Equatable {
-    package struct Variant: Sendable, Codable, Equatable {
+    package struct StoppedVariant: Sendable, Codable, Equatable {
         package var variant: String
         package var samples: Int
         package var videos: Int
@@ -23,7 +23,7 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
     package let totalVideos: Int
     package let usedVideos: Int
     /// Without reference videos.
-    package let variants: [Variant]
+    package let variants: [StoppedVariant]
     package let decisions: [Decision]
     /// The number of decisions that are still open.
     package let undecided: Int
@@ -38,16 +38,16 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         guard let rule = content.stopping else { return nil }
         let attempted = Set(
             content.scores.lazy.filter { [.scored, .failed].contains($0.status) }.map(\.video))
-        let videos = Dictionary(grouping: attempted, by: \.system)
-        let models = content.systems.filter(\.competes)
+        let videos = Dictionary(grouping: attempted, by: \.variantID)
+        let models = content.variants.filter(\.competes)
         totalSamples = rule.order.count
         totalVideos = models.reduce(0) { $0 + rule.order.count * max(1, $1.seeds.count) }
         variants = models.map { model in
             let own = videos[model.id] ?? []
             // A run with only distribution metrics has no scores of single videos.
-            let ofSets = content.setValues.filter { $0.system == model.id }.map(\.videos).max() ?? 0
+            let ofSets = content.setValues.filter { $0.variantID == model.id }.map(\.videos).max() ?? 0
             let seeds = max(1, model.seeds.count)
-            return Variant(
+            return StoppedVariant(
                 variant: model.id, samples: max(Set(own.map(\.sample)).count, (ofSets + seeds - 1) / seeds),
                 videos: max(own.count, ofSets))
         }

@@ -4,7 +4,7 @@ package struct MetricCorrelation: Sendable, Codable, Equatable {
     /// Ids of the metrics, in the order of the report.
     package var metric: String
     package var other: String
-    /// Pearson correlation after subtracting each system's mean, so that differences between systems do not count;
+    /// Pearson correlation after subtracting each variant's mean, so that differences between variants do not count;
     /// nil if a metric does not vary.
     package var pearson: Double?
     package var spearman: Double?
@@ -16,9 +16,9 @@ package struct MetricCorrelation: Sendable, Codable, Equatable {
 
     /// All pairs of metrics with enough common videos.
     ///
-    /// - Parameter pooled: ids of the systems whose videos count.
+    /// - Parameter pooled: ids of the variants whose videos count.
     package static func all(in content: ReportContent, pooled: [String]) -> [MetricCorrelation] {
-        let scores = content.scores.filter { $0.value != nil && pooled.contains($0.video.system) }
+        let scores = content.scores.filter { $0.value != nil && pooled.contains($0.video.variantID) }
         let videos = Set(scores.map(\.video)).sorted()
         let columns = Dictionary(grouping: scores, by: \.metric).mapValues { scores in
             let values = Dictionary(uniqueKeysWithValues: scores.map { ($0.video, $0.value) })
@@ -30,7 +30,7 @@ package struct MetricCorrelation: Sendable, Codable, Equatable {
                 let pair = [columns[metrics[first]] ?? [], columns[second] ?? []]
                 let both = videos.indices.filter { pair[0][$0] != nil && pair[1][$0] != nil }
                 guard both.count >= fewestVideos else { return nil }
-                let names = both.map { videos[$0].system }
+                let names = both.map { videos[$0].variantID }
                 let values = pair.map { column in centred(both.compactMap { column[$0] }, by: names) }
                 return MetricCorrelation(
                     metric: metrics[first], other: second, pearson: Correlation.pearson(values[0], values[1]),

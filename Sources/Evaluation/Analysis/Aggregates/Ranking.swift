@@ -1,18 +1,18 @@
 import Statistics
 
-/// How the systems of a report stand against each other: who is ranked, on which samples, the tests, and the best.
+/// How the variants of a report stand against each other: who is ranked, on which samples, the tests, and the best.
 package struct Ranking: Sendable {
-    package let systems: RankedSystems
-    /// Means over the samples that the ranked systems share.
+    package let variants: RankedVariants
+    /// Means over the samples that the ranked variants share.
     @Boxed private(set) var aggregates: Aggregates
     package let evidence: Evidence
     /// By metric.
     private(set) var confoundedPairs: [String: [ConfoundedPair]] = [:]
     /// Only files and the details need these.
     private(set) var comparisons = Deferred { Comparisons() }
-    /// By metric: the best systems, and why there are none.
+    /// By metric: the best variants, and why there are none.
     package private(set) var leaders: [String: Leaders] = [:]
-    /// By metric: why it cannot rank the systems, where that is particular to the metric.
+    /// By metric: why it cannot rank the variants, where that is particular to the metric.
     package private(set) var unranked: [String: String] = [:]
     /// What to do where samples are too few for a leader in any metric.
     package private(set) var shortage: String?
@@ -22,11 +22,11 @@ package struct Ranking: Sendable {
 
     /// - Returns: nil where there is nothing to compare.
     init?(_ content: ReportContent, _ design: Design, _ bootstrap: ClusterBootstrap) {
-        guard content.systems.count > 1 else { return nil }
+        guard content.variants.count > 1 else { return nil }
         self.content = content
         self.bootstrap = bootstrap
-        systems = RankedSystems(content)
-        let means = Aggregates(content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
+        variants = RankedVariants(content)
+        let means = Aggregates(content, CommonSamples.all(in: content, ranked: variants.ranked), bootstrap)
         evidence = Evidence(content, design, means)
         aggregates = means
         rank()
@@ -72,15 +72,15 @@ package struct Ranking: Sendable {
         }
     }
 
-    package var hasLeaders: Bool { leaders.values.contains { !$0.systems.isEmpty } }
+    package var hasLeaders: Bool { leaders.values.contains { !$0.variantIDs.isEmpty } }
 
     /// - Parameter category: nil for all videos. Few tables mark categories, so they are tested on demand.
     package func leaders(of metric: MetricInfo, in category: String?) -> Leaders? {
         guard let category else { return leaders[metric.id] }
 
-        // A correction over the best against the rest is enough to say who is worse than the best: the truly best system is excluded
+        // A correction over the best against the rest is enough to say who is worse than the best: the truly best variant is excluded
         // only if one of its own comparisons goes wrong. Source: Hsu (1996), Multiple Comparisons, chapter 4.
-        let order = aggregates.bestFirst(in: metric, category: category).map(\.system)
+        let order = aggregates.bestFirst(in: metric, category: category).map(\.variantID)
         func column(_ id: String) -> ScoreColumn {
             ScoreColumn(
                 id, metric, in: content, scores: aggregates.all(id, metric.id, category: category), set: nil)
@@ -98,22 +98,22 @@ package struct Ranking: Sendable {
     }
 }
 
-/// How the ranked systems stand in one metric: the best by their means, and those that are not significantly worse.
+/// How the ranked variants stand in one metric: the best by their means, and those that are not significantly worse.
 ///
 /// Nothing is marked where so few samples could not show any difference, where the values of sets are mostly noise, or where
 /// neither direction is better.
 package struct Leaders: Sendable {
-    /// Why a metric with several ranked systems has no leader.
+    /// Why a metric with several ranked variants has no leader.
     package enum Undecided: Sendable, Hashable {
         /// So few samples could not show a difference.
         case fewSamples(Int)
         /// Most of the values comes from the sets being small.
         case noise(videos: Int)
-        /// The systems do not have the same videos; no test is about their means.
+        /// The variants do not have the same videos; no test is about their means.
         case differentVideos
         /// No test holds for these data.
         case noTest
-        /// A distribution metric and its kernel distance prefer different systems.
+        /// A distribution metric and its kernel distance prefer different variants.
         case disagreement
 
         package var text: String {
@@ -127,29 +127,31 @@ package struct Leaders: Sendable {
         }
     }
 
-    /// Ids of the systems that are marked, the best one first.
-    package private(set) var systems: [String] = []
+    /// Ids of the variants that are marked, the best one first.
+    package private(set) var variantIDs: [String] = []
     /// Their positions, by id.
     package private(set) var places: [String: Int] = [:]
     /// How many of them have the best mean.
     package private(set) var best = 0
     package private(set) var undecided: Undecided?
     fileprivate private(set) var shortfall: Shortfall?
-    /// Ids of the systems that could not be tested against the best one.
+    /// Ids of the variants that could not be tested against the best one.
     package private(set) var untested: Set<String> = []
 
     /// - Parameter category: nil for all videos; the tests are of the same videos.
     fileprivate init(
         _ metric: MetricInfo, in category: String?, among selection: Selection, _ content: ReportContent,
         _ aggregates: Aggregates,
-        test: (_ system: String, _ baseline: String) -> Assessment?
+        test: (_ variantID: String, _ baseline: String) -> Assessment?
     ) {
         // Means over different numbers of samples are not ranked.
         guard !content.isSequential(metric.id) else { return }
-        let order = aggregates.bestFirst(in: metric, category: category).filter { selection.shows($0.system) }
+        let order = aggregates.bestFirst(in: metric, category: category).filter {
+            selection.shows($0.variantID)
+        }
         guard order.count > 1 else { return }
-        let sets = order.compactMap { aggregates.set($0.system, metric.id) }
-        let leads = order.dropFirst().compactMap { test(order[0].system, $0.system) }
+        let sets = order.compactMap { aggregates.set($0.variantID, metric.id) }
+        let leads = order.dropFirst().compactMap { test(order[0].variantID, $0.variantID) }
         shortfall = leads.compactMap(\.notTested).max { $0.samples < $1.samples }
         guard !leads.contains(where: { $0.notTested?.reason == .disagreement }) else {
             undecided = .disagreement
@@ -173,9 +175,9 @@ package struct Leaders: Sendable {
         best = order.prefix { $0.summary.mean == order[0].summary.mean }.count
         // Only a test can earn the mark for "not significantly worse".
         let tied = zip(order.dropFirst(), leads).filter { $1.isTested && !$1.verdict.isDifference }.map(\.0)
-        systems = (order[..<best] + tied).map(\.system).uniqued()
-        places = Dictionary(uniqueKeysWithValues: zip(systems, 0...))
-        untested = Set(zip(order.dropFirst(), leads).filter { !$1.isTested }.map(\.0.system))
+        variantIDs = (order[..<best] + tied).map(\.variantID).uniqued()
+        places = Dictionary(uniqueKeysWithValues: zip(variantIDs, 0...))
+        untested = Set(zip(order.dropFirst(), leads).filter { !$1.isTested }.map(\.0.variantID))
     }
 
     package var isNoise: Bool { if case .noise = undecided { true } else { false } }

@@ -1,9 +1,9 @@
 import Statistics
 
 extension StoppingRule {
-    package init(metrics: [String], systems: [System], seed: UInt64, order: [String]) {
-        let design = Design(systems)
-        let rows = RowPairs(systems)
+    package init(metrics: [String], variants: [Variant], seed: UInt64, order: [String]) {
+        let design = Design(variants)
+        let rows = RowPairs(variants)
         let comparable = Set(rows.ordered(design.steps.map(Comparisons.Pair.init)))
         let planned = design.steps.map(Comparisons.Pair.init).filter {
             comparable.contains($0) || comparable.contains($0.reversed)
@@ -16,7 +16,7 @@ extension StoppingRule {
         clearsMargin = true
         let stated = rows.againstStatedBaseline
         pairs = (stated.isEmpty ? planned + others : stated).map {
-            Pair(variant: $0.system, baseline: $0.baseline)
+            Pair(variant: $0.variantID, baseline: $0.baseline)
         }
     }
 }
@@ -31,13 +31,13 @@ package struct StoppingTest {
     ///   - isTaken: whether a sample of a variant is among those of this test. The database may have later ones too.
     package init(_ content: ReportContent, isTaken: (_ variant: String, _ sample: String) -> Bool) {
         var content = content.withFactors
-        content.scores.removeAll { !isTaken($0.video.system, $0.video.sample) }
-        content.timelines.removeAll { !isTaken($0.video.system, $0.video.sample) }
+        content.scores.removeAll { !isTaken($0.video.variantID, $0.video.sample) }
+        content.timelines.removeAll { !isTaken($0.video.variantID, $0.video.sample) }
         for (variant, videos) in content.storedVideos {
             content.storedVideos[variant] = videos.filter { isTaken(variant, $0.sample) }
         }
         metrics = content.metrics
-        evidence = Evidence(content, Design(content.systems), Aggregates(content, [:], .forMeansAlone))
+        evidence = Evidence(content, Design(content.variants), Aggregates(content, [:], .forMeansAlone))
     }
 
     package func isDecided(_ pair: StoppingRule.Pair, in id: String) -> Bool {
@@ -62,5 +62,5 @@ extension ClusterBootstrap {
 }
 
 extension Comparisons.Pair {
-    init(_ pair: StoppingRule.Pair) { self.init(system: pair.variant, baseline: pair.baseline) }
+    init(_ pair: StoppingRule.Pair) { self.init(variantID: pair.variant, baseline: pair.baseline) }
 }

@@ -16,7 +16,7 @@ package struct VBenchCoverage: Sendable {
         package var count: Count
     }
 
-    package let system: String
+    package let variantID: String
     let mode: VBenchDimension.Mode
     /// Those that were asked for, in VBench's order.
     package let dimensions: [Dimension]
@@ -39,7 +39,8 @@ package struct VBenchCoverage: Sendable {
     ///
     /// - Parameter isCompared: whether only the videos count that the tables compare, or all of the model.
     package init?(
-        of system: String, _ mode: VBenchDimension.Mode, _ content: ReportContent, _ aggregates: Aggregates,
+        of variantID: String, _ mode: VBenchDimension.Mode, _ content: ReportContent,
+        _ aggregates: Aggregates,
         isCompared: Bool = true
     ) {
         guard content.hasVBenchPrompts else { return nil }
@@ -47,16 +48,17 @@ package struct VBenchCoverage: Sendable {
         // VBench, too, looks at such videos and drops them: those that move for flickering, those without the object for colour.
         let dropped = content.scores.filter { score in
             guard case .leftOut? = score.cause else { return false }
-            return score.video.system == system
+            return score.video.variantID == variantID
         }
-        self.system = system
+        self.variantID = variantID
         self.mode = mode
         dimensions = VBenchDimension.all.compactMap { dimension in
             let candidates = dimension.metrics(mode).reversed().filter(asked.contains)
             guard let metric = content.metric(for: dimension, mode, aggregates) ?? candidates.first else {
                 return nil
             }
-            let scored = isCompared ? aggregates.compared(system, metric) : aggregates.all(system, metric)
+            let scored =
+                isCompared ? aggregates.compared(variantID, metric) : aggregates.all(variantID, metric)
             let seen = scored + dropped.filter { $0.metric == metric }
             // For flickering, any number may be among the five static videos of a prompt.
             let found =
@@ -82,6 +84,8 @@ extension Report {
 
     /// Of every model.
     package func vbenchCoverage(_ mode: VBenchDimension.Mode) -> [VBenchCoverage] {
-        content.systems.filter(\.competes).compactMap { VBenchCoverage(of: $0.id, mode, content, aggregates) }
+        content.variants.filter(\.competes).compactMap {
+            VBenchCoverage(of: $0.id, mode, content, aggregates)
+        }
     }
 }

@@ -16,8 +16,8 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         }
     }
 
-    /// Id of the system.
-    package var system: String
+    /// Id of the variant.
+    package var variantID: String
     package var mode: VBenchDimension.Mode
     /// The value of each dimension as VBench averages it, by VBench's name.
     package var dimensions: [String: Double]
@@ -30,7 +30,7 @@ package struct VBenchScores: Sendable, Codable, Equatable {
     package var total: VBenchTotals.Value?
 
     private enum CodingKeys: String, CodingKey {
-        case system = "variant", mode = "protocol", dimensions, missing, coverage, quality, semantic, total
+        case variantID = "variant", mode = "protocol", dimensions, missing, coverage, quality, semantic, total
     }
 
     package subscript(part: Part) -> VBenchTotals.Value? {
@@ -54,30 +54,30 @@ package struct VBenchScores: Sendable, Codable, Equatable {
     {
         VBenchDimension.Mode.allCases.flatMap { mode -> [VBenchScores] in
             guard isAsked(mode, by: content.metrics) else { return [] }
-            return content.systems.map { VBenchScores($0.id, mode, content, aggregates, bootstrap) }
+            return content.variants.map { VBenchScores($0.id, mode, content, aggregates, bootstrap) }
                 .filter { !$0.dimensions.isEmpty }
         }
     }
 
     private init(
-        _ system: String, _ mode: VBenchDimension.Mode, _ content: ReportContent, _ aggregates: Aggregates,
+        _ variantID: String, _ mode: VBenchDimension.Mode, _ content: ReportContent, _ aggregates: Aggregates,
         _ bootstrap: ClusterBootstrap
     ) {
         var values: [String: VBenchValues] = [:]
         for dimension in VBenchDimension.all {
             guard let metric = content.metric(for: dimension, mode, aggregates),
-                !aggregates.isTrial(system, metric)
+                !aggregates.isTrial(variantID, metric)
             else {
                 continue
             }
             values[dimension.name] = VBenchValues(
-                aggregates.compared(system, metric), hasVBenchPrompts: content.hasVBenchPrompts)
+                aggregates.compared(variantID, metric), hasVBenchPrompts: content.hasVBenchPrompts)
         }
-        self.system = system
+        self.variantID = variantID
         self.mode = mode
         dimensions = values.mapValues(\.mean)
         missing = VBenchDimension.all.map(\.name).filter { values[$0] == nil }
-        coverage = VBenchCoverage(of: system, mode, content, aggregates).map { coverage in
+        coverage = VBenchCoverage(of: variantID, mode, content, aggregates).map { coverage in
             Dictionary(uniqueKeysWithValues: coverage.dimensions.map { ($0.name, $0.count) })
         }
         quality = Self.value(.quality, values, content.sampleGroups, bootstrap)
@@ -168,12 +168,12 @@ extension Report {
             }
             let gap =
                 scores.missing.isEmpty ? [] : ["no Total without \(scores.missing.joined(separator: ", "))"]
-            let name = content.systems.count > 1 ? " of \(content.title(of: scores.system))" : ""
+            let name = content.variants.count > 1 ? " of \(content.title(of: scores.variantID))" : ""
             return "\(scores.mode.title) scores\(name): \((values + gap).joined(separator: "; "))"
         }
         let modes = vbenchScores.filter { $0.quality != nil || $0.semantic != nil }.map(\.mode)
         let counts = VBenchDimension.Mode.allCases.flatMap(vbenchCoverage).map { coverage in
-            let name = content.systems.count > 1 ? " of \(content.title(of: coverage.system))" : ""
+            let name = content.variants.count > 1 ? " of \(content.title(of: coverage.variantID))" : ""
             return "\(coverage.mode.title) videos\(name), found/expected: \(coverage.text)"
         }
         let warning = lacksVBenchVideos ? [VBenchCoverage.warning] : []

@@ -1,6 +1,6 @@
 import Statistics
 
-/// VBench-I2V's three totals of a system.
+/// VBench-I2V's three totals of a variant.
 ///
 /// Every dimension becomes n = (score − lower)/(upper − lower), which is not limited to 0…1. The I2V score is the weighted
 /// mean of three dimensions, the quality score that of six, and the total the mean of both. Intervals: 95 %, from the
@@ -61,8 +61,8 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
 
     }
 
-    /// Id of the system.
-    package var system: String
+    /// Id of the variant.
+    package var variantID: String
     /// Ids of the dimensions without a value, or with that of a trial on few videos. If there are any, there are no totals.
     package var missing: [String]
     package var i2v: Value?
@@ -72,7 +72,9 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
     package var lowest: Double
     package var highest: Double
 
-    private enum CodingKeys: String, CodingKey { case system, missing, i2v, quality, total, lowest, highest }
+    private enum CodingKeys: String, CodingKey {
+        case variantID = "system", missing, i2v, quality, total, lowest, highest
+    }
 
     /// Fewest dimensions from which totals are of interest. Five are computed in most runs.
     private static let fewest = 6
@@ -82,15 +84,15 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
         return dimensions.count { asked.contains($0.metric) } >= fewest
     }
 
-    /// Of every system with most of the dimensions.
+    /// Of every variant with most of the dimensions.
     package static func all(in content: ReportContent, _ aggregates: Aggregates) -> [VBenchTotals] {
-        content.systems.map { VBenchTotals($0.id, aggregates) }
+        content.variants.map { VBenchTotals($0.id, aggregates) }
             .filter { dimensions.count - $0.missing.count >= fewest }
     }
 
-    init(_ system: String, _ aggregates: Aggregates) {
-        let scores = DimensionScores(system, aggregates)
-        self.system = system
+    init(_ variantID: String, _ aggregates: Aggregates) {
+        let scores = DimensionScores(variantID, aggregates)
+        self.variantID = variantID
         missing = Self.dimensions.map(\.metric).filter { scores.means[$0] == nil }
         lowest = Self.combined(.total) { scores.means[$0] ?? 0 }
         highest = Self.combined(.total) { scores.means[$0] ?? 1 }
@@ -114,7 +116,7 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
     }
 }
 
-/// The means of a system's dimensions as VBench forms them, with what every sample adds to their deviations.
+/// The means of a variant's dimensions as VBench forms them, with what every sample adds to their deviations.
 private struct DimensionScores {
     private(set) var means: [String: Double] = [:]
     /// By metric and sample.
@@ -122,16 +124,16 @@ private struct DimensionScores {
     private let groups: [String: String]
 
     /// Videos weigh as many frames as they have where VBench does it so.
-    init(_ system: String, _ aggregates: Aggregates) {
+    init(_ variantID: String, _ aggregates: Aggregates) {
         groups = aggregates.sampleGroups
-        for metric in VBenchTotals.dimensions.map(\.metric) where !aggregates.isTrial(system, metric) {
-            guard let values = VBenchValues(aggregates.compared(system, metric)) else { continue }
+        for metric in VBenchTotals.dimensions.map(\.metric) where !aggregates.isTrial(variantID, metric) {
+            guard let values = VBenchValues(aggregates.compared(variantID, metric)) else { continue }
             means[metric] = values.mean
             deviations[metric] = values.deviations
         }
     }
 
-    /// A total, or its difference from another system's, paired by sample.
+    /// A total, or its difference from another variant's, paired by sample.
     ///
     /// The interval is that of the mean of value + S·u_s over the S samples, where u_s is what sample s adds to the
     /// deviation; nil where a dimension has a single sample, whose spread is unknown.
@@ -187,8 +189,8 @@ extension VBenchTotals {
     }
 
     /// The dimensions that a total is made from.
-    package static func terms(of part: Part, system: String, _ aggregates: Aggregates) -> [Term] {
-        let scores = DimensionScores(system, aggregates)
+    package static func terms(of part: Part, variantID: String, _ aggregates: Aggregates) -> [Term] {
+        let scores = DimensionScores(variantID, aggregates)
         return dimensions.filter { $0.share(of: part) > 0 }.map { dimension in
             let (score, share) = (scores.means[dimension.metric], dimension.share(of: part))
             return Term(
@@ -197,11 +199,11 @@ extension VBenchTotals {
         }
     }
 
-    /// The difference between two systems in one total.
+    /// The difference between two variants in one total.
     package struct Difference: Sendable, Codable, Equatable {
         package var part: Part
         /// Titles of the two rows.
-        package var system: String
+        package var variantID: String
         package var baseline: String
         package var value: Double
         package var baselineValue: Double
@@ -209,19 +211,19 @@ extension VBenchTotals {
         package var interval: Interval?
 
         private enum CodingKeys: String, CodingKey {
-            case part, system = "variant", baseline, value, baselineValue, interval
+            case part, variantID = "variant", baseline, value, baselineValue, interval
         }
     }
 
-    /// None where one of the systems lacks a dimension.
+    /// None where one of the variants lacks a dimension.
     static func differences(
-        _ system: System, _ aggregates: Aggregates, to baseline: System, _ others: Aggregates
+        _ variant: Variant, _ aggregates: Aggregates, to baseline: Variant, _ others: Aggregates
     ) -> [Difference] {
-        let (scores, theirs) = (DimensionScores(system.id, aggregates), DimensionScores(baseline.id, others))
+        let (scores, theirs) = (DimensionScores(variant.id, aggregates), DimensionScores(baseline.id, others))
         guard min(scores.means.count, theirs.means.count) == dimensions.count else { return [] }
         return Part.allCases.map { part in
             Difference(
-                part: part, system: system.title, baseline: baseline.title, value: scores.total(part),
+                part: part, variantID: variant.title, baseline: baseline.title, value: scores.total(part),
                 baselineValue: theirs.total(part), interval: scores.value(part, minus: theirs).interval)
         }
     }

@@ -83,7 +83,7 @@ extension ReportContent {
     {
         let candidates = dimension.metrics(mode)
         return (hasVBenchPrompts ? candidates.reversed() : candidates).first { id in
-            systems.contains { aggregates.group(system: $0.id, metric: id) != nil }
+            variants.contains { aggregates.group(variantID: $0.id, metric: id) != nil }
         }
     }
 

@@ -143,20 +143,20 @@ package struct Lead {
 }
 
 extension Aggregates {
-    /// The means of the ranked systems, the best first; empty if neither direction is better.
+    /// The means of the ranked variants, the best first; empty if neither direction is better.
     package func bestFirst(in metric: MetricInfo, category: String? = nil) -> [Aggregate] {
         guard metric.direction != .neither else { return [] }
         let sign = metric.sign
-        let ranked = (common[metric.id]?.systems ?? []).filter {
+        let ranked = (common[metric.id]?.variantIDs ?? []).filter {
             !isUnranked($0, in: metric, category: category)
         }
-        let groups = ranked.compactMap { group(system: $0, metric: metric.id, category: category) }
+        let groups = ranked.compactMap { group(variantID: $0, metric: metric.id, category: category) }
         return groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
     }
 
-    /// The ways in which the reference clips of some systems were cut.
-    package func cuts(of systems: [String], in metric: String) -> Set<ClipCut> {
-        let bases = systems.compactMap { self.set($0, metric)?.basis ?? all($0, metric).first?.basis }
+    /// The ways in which the reference clips of some variants were cut.
+    package func cuts(of variantIDs: [String], in metric: String) -> Set<ClipCut> {
+        let bases = variantIDs.compactMap { self.set($0, metric)?.basis ?? all($0, metric).first?.basis }
         return Set(bases.compactMap(\.cut))
     }
 }
@@ -164,7 +164,7 @@ extension Aggregates {
 extension ReportContent {
     /// The id of the baseline that the user has named, or that was guessed and announced to the user.
     package var statedBaseline: String? {
-        (systems.first { $0.isBaseline == true } ?? systems.first { $0.isGuessedBaseline == true })?.id
+        (variants.first { $0.isBaseline == true } ?? variants.first { $0.isGuessedBaseline == true })?.id
     }
 
     /// The id of the variant that the others are measured against: the stated one, the one that was guessed, the one that a stopping
@@ -172,9 +172,9 @@ extension ReportContent {
     ///
     /// - Parameter preferred: takes the place of all but the first two of these.
     package func baseline(preferring preferred: String? = nil) -> String? {
-        let systems = systems.filter(\.competes)
-        let full = systems.first?.hasComponents == true ? systems.first(where: \.isFullModel) : nil
-        let usual = stopping?.pairs.first?.baseline ?? (full ?? systems.first)?.id
+        let variants = variants.filter(\.competes)
+        let full = variants.first?.hasComponents == true ? variants.first(where: \.isFullModel) : nil
+        let usual = stopping?.pairs.first?.baseline ?? (full ?? variants.first)?.id
         return statedBaseline ?? preferred ?? usual
     }
 }

@@ -51,11 +51,11 @@ package struct Comparability {
     }
 
     /// With a value in the ConsistI2V paper.
-    package init(withPaper system: System, in metric: MetricInfo, _ report: Report) {
+    package init(withPaper variant: Variant, in metric: MetricInfo, _ report: Report) {
         let content = report.content
-        add(weights: [system.weights, metric.weights])
+        add(weights: [variant.weights, metric.weights])
         addSamples(of: content)
-        if let set = content.set(system.id, metric.id) {
+        if let set = content.set(variant.id, metric.id) {
             if set.videos < content.suite.samples { obstacles.append(.missingVideos) }
             if set.videos > content.suite.samples, let published = Self.publishedSamples[content.suite.id] {
                 obstacles.append(.setSize(found: set.videos, published: published))
@@ -64,24 +64,24 @@ package struct Comparability {
                 obstacles.append(.otherReferences)
             }
         }
-        addScoring(of: system, in: [metric], report)
-        obstacles += Self.changedSettings(of: system)
+        addScoring(of: variant, in: [metric], report)
+        obstacles += Self.changedSettings(of: variant)
     }
 
     /// With a total on one of VBench's leaderboards, where every model has its own weights and settings.
     ///
     /// - Parameter mode: nil for VBench-I2V.
-    package init(withLeaderboard mode: VBenchDimension.Mode?, of system: System, _ report: Report) {
+    package init(withLeaderboard mode: VBenchDimension.Mode?, of variant: Variant, _ report: Report) {
         let content = report.content
         var ids = VBenchTotals.dimensions.map(\.metric)
         if let mode {
             ids = VBenchDimension.all.compactMap { content.metric(for: $0, mode, report.aggregates) }
         }
         let metrics = content.metrics.filter { ids.contains($0.id) }
-        add(weights: metrics.map(\.weights) + [Provenance.warning([system.weights])])
+        add(weights: metrics.map(\.weights) + [Provenance.warning([variant.weights])])
 
         if let mode {
-            let coverage = VBenchCoverage(of: system.id, mode, content, report.aggregates)
+            let coverage = VBenchCoverage(of: variant.id, mode, content, report.aggregates)
             if coverage == nil { obstacles.append(.otherSamples) }
             if coverage?.isComplete == false { obstacles.append(.missingVideos) }
             if ids.contains(where: { $0 == VBenchDimension.flickering.metric(mode) }) {
@@ -89,16 +89,16 @@ package struct Comparability {
             }
         } else if content.suite.id == PublishedResults.TableID.vbenchSuite {
             addSamples(of: content)
-            if system.seeds.count < VBenchCoverage.videosPerPrompt {
+            if variant.seeds.count < VBenchCoverage.videosPerPrompt {
                 obstacles.append(
                     .setting(
-                        name: "videos per sample", found: "\(max(1, system.seeds.count))",
+                        name: "videos per sample", found: "\(max(1, variant.seeds.count))",
                         published: "\(VBenchCoverage.videosPerPrompt)"))
             }
         } else {
             obstacles.append(.otherSamples)
         }
-        addScoring(of: system, in: metrics, report)
+        addScoring(of: variant, in: metrics, report)
     }
 
     private mutating func add(weights: [Provenance?]) {
@@ -114,7 +114,7 @@ package struct Comparability {
         if content.facts.contains(where: { $0.kind == .alteredDataset }) { obstacles.append(.alteredDataset) }
     }
 
-    private mutating func addScoring(of system: System, in metrics: [MetricInfo], _ report: Report) {
+    private mutating func addScoring(of variant: Variant, in metrics: [MetricInfo], _ report: Report) {
         let content = report.content
         if let status = content.provenance.suiteStatus, status != .current {
             obstacles.append(.status(status))
@@ -123,25 +123,25 @@ package struct Comparability {
         let ids = Set(metrics.map(\.id))
         let lacksScores = content.scores.contains { score in
             let isMissing = score.status == .failed || score.cause == .plain(.pending)
-            return isMissing && score.video.system == system.id && ids.contains(score.metric)
+            return isMissing && score.video.variantID == variant.id && ids.contains(score.metric)
         }
         let isPartial = metrics.contains {
-            report.aggregates.isTrial(system.id, $0.id)
-                || report.aggregates.common[$0.id]?.limits(system.id) == true
+            report.aggregates.isTrial(variant.id, $0.id)
+                || report.aggregates.common[$0.id]?.limits(variant.id) == true
         }
         if lacksScores || isPartial || content.stopping != nil { obstacles.append(.missingVideos) }
 
         for metric in metrics {
             let basis =
-                content.set(system.id, metric.id)?.basis
-                ?? report.aggregates.all(system.id, metric.id).first?.basis
+                content.set(variant.id, metric.id)?.basis
+                ?? report.aggregates.all(variant.id, metric.id).first?.basis
             obstacles += (basis?.frameOptions ?? []).map(Obstacle.frameOptions)
         }
     }
 
     /// The size first, then what the user has chosen.
-    package static func changedSettings(of system: System) -> [Obstacle] {
-        let settings = system.settings ?? []
+    package static func changedSettings(of variant: Variant) -> [Obstacle] {
+        let settings = variant.settings ?? []
         var found: [Obstacle] = []
         let sides = ["width", "height"]
         let size = sides.compactMap { side in settings.first { $0.name == side }?.value }.joined(
@@ -151,7 +151,7 @@ package struct Comparability {
         }
 
         // The row of a table says which components are off. The adapter for the authors' code is told where it is, and where to run.
-        let known = sides + [VariantSetting.weights, "checkout", "device"] + system.components.map(\.name)
+        let known = sides + [VariantSetting.weights, "checkout", "device"] + variant.components.map(\.name)
         let chosenFirst =
             settings.filter { $0.origin != .standard } + settings.filter { $0.origin == .standard }
         for setting in chosenFirst where !known.contains(setting.name) {
@@ -165,7 +165,7 @@ package struct Comparability {
     }
 }
 
-extension System {
+extension Variant {
     /// Whether it makes its own first frames from the prompts.
     package var isTextToVideo: Bool {
         settings?.contains { $0.name == "first-frame" && $0.value == "generate" } == true

@@ -32,7 +32,7 @@ package final class Evidence: Sendable {
     private let content: ReportContent
     /// Before any confound has taken a value out of the ranking.
     let aggregates: Aggregates
-    private let systems: [System]
+    private let variants: [Variant]
     private let positions: [String: Int]
     private let rows: VideoRows
     private let maxT: MaxTTest
@@ -64,17 +64,17 @@ package final class Evidence: Sendable {
     }
 
     init(_ content: ReportContent, _ design: Design, _ aggregates: Aggregates) {
-        let systems = content.systems.filter(\.competes)
-        let positions = Dictionary(uniqueKeysWithValues: zip(systems.map(\.id), 0...))
+        let variants = content.variants.filter(\.competes)
+        let positions = Dictionary(uniqueKeysWithValues: zip(variants.map(\.id), 0...))
         let testable = content.metrics.filter { metric in
-            systems.count { aggregates.group(system: $0.id, metric: metric.id) != nil } > 1
+            variants.count { aggregates.group(variantID: $0.id, metric: metric.id) != nil } > 1
                 && !content.hasSmallSets(in: metric)
         }
         let sets = Set(content.setValues.map(\.metric))
         let fixed = testable.filter { !content.isSequential($0.id) }
         let ofVideos = fixed.filter { !sets.contains($0.id) }
         let scoredSets = fixed.filter { metric in
-            systems.count { aggregates.set($0.id, metric.id)?.sampleScores != nil } > 1
+            variants.count { aggregates.set($0.id, metric.id)?.sampleScores != nil } > 1
         }
         let joint = ofVideos + scoredSets
         let awaited = Self.questions(of: content.stopping)
@@ -83,7 +83,7 @@ package final class Evidence: Sendable {
         let sequential = content.metrics.count { content.isSequential($0.id) && $0.unavailable == nil }
 
         let compound = design.compoundContrasts
-        let pairs = systems.count * (systems.count - 1) / 2
+        let pairs = variants.count * (variants.count - 1) / 2
         let counts: [Part: Int] = [
             .scores: min(1, joint.count),
             .categories: content.suite.categories.count > 1 ? min(1, ofVideos.count) : 0,
@@ -98,7 +98,7 @@ package final class Evidence: Sendable {
         equivalenceShare = Part.distributions.weight / Double(max(1, intervals))
 
         let scores = joint.map { metric in
-            systems.map {
+            variants.map {
                 aggregates.set($0.id, metric.id)?.sampleScores?.scores ?? aggregates.all($0.id, metric.id)
             }
         }
@@ -114,7 +114,7 @@ package final class Evidence: Sendable {
         samplesNeeded = Self.samplesNeeded(for: design, suites: content.suiteCount)
         self.content = content
         self.aggregates = aggregates
-        self.systems = systems
+        self.variants = variants
         self.positions = positions
         self.rows = rows
         self.awaited = awaited
@@ -176,10 +176,10 @@ package final class Evidence: Sendable {
 
     /// The pairs of selected variants that have confounds in a metric.
     func confoundedPairs(in metric: MetricInfo, among selection: Selection) -> [ConfoundedPair] {
-        let scored = systems.map(\.id).filter {
-            selection.shows($0) && aggregates.group(system: $0, metric: metric.id) != nil
+        let scored = variants.map(\.id).filter {
+            selection.shows($0) && aggregates.group(variantID: $0, metric: metric.id) != nil
         }
-        let best = aggregates.bestFirst(in: metric).map(\.system).first(where: selection.shows)
+        let best = aggregates.bestFirst(in: metric).map(\.variantID).first(where: selection.shows)
         return search.candidates(among: scored, best: best, in: metric).compactMap { pair in
             let confounds = confounds(of: pair, in: metric)
             guard !confounds.isEmpty, sharesProtocol(pair) else { return nil }
@@ -189,7 +189,7 @@ package final class Evidence: Sendable {
 
     private func sharesProtocol(_ contrast: VariantContrast) -> Bool {
         let ids = contrast.variants + contrast.baselines
-        let members = ids.compactMap { positions[$0] }.map { systems[$0] }
+        let members = ids.compactMap { positions[$0] }.map { variants[$0] }
         return members.count == ids.count && members.allSatisfy(members[0].sharesProtocol)
     }
 
@@ -200,7 +200,7 @@ package final class Evidence: Sendable {
     {
         let ids = contrast.variants + contrast.baselines
         guard sharesProtocol(contrast),
-            ids.allSatisfy({ aggregates.group(system: $0, metric: metric.id) != nil })
+            ids.allSatisfy({ aggregates.group(variantID: $0, metric: metric.id) != nil })
         else { return nil }
 
         var method = Assessment.Method(metric, content.margins, ClusterBootstrap())

@@ -102,9 +102,9 @@ package struct ColumnPair {
     }
 }
 
-extension System {
+extension Variant {
     /// Videos that were converted to a protocol are tested and ranked only with others of that protocol.
-    package func sharesProtocol(with other: System) -> Bool {
+    package func sharesProtocol(with other: Variant) -> Bool {
         protocolNames.contains(where: other.protocolNames.contains)
     }
 }
@@ -134,7 +134,7 @@ package struct ProtocolChange {
 
 /// The scores of two models that belong together.
 package struct PairedScores {
-    /// Of one source sample: the system's value and the baseline's, for each pair.
+    /// Of one source sample: the variant's value and the baseline's, for each pair.
     package struct Cluster {
         package var sample = ""
         package var category: String

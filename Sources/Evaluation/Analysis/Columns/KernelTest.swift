@@ -100,7 +100,7 @@ extension SampleScores {
     var scores: [ReportContent.Score] {
         values.keys.sorted().map { sample in
             ReportContent.Score(
-                video: .init(sample: sample, category: "", system: ""), metric: "", value: values[sample])
+                video: .init(sample: sample, category: "", variantID: ""), metric: "", value: values[sample])
         }
     }
 }

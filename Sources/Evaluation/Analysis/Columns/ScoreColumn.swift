@@ -31,42 +31,43 @@ struct ScoreColumn {
 
 extension ScoreColumn {
     /// - Parameter metric: as the content has it.
-    init(_ system: String, _ metric: MetricInfo, in content: ReportContent, scores: [ReportContent.Score]) {
-        self.init(system, metric, in: content, scores: scores, set: content.set(system, metric.id))
+    init(_ variantID: String, _ metric: MetricInfo, in content: ReportContent, scores: [ReportContent.Score])
+    {
+        self.init(variantID, metric, in: content, scores: scores, set: content.set(variantID, metric.id))
     }
 
     init(
-        _ system: String, _ metric: MetricInfo, in content: ReportContent, scores: [ReportContent.Score],
+        _ variantID: String, _ metric: MetricInfo, in content: ReportContent, scores: [ReportContent.Score],
         set: ReportContent.SetValue?
     ) {
         var set = set.map(content.withReference)
         set?.hasRelatedSamples = !content.sampleGroups.isEmpty
         self.init(
             metric: metric, scores: scores, set: set,
-            samples: content.suite.samples, sequence: content.sequence(of: system, metric.id),
-            groups: content.sampleGroups, videos: content.storedVideos[system] ?? [])
+            samples: content.suite.samples, sequence: content.sequence(of: variantID, metric.id),
+            groups: content.sampleGroups, videos: content.storedVideos[variantID] ?? [])
     }
 }
 
 extension ReportContent {
     /// Names a column.
     package struct Column: Sendable, Hashable {
-        var system: String
+        var variantID: String
         var metric: String
 
-        package init(system: String, metric: String) {
-            self.system = system
+        package init(variantID: String, metric: String) {
+            self.variantID = variantID
             self.metric = metric
         }
     }
 
     /// Content that was read from a file has only the rule of the whole run.
-    func sequence(of system: String, _ metric: String) -> SampleSequence? {
+    func sequence(of variantID: String, _ metric: String) -> SampleSequence? {
         guard sequences.isEmpty, let stopping else {
-            return sequences[Column(system: system, metric: metric)]
+            return sequences[Column(variantID: variantID, metric: metric)]
         }
-        let ids = systems.map(\.id)
-        return ids.firstIndex(of: system).map { SampleSequence(stopping, position: $0, among: ids) }
+        let ids = variants.map(\.id)
+        return ids.firstIndex(of: variantID).map { SampleSequence(stopping, position: $0, among: ids) }
     }
 
     /// Whether some model stopped early in a metric. Its means are then over different samples, and are not ranked.

@@ -7,7 +7,7 @@ struct PageTests: Sendable {
     /// One of the two models.
     struct Side: Sendable {
         var report: Report
-        var system: System
+        var variant: Variant
     }
 
     private let ids: VariantContrast
@@ -24,12 +24,12 @@ struct PageTests: Sendable {
         _ model: Side, against baseline: Side, in shared: Report?, metrics: [MetricInfo], margins: Margins,
         allowed: Allowances, families: Int
     ) {
-        ids = VariantContrast(model.system.id, against: baseline.system.id)
+        ids = VariantContrast(model.variant.id, against: baseline.variant.id)
         sharedReport = shared
         ofPair = Deferred {
             let first = model.report.content
             var content = ReportContent(
-                title: first.title, suite: first.suite, systems: [], metrics: metrics, scores: [],
+                title: first.title, suite: first.suite, variants: [], metrics: metrics, scores: [],
                 provenance: first.provenance)
             content.margins = margins
             content.allowed = allowed
@@ -39,7 +39,7 @@ struct PageTests: Sendable {
             ])
             content.add(baseline, as: Self.roles.baselines[0])
             content.add(model, as: Self.roles.variants[0])
-            return Evidence(content, Design(content.systems), Aggregates(content, [:], .forMeansAlone))
+            return Evidence(content, Design(content.variants), Aggregates(content, [:], .forMeansAlone))
         }
     }
 
@@ -67,24 +67,25 @@ extension ReportContent {
     /// Adds a model's values under another id. The caller has decided that it may be compared.
     fileprivate mutating func add(_ side: PageTests.Side, as id: String) {
         let source = side.report.content
-        var system = System(id: id, title: id)
-        system.seeds = side.system.seeds
-        system.protocols = side.system.protocols
-        systems.append(system)
-        storedVideos[id] = source.storedVideos[side.system.id]
-        for var timeline in source.timelines where timeline.video.system == side.system.id {
-            timeline.video.system = id
+        var variant = Variant(id: id, title: id)
+        variant.seeds = side.variant.seeds
+        variant.protocols = side.variant.protocols
+        variants.append(variant)
+        storedVideos[id] = source.storedVideos[side.variant.id]
+        for var timeline in source.timelines where timeline.video.variantID == side.variant.id {
+            timeline.video.variantID = id
             timelines.append(timeline)
         }
 
         for metric in metrics {
-            sequences[Column(system: id, metric: metric.id)] = source.sequence(of: side.system.id, metric.id)
-            for var score in side.report.aggregates.all(side.system.id, metric.id) {
-                score.video.system = id
+            sequences[Column(variantID: id, metric: metric.id)] = source.sequence(
+                of: side.variant.id, metric.id)
+            for var score in side.report.aggregates.all(side.variant.id, metric.id) {
+                score.video.variantID = id
                 scores.append(score)
             }
-            if var set = source.set(side.system.id, metric.id).map(source.withReference) {
-                set.system = id
+            if var set = source.set(side.variant.id, metric.id).map(source.withReference) {
+                set.variantID = id
                 setValues.append(set)
             }
         }

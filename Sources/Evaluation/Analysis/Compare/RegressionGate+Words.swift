@@ -63,8 +63,8 @@ extension RegressionGate {
         let own = comparison.run.content.scoredSamples
         let theirs = comparison.baselineRun.content.scoredSamples
         let extra = comparison.pairs.map { pair in
-            let model = comparison.run.content.system(called: pair.system)?.id ?? ""
-            let baseline = comparison.baselineRun.content.system(called: pair.baseline)?.id ?? ""
+            let model = comparison.run.content.variant(called: pair.variantID)?.id ?? ""
+            let baseline = comparison.baselineRun.content.variant(called: pair.baseline)?.id ?? ""
             return own[model]?.subtracting(theirs[baseline] ?? []).count ?? 0
         }
         guard let most = extra.max(), most > 0, comparison.columns.allSatisfy({ $0.sequence == nil }) else {

@@ -76,12 +76,13 @@ package struct RegressionGate: Sendable {
         let compared = comparison.pairs.flatMap { pair in directed.map { Check($0, of: pair, in: comparison) }
         }
         let absent = comparison.missingModels.map {
-            RunComparison.Apart(system: $0, baseline: $0, reason: "only the baseline has “\($0)”")
+            RunComparison.Apart(variantID: $0, baseline: $0, reason: "only the baseline has “\($0)”")
         }
         let incomparable = (comparison.apart + absent).flatMap { apart in
             directed.map {
                 Check(
-                    metric: $0, pair: .init(system: apart.system, baseline: apart.baseline), assessment: nil,
+                    metric: $0, pair: .init(variantID: apart.variantID, baseline: apart.baseline),
+                    assessment: nil,
                     obstacle: apart.reason)
             }
         }
@@ -93,7 +94,7 @@ package struct RegressionGate: Sendable {
             for index in checks.indices where checks[index].pair == pair {
                 checks[index].defects = (found ?? []).filter { !$0.isAllowed }.map(\.kind)
             }
-            if found == nil { uninspected.append(pair.system) }
+            if found == nil { uninspected.append(pair.variantID) }
         }
         for index in checks.indices { checks[index].decide() }
     }
@@ -152,7 +153,7 @@ extension RegressionGate.Check {
             obstacle = (gap ?? unpaired) + (canBeAllowed ? "; \(advice)" : "")
             return
         }
-        let model = comparison.run.content.system(called: pair.system)
+        let model = comparison.run.content.variant(called: pair.variantID)
         setSamples = comparison.run.content.set(model?.id ?? "", metric.id).map { $0.samples ?? $0.videos }
         missingVideos = Self.missingVideos(
             in: metric, of: pair, comparison, columns?.sequence, samples: assessment.samples ?? 0)
@@ -160,8 +161,11 @@ extension RegressionGate.Check {
     }
 
     /// nil if at most a tenth of a model's videos have failed. It does not help that the baseline has failed on the same ones.
-    private static func manyFailures(of system: System?, in metric: MetricInfo, _ report: Report) -> String? {
-        let scores = report.content.scores.filter { $0.metric == metric.id && $0.video.system == system?.id }
+    private static func manyFailures(of variant: Variant?, in metric: MetricInfo, _ report: Report) -> String?
+    {
+        let scores = report.content.scores.filter {
+            $0.metric == metric.id && $0.video.variantID == variant?.id
+        }
         let failed = scores.count { $0.status == .failed }
         let tried = failed + scores.count { $0.status == .scored }
         return 10 * failed > tried ? "\(failed) of \(tried) videos failed in both models" : nil
@@ -215,14 +219,14 @@ extension RegressionGate.Check {
             var sample: String
             var seed: UInt64?
         }
-        let model = comparison.run.content.system(called: pair.system)
-        let baseline = comparison.baselineRun.content.system(called: pair.baseline)
+        let model = comparison.run.content.variant(called: pair.variantID)
+        let baseline = comparison.baselineRun.content.variant(called: pair.baseline)
         let seeds = Set(model?.seeds ?? []).intersection(baseline?.seeds ?? [])
         // Finished videos have only the seeds that their files have, so a seed that they lack entirely is missing, too.
         let isGenerated = model?.weights != nil
-        func videos(of system: System?, in report: Report, _ status: ReportContent.Status) -> Set<Video> {
+        func videos(of variant: Variant?, in report: Report, _ status: ReportContent.Status) -> Set<Video> {
             let scores = report.content.scores.filter {
-                $0.metric == metric.id && $0.video.system == system?.id && $0.status == status
+                $0.metric == metric.id && $0.video.variantID == variant?.id && $0.status == status
             }
             return Set(
                 scores.compactMap { score in
@@ -291,7 +295,7 @@ extension RegressionGate.Check: Encodable {
     package func encode(to encoder: any Encoder) throws {
         var fields = encoder.container(keyedBy: CodingKeys.self)
         try fields.encode(metric.id, forKey: .metric)
-        try fields.encode(pair.system, forKey: .variant)
+        try fields.encode(pair.variantID, forKey: .variant)
         try fields.encode(pair.baseline, forKey: .baseline)
         try fields.encode(outcome, forKey: .outcome)
         try fields.encodeIfPresent(reason, forKey: .reason)

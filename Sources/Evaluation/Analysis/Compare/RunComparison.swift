@@ -3,21 +3,21 @@ import Statistics
 /// Compares two runs of one suite video by video, on the same samples and seeds.
 package final class RunComparison: Sendable {
     package struct Pair: Sendable, Equatable {
-        package var system: String
+        package var variantID: String
         package var baseline: String
 
-        package init(system: String, baseline: String) {
-            (self.system, self.baseline) = (system, baseline)
+        package init(variantID: String, baseline: String) {
+            (self.variantID, self.baseline) = (variantID, baseline)
         }
     }
 
     /// Rows that are not compared because they were not taken under one protocol.
     package struct Apart: Sendable, Codable, Equatable {
-        package var system: String
+        package var variantID: String
         package var baseline: String
         package var reason: String
 
-        private enum CodingKeys: String, CodingKey { case system = "variant", baseline, reason }
+        private enum CodingKeys: String, CodingKey { case variantID = "variant", baseline, reason }
     }
 
     package struct Gap: Sendable, Codable, Equatable {
@@ -84,22 +84,22 @@ package final class RunComparison: Sendable {
                 advice: "Their samples differ; repeat one of the experiments.")
         }
         (self.run, baselineRun) = (run, baseline)
-        func system(_ name: String, _ content: ReportContent) throws -> System {
-            guard let system = content.system(called: name) else {
+        func variant(_ name: String, _ content: ReportContent) throws -> Variant {
+            guard let variant = content.variant(called: name) else {
                 throw ReportError.unknown(
                     kind: "model", id: name, referredBy: "the comparison",
-                    known: content.systems.map(\.title))
+                    known: content.variants.map(\.title))
             }
-            return system
+            return variant
         }
         let candidates =
             try named.isEmpty
             ? Self.pairs(one, other)
-            : named.map { (try system($0.system, one), try system($0.baseline, other)) }
-        func unpaired(_ content: ReportContent, _ paired: [System]) -> [String] {
+            : named.map { (try variant($0.variantID, one), try variant($0.baseline, other)) }
+        func unpaired(_ content: ReportContent, _ paired: [Variant]) -> [String] {
             let ids = Set(paired.map(\.id))
             return named.isEmpty
-                ? content.systems.filter { $0.competes && !ids.contains($0.id) }.map(\.title) : []
+                ? content.variants.filter { $0.competes && !ids.contains($0.id) }.map(\.title) : []
         }
         newModels = unpaired(one, candidates.map(\.0))
         missingModels = unpaired(other, candidates.map(\.1))
@@ -109,22 +109,23 @@ package final class RunComparison: Sendable {
         self.allowed = allowed
         var (works, apart): ([PairedWork], [Apart]) = ([], [])
         let changes = ProtocolChange.all(one.suite.protocolSettings, other.suite.protocolSettings)
-        for (system, partner) in candidates {
-            if !system.sharesProtocol(with: partner) {
-                let reason = "\(system.protocolText) here, \(partner.protocolText) there"
-                apart.append(Apart(system: system.title, baseline: partner.title, reason: reason))
+        for (variant, partner) in candidates {
+            if !variant.sharesProtocol(with: partner) {
+                let reason = "\(variant.protocolText) here, \(partner.protocolText) there"
+                apart.append(Apart(variantID: variant.title, baseline: partner.title, reason: reason))
             } else {
                 works.append(
                     PairedWork(
-                        run: run, system: system, baselineRun: baseline, baseline: partner, margins: margins))
+                        run: run, variant: variant, baselineRun: baseline, baseline: partner, margins: margins
+                    ))
             }
         }
         guard !works.isEmpty else {
-            let hasOtherModels = [one, other].contains { $0.systems.count(where: \.competes) > 1 }
+            let hasOtherModels = [one, other].contains { $0.variants.count(where: \.competes) > 1 }
             throw ReportError.incomparable(
                 what: "the models of the two experiments", expected: "the same protocol",
                 found: apart.map {
-                    "“\(run.shownName($0.system))” and “\(baseline.shownName($0.baseline))”: \($0.reason)"
+                    "“\(run.shownName($0.variantID))” and “\(baseline.shownName($0.baseline))”: \($0.reason)"
                 }
                 .joined(separator: "; "),
                 advice: hasOtherModels
@@ -149,8 +150,8 @@ package final class RunComparison: Sendable {
         var doubts: [Doubt.Entry] = []
         for work in works {
             let tests = PageTests(
-                .init(report: run, system: work.system),
-                against: .init(report: baseline, system: work.baseline),
+                .init(report: run, variant: work.variant),
+                against: .init(report: baseline, variant: work.baseline),
                 in: shared, metrics: metrics, margins: margins, allowed: allowed,
                 families: works.count * one.suiteCount)
             for entry in paired
@@ -173,14 +174,14 @@ package final class RunComparison: Sendable {
                 || VBenchTotals.dimensions.contains { lacking.contains($0.metric) }
             ? []
             : works.flatMap {
-                VBenchTotals.differences($0.system, run.aggregates, to: $0.baseline, baseline.aggregates)
+                VBenchTotals.differences($0.variant, run.aggregates, to: $0.baseline, baseline.aggregates)
             }
     }
 
     /// Over all videos.
     package func finding(of pair: Pair, in metric: MetricInfo) -> PairedFinding? {
         findings.first {
-            $0.metric == metric.id && $0.category == nil && $0.system == pair.system
+            $0.metric == metric.id && $0.category == nil && $0.variantID == pair.variantID
                 && $0.baseline == pair.baseline
         }
     }
@@ -200,40 +201,40 @@ extension RunComparison {
     /// Whether two models have scores for some of the same samples, but never for the same seed.
     func differsInAllSeeds(_ pair: Pair) -> Bool {
         func seeds(of title: String, in content: ReportContent) -> [String: Set<UInt64?>] {
-            let id = content.system(called: title)?.id
-            return content.scores.filter { $0.video.system == id && $0.status == .scored }
+            let id = content.variant(called: title)?.id
+            return content.scores.filter { $0.video.variantID == id && $0.status == .scored }
                 .reduce(into: [:]) { $0[$1.video.sample, default: []].insert($1.video.seed) }
         }
         let theirs = seeds(of: pair.baseline, in: baselineRun.content)
-        let common = seeds(of: pair.system, in: run.content).compactMap { sample, own in
+        let common = seeds(of: pair.variantID, in: run.content).compactMap { sample, own in
             theirs[sample].map { (own, $0) }
         }
         // A video without a seed is paired with every seed.
         return !common.isEmpty && common.allSatisfy { $0.isDisjoint(with: $1) && !$0.union($1).contains(nil) }
     }
 
-    private static func pairs(_ one: ReportContent, _ other: ReportContent) throws -> [(System, System)] {
+    private static func pairs(_ one: ReportContent, _ other: ReportContent) throws -> [(Variant, Variant)] {
         // Real videos and controls are the same in every run.
-        func models(_ content: ReportContent) -> [System] {
-            content.systems.filter {
-                content.systems.contains(where: \.competes) ? $0.competes : $0.isReal != true
+        func models(_ content: ReportContent) -> [Variant] {
+            content.variants.filter {
+                content.variants.contains(where: \.competes) ? $0.competes : $0.isReal != true
             }
         }
-        let systems = models(one)
+        let variants = models(one)
         let others = models(other)
-        let common = systems.compactMap { system in
-            others.first { $0.title == system.title }.map { (system, $0) }
+        let common = variants.compactMap { variant in
+            others.first { $0.title == variant.title }.map { (variant, $0) }
         }
         if !common.isEmpty { return common }
-        guard systems.count == 1, others.count == 1 else {
+        guard variants.count == 1, others.count == 1 else {
             throw ReportError.incomparable(
                 what: "the models of the two experiments",
                 expected: "models with the same name, or a single model each",
-                found: Phrase.quoted(systems.map(\.withShownTitle.title)) + " and "
+                found: Phrase.quoted(variants.map(\.withShownTitle.title)) + " and "
                     + Phrase.quoted(others.map(\.withShownTitle.title)),
                 advice: "Name two of them with --system and --baseline.")
         }
-        return [(systems[0], others[0])]
+        return [(variants[0], others[0])]
     }
 
     private static func notices(_ one: ReportContent, _ other: ReportContent, _ changes: [ProtocolChange])
@@ -274,12 +275,12 @@ extension RunComparison {
     }
 }
 
-/// The difference in a metric between systems of two runs, over all samples or one category.
+/// The difference in a metric between variants of two runs, over all samples or one category.
 @dynamicMemberLookup
 package struct PairedFinding: Sendable, Equatable {
     package var metric: String
     /// Titles of the two rows.
-    package var system: String
+    package var variantID: String
     package var baseline: String
     /// nil for all videos.
     package var category: String?
@@ -312,7 +313,7 @@ extension PairedFinding: Encodable {
     package func encode(to encoder: any Encoder) throws {
         var fields = encoder.container(keyedBy: CodingKeys.self)
         try fields.encode(metric, forKey: .metric)
-        try fields.encode(system, forKey: .variant)
+        try fields.encode(variantID, forKey: .variant)
         try fields.encode(baseline, forKey: .baseline)
         try fields.encodeIfPresent(category, forKey: .category)
         try fields.encode(scale, forKey: .scale)
@@ -326,21 +327,21 @@ extension PairedFinding: Encodable {
 
 private struct PairedWork {
     let run: Report
-    let system: System
+    let variant: Variant
     let baselineRun: Report
-    let baseline: System
+    let baseline: Variant
     let margins: Margins
 
-    var pair: RunComparison.Pair { .init(system: system.title, baseline: baseline.title) }
+    var pair: RunComparison.Pair { .init(variantID: variant.title, baseline: baseline.title) }
 
     /// nil unless both runs have the metric.
     func columns(in metric: String) -> ColumnPair? {
-        func column(_ run: Report, _ system: System) -> ScoreColumn? {
+        func column(_ run: Report, _ variant: Variant) -> ScoreColumn? {
             run.content.metrics.first { $0.id == metric }.map {
-                ScoreColumn(system.id, $0, in: run.content, scores: run.aggregates.all(system.id, metric))
+                ScoreColumn(variant.id, $0, in: run.content, scores: run.aggregates.all(variant.id, metric))
             }
         }
-        guard let model = column(run, system), let other = column(baselineRun, baseline) else { return nil }
+        guard let model = column(run, variant), let other = column(baselineRun, baseline) else { return nil }
         return ColumnPair(model, other)
     }
 
@@ -351,7 +352,7 @@ private struct PairedWork {
             -> PairedFinding
         {
             PairedFinding(
-                metric: metric.id, system: system.title, baseline: baseline.title, category: category,
+                metric: metric.id, variantID: variant.title, baseline: baseline.title, category: category,
                 scale: metric.scale, effect: EffectSize(ofDifferences: clusters.map(\.differences)),
                 assessment: assessment)
         }
@@ -394,12 +395,12 @@ private struct PairedWork {
     }
 
     func doubts(about finding: PairedFinding, in metric: MetricInfo, allowed: Allowances) -> [Doubt.Entry] {
-        let sides = [Doubt.Side(system, in: run.content), Doubt.Side(baseline, in: baselineRun.content)]
+        let sides = [Doubt.Side(variant, in: run.content), Doubt.Side(baseline, in: baselineRun.content)]
         let withholding = Set(finding.notTested?.causes ?? [])
         return finding.confounds.compactMap { confound in
             guard let doubt = Doubt(confound, between: sides, withholding: withholding, allowed: allowed)
             else { return nil }
-            var names = [run.shownName(system.title), baselineRun.shownName(baseline.title)]
+            var names = [run.shownName(variant.title), baselineRun.shownName(baseline.title)]
             if names[0] == names[1] { names = [names[0], names[1] + " (baseline)"] }
             if confound.suspect == .baseline { names.reverse() }
             return Doubt.Entry(doubt, in: metric, variant: names[0], other: names[1])

@@ -37,7 +37,9 @@ package struct VideoDefect: Sendable, Encodable {
     }
 
     private static func timelines(of id: String?, in content: ReportContent) -> [ReportContent.Timeline] {
-        content.timelines.filter { $0.video.system == id && $0.events != nil }.sorted { $0.video < $1.video }
+        content.timelines.filter { $0.video.variantID == id && $0.events != nil }.sorted {
+            $0.video < $1.video
+        }
     }
 
     private static func matches(_ own: [ReportContent.Timeline], _ others: [ReportContent.Timeline])
@@ -50,7 +52,9 @@ package struct VideoDefect: Sendable, Encodable {
     /// - Returns: nil if none of the model's videos was inspected.
     static func all(of pair: RunComparison.Pair, in comparison: RunComparison) -> [VideoDefect]? {
         let reports = [comparison.run, comparison.baselineRun]
-        let ids = zip(reports, [pair.system, pair.baseline]).map { $0.content.system(called: $1)?.id ?? "" }
+        let ids = zip(reports, [pair.variantID, pair.baseline]).map {
+            $0.content.variant(called: $1)?.id ?? ""
+        }
         let own = timelines(of: ids[0], in: reports[0].content)
         guard !own.isEmpty else { return nil }
 
@@ -73,8 +77,8 @@ package struct VideoDefect: Sendable, Encodable {
         return Kind.allCases.compactMap { kind in
             texts[kind]?.map {
                 VideoDefect(
-                    kind: kind, variant: pair.system, baseline: pair.baseline,
-                    text: "“\(pair.system)” \($0).",
+                    kind: kind, variant: pair.variantID, baseline: pair.baseline,
+                    text: "“\(pair.variantID)” \($0).",
                     isAllowed: comparison.allowed.contains(kind))
             }
         }

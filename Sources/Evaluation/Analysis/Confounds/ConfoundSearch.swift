@@ -19,7 +19,7 @@ final class ConfoundSearch: Sendable {
     init(_ content: ReportContent, _ design: Design, _ aggregates: Aggregates) {
         self.content = content
         self.aggregates = aggregates
-        intentions = Intentions(content.systems, design)
+        intentions = Intentions(content.variants, design)
     }
 
     /// Those that can change the metric, without the differences that the user has asked for.
@@ -32,7 +32,7 @@ final class ConfoundSearch: Sendable {
             aggregates.flaws.confounds(between: variant, baseline, of: aggregates.flaws)
         }
         let all = scoringConfounds(between: variant, baseline, in: metric) + flaws
-        guard !all.isEmpty, let own = intentions.system(variant), let other = intentions.system(baseline)
+        guard !all.isEmpty, let own = intentions.variant(variant), let other = intentions.variant(baseline)
         else { return [] }
 
         // Bars and panels make a frame larger, but not its picture.
@@ -65,7 +65,7 @@ final class ConfoundSearch: Sendable {
 
     private func representatives(in metric: MetricInfo) -> [String: String] {
         representatives.remembered(metric.id) {
-            let groups = content.systems.filter(\.competes).map(\.id).grouped { column($0, metric).bases }
+            let groups = content.variants.filter(\.competes).map(\.id).grouped { column($0, metric).bases }
             return Dictionary(uniqueKeysWithValues: groups.flatMap { group in group.map { ($0, group[0]) } })
         }
     }
@@ -106,18 +106,18 @@ extension Mutex {
 
 /// Tells the differences in format that the user has asked for from those that merely happen.
 struct Intentions: Sendable {
-    private let systems: [String: System]
+    private let variantsByID: [String: Variant]
     private let design: Design
 
-    init(_ systems: [System], _ design: Design) {
-        self.systems = Dictionary(systems.map { ($0.id, $0) }) { first, _ in first }
+    init(_ variants: [Variant], _ design: Design) {
+        self.variantsByID = Dictionary(variants.map { ($0.id, $0) }) { first, _ in first }
         self.design = design
     }
 
-    func system(_ id: String) -> System? { systems[id] }
+    func variant(_ id: String) -> Variant? { variantsByID[id] }
 
     /// - Parameter inOneRun: whether one command has made both. Only that sweeps a setting.
-    func intend(_ difference: BasisDifference, between variant: System, _ baseline: System, inOneRun: Bool)
+    func intend(_ difference: BasisDifference, between variant: Variant, _ baseline: Variant, inOneRun: Bool)
         -> Bool
     {
         let swept = inOneRun ? sweptSettings(variant, baseline) : []
@@ -127,7 +127,7 @@ struct Intentions: Sendable {
         default: return false
         }
         let sharedProtocols = Set(variant.protocolNames).intersection(baseline.protocolNames)
-        if sharedProtocols.contains(where: { $0 != System.nativeProtocol }) { return true }
+        if sharedProtocols.contains(where: { $0 != Variant.nativeProtocol }) { return true }
 
         // Whatever a setting does to the format of one model's videos is its effect. Between two models, and for finished videos,
         // its values have to be those of the format.
@@ -145,7 +145,7 @@ struct Intentions: Sendable {
     }
 
     /// The factors in which two variants differ. Another checkpoint is another model, and a guess from names is not the user's word.
-    private func sweptSettings(_ variant: System, _ baseline: System) -> [Match<VariantSetting>] {
+    private func sweptSettings(_ variant: Variant, _ baseline: Variant) -> [Match<VariantSetting>] {
         let factors = design.factors.filter { $0.kind == .setting || $0.kind == .component }
         return factors.compactMap { factor in
             guard factor.name != VariantSetting.weights,

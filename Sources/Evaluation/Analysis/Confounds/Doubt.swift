@@ -37,7 +37,7 @@ package struct Doubt: Sendable, Hashable {
     ///   - suspect: the variant that `difference.value` is of.
     ///   - panel: the area of the video among its panels, as `--crop` takes it.
     init(
-        _ difference: BasisDifference, _ outcome: Outcome, of suspect: System, other: System,
+        _ difference: BasisDifference, _ outcome: Outcome, of suspect: Variant, other: Variant,
         panel: String? = nil
     ) {
         self.difference = difference
@@ -95,14 +95,14 @@ package struct Doubt: Sendable, Hashable {
 extension Doubt {
     /// One of the two variants.
     struct Side {
-        var system: System
+        var variant: Variant
         var videos: [ReportContent.StoredVideo]
         var onlyZooms: Bool
 
-        init(_ system: System, in content: ReportContent) {
-            self.system = system
-            videos = content.storedVideos[system.id] ?? []
-            onlyZooms = content.timelines.filter { $0.video.system == system.id }.areFreezesZooms
+        init(_ variant: Variant, in content: ReportContent) {
+            self.variant = variant
+            videos = content.storedVideos[variant.id] ?? []
+            onlyZooms = content.timelines.filter { $0.video.variantID == variant.id }.areFreezesZooms
         }
     }
 
@@ -123,7 +123,7 @@ extension Doubt {
         self.init(
             isReversed ? confound.difference.reversed : confound.difference,
             isWithheld ? .withheld : .allowed,
-            of: suspect.system, other: sides[isReversed ? 0 : 1].system,
+            of: suspect.variant, other: sides[isReversed ? 0 : 1].variant,
             panel: panels.max { $0.count < $1.count }?.first)
         isZoom = confound.kind == .frozen && suspect.onlyZooms
     }
@@ -235,10 +235,10 @@ extension Doubt {
     ///
     /// - Parameter formats: by the id of the variant.
     package static func foreseen(
-        among systems: [System], formats: [String: ScoreBasis], metrics: [MetricInfo], allowed: Allowances
+        among variants: [Variant], formats: [String: ScoreBasis], metrics: [MetricInfo], allowed: Allowances
     ) -> [Note] {
-        let intentions = Intentions(systems, Design(systems))
-        let known = systems.filter { $0.competes && formats[$0.id] != nil }
+        let intentions = Intentions(variants, Design(variants))
+        let known = variants.filter { $0.competes && formats[$0.id] != nil }
         var entries: [Entry] = []
         for groups in known.grouped(by: { formats[$0.id] }).allPairs {
             let differences = formats[groups[0][0].id, default: ScoreBasis()].notableDifferences(
@@ -264,7 +264,7 @@ extension Doubt {
     }
 }
 
-extension System {
+extension Variant {
     /// A plan knows the generator of each variant, and a report the folder of finished videos.
     fileprivate var isGenerated: Bool { generator == nil ? folder == nil : kind == .generated }
 }

@@ -24,7 +24,7 @@ struct VideoFlaws: Sendable {
     init(_ content: ReportContent) {
         seeds = Deferred { Self.seeds(in: content) }
         copies = Self.copies(in: content)
-        for video in copies { add([.copies: 100], to: video.system, video.sample, seed: video.seed) }
+        for video in copies { add([.copies: 100], to: video.variantID, video.sample, seed: video.seed) }
         for timeline in content.timelines {
             let video = timeline.video
             var extents: [Kind: Int] = [
@@ -33,12 +33,12 @@ struct VideoFlaws: Sendable {
             if extents.values.allSatisfy({ $0 == 0 }), timeline.hasSomeRepeatedFrames {
                 extents[.repeats] = 100
             }
-            add(extents.filter { $0.value > 0 }, to: video.system, video.sample, seed: video.seed)
+            add(extents.filter { $0.value > 0 }, to: video.variantID, video.sample, seed: video.seed)
         }
-        for (system, stored) in content.storedVideos {
+        for (variantID, stored) in content.storedVideos {
             for video in stored where !video.flaws.isEmpty {
                 let extents = Dictionary(uniqueKeysWithValues: video.flaws.map { ($0, 100) })
-                add(extents, to: system, video.sample, seed: video.seed)
+                add(extents, to: variantID, video.sample, seed: video.seed)
             }
         }
     }
@@ -47,31 +47,35 @@ struct VideoFlaws: Sendable {
         var seeds: [String: [String: Set<UInt64?>]] = [:]
         for video in content.timelines.map(\.video) + content.scores.filter({ $0.value != nil }).map(\.video)
         {
-            seeds[video.system, default: [:]][video.sample, default: []].insert(video.seed)
+            seeds[video.variantID, default: [:]][video.sample, default: []].insert(video.seed)
         }
-        for (system, stored) in content.storedVideos {
-            for video in stored { seeds[system, default: [:]][video.sample, default: []].insert(video.seed) }
+        for (variantID, stored) in content.storedVideos {
+            for video in stored {
+                seeds[variantID, default: [:]][video.sample, default: []].insert(video.seed)
+            }
         }
         return seeds
     }
 
-    private mutating func add(_ extents: [Kind: Int], to system: String, _ sample: String, seed: UInt64?) {
+    private mutating func add(_ extents: [Kind: Int], to variantID: String, _ sample: String, seed: UInt64?) {
         guard !extents.isEmpty else { return }
-        if let index = flawed[system]?[sample]?.firstIndex(where: { $0.seed == seed }) {
-            flawed[system]?[sample]?[index].extents.merge(extents, uniquingKeysWith: max)
+        if let index = flawed[variantID]?[sample]?.firstIndex(where: { $0.seed == seed }) {
+            flawed[variantID]?[sample]?[index].extents.merge(extents, uniquingKeysWith: max)
         } else {
-            flawed[system, default: [:]][sample, default: []].append(Video(seed: seed, extents: extents))
+            flawed[variantID, default: [:]][sample, default: []].append(Video(seed: seed, extents: extents))
         }
     }
 
     /// Equal for variants whose videos have the same flaws.
-    func signature(of system: String) -> some Hashable { flawed[system, default: [:]].mapValues(Set.init) }
+    func signature(of variantID: String) -> some Hashable {
+        flawed[variantID, default: [:]].mapValues(Set.init)
+    }
 
     /// In the order of their seeds.
-    private func videos(of system: String, _ sample: String) -> [Video] {
-        let known = seeds.value[system]?[sample] ?? []
+    private func videos(of variantID: String, _ sample: String) -> [Video] {
+        let known = seeds.value[variantID]?[sample] ?? []
         return known.sorted { $0 ?? 0 < $1 ?? 0 }.map { seed in
-            flawed[system]?[sample]?.first { $0.seed == seed } ?? Video(seed: seed)
+            flawed[variantID]?[sample]?.first { $0.seed == seed } ?? Video(seed: seed)
         }
     }
 
@@ -135,7 +139,7 @@ extension VideoFlaws {
             distances.contains($0.metric) && abs($0.result.value) < 0.005
         }
         var found: Set<ReportContent.VideoKey> = []
-        for system in copiers.map(\.system).uniqued() { found.formUnion(content.videos(of: system)) }
+        for variantID in copiers.map(\.variantID).uniqued() { found.formUnion(content.videos(of: variantID)) }
 
         let quantities: [MetricTraits.Quantity] = [
             .peakSignalToNoise, .structuralSimilarity, .perceptualDistance,
@@ -169,8 +173,8 @@ extension VideoFlaws {
 
 extension ReportContent {
     /// Those of a variant that were read or scored.
-    func videos(of system: String) -> Set<VideoKey> {
-        let scored = scores.filter { $0.video.system == system && $0.value != nil }.map(\.video)
-        return Set(scored + timelines.map(\.video).filter { $0.system == system })
+    func videos(of variantID: String) -> Set<VideoKey> {
+        let scored = scores.filter { $0.video.variantID == variantID && $0.value != nil }.map(\.video)
+        return Set(scored + timelines.map(\.video).filter { $0.variantID == variantID })
     }
 }

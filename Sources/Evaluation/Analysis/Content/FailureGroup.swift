@@ -1,6 +1,6 @@
-/// Videos of one system that failed in the same metrics for the same reason.
+/// Videos of one variant that failed in the same metrics for the same reason.
 package struct FailureGroup: Sendable, Equatable {
-    package var system: String
+    package var variantID: String
     /// Metric ids; `decode` or `generate` for videos without any value.
     package var stages: [String]
     /// Why the first of them failed.
@@ -11,9 +11,9 @@ package struct FailureGroup: Sendable, Equatable {
     package var videos: [ReportContent.VideoKey]
 
     package init(
-        system: String, stages: [String], cause: Reason, reason: String, videos: [ReportContent.VideoKey]
+        variantID: String, stages: [String], cause: Reason, reason: String, videos: [ReportContent.VideoKey]
     ) {
-        self.system = system
+        self.variantID = variantID
         self.stages = stages
         self.cause = cause
         self.reason = reason
@@ -27,7 +27,7 @@ package struct FailureGroup: Sendable, Equatable {
         return names.count > count ? "\(shown) and \(names.count - count) more" : shown
     }
 
-    /// Grouped by system, stage and reason, in the order of the first failure.
+    /// Grouped by variant, stage and reason, in the order of the first failure.
     package static func all(of failures: [ReportContent.Failure]) -> [FailureGroup] {
         struct Line: Hashable {
             var reason: String
@@ -36,7 +36,7 @@ package struct FailureGroup: Sendable, Equatable {
         func cause(_ failure: ReportContent.Failure) -> Reason {
             failure.cause.without(metric: failure.stage)
         }
-        let groups = failures.grouped { [$0.video.system, $0.stage] + cause($0).kind.parts }
+        let groups = failures.grouped { [$0.video.variantID, $0.stage] + cause($0).kind.parts }
         let ofStages = groups.map { members in
             (
                 first: members[0],
@@ -47,7 +47,7 @@ package struct FailureGroup: Sendable, Equatable {
             let (first, line) = stages[0]
             let isAlone = stages.count == 1 && line.videos.count == 1
             return FailureGroup(
-                system: first.video.system, stages: stages.map(\.first.stage), cause: first.cause,
+                variantID: first.video.variantID, stages: stages.map(\.first.stage), cause: first.cause,
                 reason: isAlone ? first.reason : line.reason, videos: line.videos)
         }
     }

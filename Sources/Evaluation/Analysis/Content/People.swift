@@ -13,39 +13,39 @@ extension ReportContent {
             case scale
         }
 
-        /// What the answers say of one system.
+        /// What the answers say of one variant.
         public struct Result: Sendable, Codable, Equatable {
-            /// Id of the system.
-            public var system: String
+            /// Id of the variant.
+            package var variantID: String
             /// `best`: share of samples where it was among the best; `pairs`: Bradley-Terry strength; `scale`: mean rating.
             public var value: Double
             public var interval: Interval?
             public var answers: Int
-            /// Whether no other system is clearly better.
+            /// Whether no other variant is clearly better.
             public var isBest: Bool
 
             private enum CodingKeys: String, CodingKey {
-                case system = "variant", value, interval, answers, isBest
+                case variantID = "variant", value, interval, answers, isBest
             }
 
-            package init(system: String, value: Double, interval: Interval?, answers: Int, isBest: Bool) {
-                (self.system, self.value, self.interval) = (system, value, interval)
+            package init(variantID: String, value: Double, interval: Interval?, answers: Int, isBest: Bool) {
+                (self.variantID, self.value, self.interval) = (variantID, value, interval)
                 (self.answers, self.isBest) = (answers, isBest)
             }
         }
 
         /// How many more answers would show the difference between neighbours of the ranking.
         public struct Need: Sendable, Codable, Equatable {
-            /// Ids of the better and the other system.
-            public var system: String
+            /// Ids of the better and the other variant.
+            package var variantID: String
             public var other: String
             /// For 80 % power at the 5 % level; 0 where the difference is clear, nil where there is none.
             public var answers: Int?
 
-            private enum CodingKeys: String, CodingKey { case system = "variant", other, answers }
+            private enum CodingKeys: String, CodingKey { case variantID = "variant", other, answers }
 
-            package init(system: String, other: String, answers: Int?) {
-                (self.system, self.other, self.answers) = (system, other, answers)
+            package init(variantID: String, other: String, answers: Int?) {
+                (self.variantID, self.other, self.answers) = (variantID, other, answers)
             }
         }
 

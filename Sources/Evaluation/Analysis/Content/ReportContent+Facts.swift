@@ -42,8 +42,8 @@ extension ReportContent {
         /// N: samples over all categories.
         public var samples: Int { categories.reduce(0) { $0 + $1.samples } }
 
-        /// Videos that a system has where nothing failed.
-        package func videos(of system: System) -> Int { samples * max(1, system.seeds.count) }
+        /// Videos that a variant has where nothing failed.
+        package func videos(of variant: Variant) -> Int { samples * max(1, variant.seeds.count) }
     }
 
     /// A category and the number of samples in it.
@@ -122,10 +122,10 @@ extension ReportContent {
         }
     }
 
-    /// The generation cost of one system's videos.
+    /// The generation cost of one variant's videos.
     public struct Cost: Sendable, Codable, Equatable {
-        /// Id of the system.
-        public var system: String
+        /// Id of the variant.
+        package var variantID: String
         /// Number of timed videos.
         public var videos: Int
         /// Median seconds that the model takes for a video, without warm-up, loading, waiting and writing the file.
@@ -140,15 +140,15 @@ extension ReportContent {
         public var stages: [Timing]
 
         private enum CodingKeys: String, CodingKey {
-            case system = "variant", videos, secondsPerVideo, peakMemory, flopsPerForward,
+            case variantID = "variant", videos, secondsPerVideo, peakMemory, flopsPerForward,
                 profiledFlopsPerForward, stages
         }
 
         package init(
-            system: String, videos: Int, secondsPerVideo: Double? = nil, peakMemory: Int64? = nil,
+            variantID: String, videos: Int, secondsPerVideo: Double? = nil, peakMemory: Int64? = nil,
             flopsPerForward: Double? = nil, profiledFlopsPerForward: Double? = nil, stages: [Timing] = []
         ) {
-            (self.system, self.videos) = (system, videos)
+            (self.variantID, self.videos) = (variantID, videos)
             (self.secondsPerVideo, self.peakMemory) = (secondsPerVideo, peakMemory)
             (self.flopsPerForward, self.profiledFlopsPerForward) = (flopsPerForward, profiledFlopsPerForward)
             self.stages = stages
@@ -194,7 +194,7 @@ extension ReportContent {
     }
 
     /// Values along one video. A run lists some of the per-frame values behind its drift curves here. A report without videos,
-    /// such as one that a program has put together, draws the mean over the curves of each system.
+    /// such as one that a program has put together, draws the mean over the curves of each variant.
     public struct Curve: Sendable, Codable, Equatable {
         public var video: VideoKey
         /// Curves with the same id share a chart, such as `isim`.
@@ -227,10 +227,10 @@ extension ReportContent {
     public struct Source: Sendable, Codable, Equatable {
         /// The run as commands name it: `runs/demo:1`.
         public var run: String
-        /// Title of the system in that run.
+        /// Title of the variant in that run.
         public var title: String
-        /// Id of the system in this report.
-        public var system: String
+        /// Id of the variant in this report.
+        package var variantID: String
         /// Ids of the metrics whose values all come from that run.
         public var metrics: [String]
         /// The run's own names of samples that are renamed in this report, by the names here.
@@ -241,7 +241,7 @@ extension ReportContent {
         package var shownName: String { experiment ?? run }
 
         private enum CodingKeys: String, CodingKey {
-            case run, experiment, title, system = "variant", metrics, samples
+            case run, experiment, title, variantID = "variant", metrics, samples
         }
     }
 
@@ -318,12 +318,12 @@ extension ReportContent {
     ///
     /// Throws: ``ReportError`` naming the first offender.
     package func validate() throws {
-        let (ids, known) = (systems.map(\.id), metrics.map(\.id))
+        let (ids, known) = (variants.map(\.id), metrics.map(\.id))
         let categories = suite.categories.map(\.name)
         for (kind, names) in [
             ("system", ids), ("metric", known), ("category", categories),
-            ("cost of system", costs.map(\.system)),
-            ("set value", setValues.map { "\($0.metric) of \($0.system)" }),
+            ("cost of system", costs.map(\.variantID)),
+            ("set value", setValues.map { "\($0.metric) of \($0.variantID)" }),
         ] {
             var seen: Set<String> = []
             if let id = names.first(where: { !seen.insert($0).inserted }) {
@@ -335,10 +335,10 @@ extension ReportContent {
             throw ReportError.unknown(kind: kind, id: id, referredBy: referredBy, known: known)
         }
         let knownCategories = Set(categories)
-        let knownSystems = Set(ids)
+        let knownVariants = Set(ids)
         func require(_ video: VideoKey, _ referredBy: String) throws {
-            if !knownSystems.contains(video.system) {
-                try require("system", video.system, in: ids, referredBy)
+            if !knownVariants.contains(video.variantID) {
+                try require("system", video.variantID, in: ids, referredBy)
             }
             guard !knownCategories.contains(video.category) else { return }
             try require("category", video.category, in: categories, referredBy)
@@ -349,13 +349,14 @@ extension ReportContent {
                 metric: name, sample: sample, expected: "finite numbers", found: "\(odd)")
         }
         for cost in costs {
-            try require("system", cost.system, in: ids, "a cost")
+            try require("system", cost.variantID, in: ids, "a cost")
             let measured = [cost.secondsPerVideo, cost.flopsPerForward, cost.profiledFlopsPerForward]
-            try requireFinite(measured.compactMap(\.self) + cost.stages.map(\.seconds), "cost", cost.system)
+            try requireFinite(
+                measured.compactMap(\.self) + cost.stages.map(\.seconds), "cost", cost.variantID)
         }
         for value in setValues {
-            try require("system", value.system, in: ids, "the set value of “\(value.metric)”")
-            try requireFinite([value.value] + value.points.map(\.value), value.metric, value.system)
+            try require("system", value.variantID, in: ids, "the set value of “\(value.metric)”")
+            try requireFinite([value.value] + value.points.map(\.value), value.metric, value.variantID)
         }
         for failure in failures { try require(failure.video, "a failure") }
         for curve in curves {
@@ -369,7 +370,7 @@ extension ReportContent {
             try require(score.video, "a score of “\(score.metric)”")
             guard places.insert(score.place).inserted else {
                 throw ReportError.duplicate(
-                    kind: "score of \(score.metric) for \(score.video.system)", id: sample)
+                    kind: "score of \(score.metric) for \(score.video.variantID)", id: sample)
             }
             let isScored = score.status == .scored
             guard isScored ? score.value?.isFinite != true : score.value != nil else { continue }

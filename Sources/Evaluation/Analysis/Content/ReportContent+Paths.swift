@@ -3,10 +3,10 @@ import Statistics
 extension ReportContent {
     /// The same without the paths of this machine, for others.
     public var withoutPaths: ReportContent {
-        let settings = systems.flatMap { $0.settings ?? [] }.filter { !$0.isPrompt }.map(\.value)
+        let settings = variants.flatMap { $0.settings ?? [] }.filter { !$0.isPrompt }.map(\.value)
         let paths = ShortPaths(
             projects: projectFolders, commands: [provenance.command],
-            values: settings + systems.compactMap(\.folder), usersTexts: systems.map(\.title))
+            values: settings + variants.compactMap(\.folder), usersTexts: variants.map(\.title))
         return shortening(paths)
     }
 
@@ -27,9 +27,9 @@ extension ReportContent {
                 video.source = video.source.map(paths.path)
             }
         }
-        systems = systems.changing { system in
-            system.folder = system.folder.map(paths.path)
-            system.settings = system.settings?.changing { setting in
+        variants = variants.changing { variant in
+            variant.folder = variant.folder.map(paths.path)
+            variant.settings = variant.settings?.changing { setting in
                 if !setting.isPrompt { setting.value = paths.message(setting.value) }
             }
         }

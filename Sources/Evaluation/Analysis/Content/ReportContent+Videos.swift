@@ -45,7 +45,7 @@ extension ReportContent {
         }
     }
 
-    /// Whether two systems, given by their ids, share samples and have the same video for each of them.
+    /// Whether two variants, given by their ids, share samples and have the same video for each of them.
     package func haveIdenticalVideos(_ first: String, _ second: String) -> Bool {
         let pairs = storedVideos[first, default: []].paired(with: storedVideos[second] ?? [])
         return !pairs.isEmpty && pairs.allSatisfy { $0.model.contents == $0.baseline.contents }

@@ -8,13 +8,13 @@ import Statistics
 public struct ReportContent: Sendable, Codable, Equatable {
     public var title: String
     public var suite: Suite
-    /// The compared systems, in table order.
-    public var systems: [System]
+    /// The compared variants, in table order.
+    package var variants: [Variant]
     /// The metrics, in table order.
     public var metrics: [MetricInfo]
     /// One value for each video and metric, in any order.
     public var scores: [Score]
-    /// Values of set metrics, one per system and metric.
+    /// Values of set metrics, one per variant and metric.
     public var setValues: [SetValue]
     /// Why some of them are missing.
     public var setGaps: [SetGap]
@@ -28,7 +28,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var curves: [Curve]
     /// Events and per-frame values of the videos. `report.json` has only what follows from them.
     package var timelines: [Timeline] = []
-    /// Generation costs, at most one per system.
+    /// Generation costs, at most one per variant.
     public var costs: [Cost]
     /// Scoring time by stage, over all videos.
     public var scoringStages: [Timing]
@@ -72,7 +72,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package internal(set) var facts: [ScoreFact] = []
     /// Whether the references were given apart from the test set.
     package var hasOtherReferences = false
-    /// By the id of their system.
+    /// By the id of their variant.
     package var storedVideos: [String: [StoredVideo]] = [:]
     /// The videos from which `--crop auto` has removed bars; nil for none.
     package var crops: [Crop]?
@@ -91,24 +91,24 @@ public struct ReportContent: Sendable, Codable, Equatable {
     /// The folders in which its commands were given, as far as they are known.
     package var projectFolders: [String] = []
 
-    // Here and in other stored types, JSON keeps the first name of systems: variants.
+    // Here and in other stored types, JSON keeps the first name of variants: variants.
     private enum CodingKeys: String, CodingKey {
         case stopping
-        case title, suite, systems = "variants", metrics, scores, setValues, setGaps, files, reference,
+        case title, suite, variants, metrics, scores, setValues, setGaps, files, reference,
             referenceHash,
             curves, costs, scoringStages, published, pictures, failures, notes, provenance,
             sources, people, margins, allowed, crops
     }
 
     package init(
-        title: String, suite: Suite, systems: [System], metrics: [MetricInfo], scores: [Score],
+        title: String, suite: Suite, variants: [Variant], metrics: [MetricInfo], scores: [Score],
         setValues: [SetValue] = [], setGaps: [SetGap] = [], reference: String? = nil,
         curves: [Curve] = [], costs: [Cost] = [], scoringStages: [Timing] = [],
         published: PublishedResults? = nil, pictures: [Picture] = [], failures: [Failure] = [],
         notes: [String] = [], provenance: Provenance, files: [Files]? = nil
     ) {
         (self.files, self.title, self.suite) = (files, title, suite)
-        (self.systems, self.metrics, self.scores) = (systems, metrics, scores)
+        (self.variants, self.metrics, self.scores) = (variants, metrics, scores)
         (self.setValues, self.setGaps, self.reference) = (setValues, setGaps, reference)
         (self.curves, self.costs, self.scoringStages) = (curves, costs, scoringStages)
         (self.published, self.pictures, self.failures) = (published, pictures, failures)
@@ -133,7 +133,7 @@ extension ReportContent {
         facts = contents.flatMap { content in
             content.facts.map { fact in
                 var fact = fact
-                if fact.variants.isEmpty { fact.variants = content.systems.map(\.id) }
+                if fact.variants.isEmpty { fact.variants = content.variants.map(\.id) }
                 return fact
             }
         }.uniqued()
@@ -142,8 +142,8 @@ extension ReportContent {
     /// What follows from the weights of the models and networks. It needs no note, so it also holds for results of earlier versions.
     package var standInFacts: [ScoreFact] {
         let toyMetrics = metrics.filter { $0.weights == .demo && $0.unavailable == nil }.map(\.id)
-        guard !toyMetrics.isEmpty, !DemoSuites.ids.contains(suite.id) else { return systems.standInFacts }
-        return systems.standInFacts + [ScoreFact(.toyNetworks, metrics: toyMetrics)]
+        guard !toyMetrics.isEmpty, !DemoSuites.ids.contains(suite.id) else { return variants.standInFacts }
+        return variants.standInFacts + [ScoreFact(.toyNetworks, metrics: toyMetrics)]
     }
 
     /// The number of samples in the whole test set, if `--limit` or `--skip` has chosen some of them.
@@ -159,28 +159,28 @@ extension ReportContent {
     /// The state of one metric for one video.
     public enum Status: String, Sendable, Codable, CaseIterable { case scored, skipped, failed, unavailable }
 
-    /// Identifies one video by sample, system and seed.
+    /// Identifies one video by sample, variant and seed.
     public struct VideoKey: Sendable, Codable, Hashable, Comparable {
         public var sample: String
         public var category: String
-        /// Id of the system.
-        public var system: String
+        /// Id of the variant.
+        package var variantID: String
         /// nil for videos that came finished.
         public var seed: UInt64?
 
         private enum CodingKeys: String, CodingKey {
-            case sample, category, system = "variant", seed
+            case sample, category, variantID = "variant", seed
         }
 
-        package init(sample: String, category: String, system: String, seed: UInt64? = nil) {
-            (self.sample, self.category, self.system, self.seed) = (sample, category, system, seed)
+        package init(sample: String, category: String, variantID: String, seed: UInt64? = nil) {
+            (self.sample, self.category, self.variantID, self.seed) = (sample, category, variantID, seed)
         }
 
         /// `cat (seed 3)`
         package var name: String { sample + (seed.map { " (seed \($0))" } ?? "") }
 
         public static func < (one: VideoKey, other: VideoKey) -> Bool {
-            if one.system != other.system { return one.system < other.system }
+            if one.variantID != other.variantID { return one.variantID < other.variantID }
             if one.sample != other.sample { return one.sample < other.sample }
             if one.category != other.category { return one.category < other.category }
             return (one.seed ?? 0) < (other.seed ?? 0)
@@ -235,13 +235,13 @@ extension ReportContent {
         }
     }
 
-    /// The value of a set metric for one system, such as an FVD.
+    /// The value of a set metric for one variant, such as an FVD.
     @dynamicMemberLookup
     public struct SetValue: Sendable, Equatable {
         package typealias Point = Statistics.SetValue.Point
 
-        /// Id of the system.
-        public var system: String
+        /// Id of the variant.
+        package var variantID: String
         /// Id of the metric.
         public var metric: String
         /// With its uncertainty, unscaled.
@@ -256,9 +256,9 @@ extension ReportContent {
         var hasRelatedSamples = false
 
         package init(
-            system: String, metric: String, _ result: Statistics.SetValue, pairing: String? = nil
+            variantID: String, metric: String, _ result: Statistics.SetValue, pairing: String? = nil
         ) {
-            (self.system, self.metric, self.result, self.pairing) = (system, metric, result, pairing)
+            (self.variantID, self.metric, self.result, self.pairing) = (variantID, metric, result, pairing)
         }
 
         /// The value without each block of videos; empty where it was not computed so.
@@ -273,39 +273,39 @@ extension ReportContent {
         }
     }
 
-    /// Why a system has no value in a set metric.
+    /// Why a variant has no value in a set metric.
     public struct SetGap: Sendable, Codable, Hashable {
-        public var system: String
+        package var variantID: String
         public var metric: String
         /// Whether something went wrong; otherwise there is nothing to compare with.
         public var isFailure: Bool
         public var cause: Reason
 
         private enum CodingKeys: String, CodingKey {
-            case system = "variant", metric, isFailure, cause = "reason"
+            case variantID = "variant", metric, isFailure, cause = "reason"
         }
 
-        package init(system: String, metric: String, isFailure: Bool, cause: Reason) {
-            (self.system, self.metric, self.isFailure, self.cause) = (system, metric, isFailure, cause)
+        package init(variantID: String, metric: String, isFailure: Bool, cause: Reason) {
+            (self.variantID, self.metric, self.isFailure, self.cause) = (variantID, metric, isFailure, cause)
         }
     }
 }
 
 /// In files, the parts of the result stand beside the others.
 extension ReportContent.SetValue: Codable {
-    private enum CodingKeys: String, CodingKey { case system = "variant", metric, pairing }
+    private enum CodingKeys: String, CodingKey { case variantID = "variant", metric, pairing }
 
     public init(from decoder: any Decoder) throws {
         let fields = try decoder.container(keyedBy: CodingKeys.self)
         self.init(
-            system: try fields.decode(String.self, forKey: .system),
+            variantID: try fields.decode(String.self, forKey: .variantID),
             metric: try fields.decode(String.self, forKey: .metric), try Statistics.SetValue(from: decoder),
             pairing: try fields.decodeIfPresent(String.self, forKey: .pairing))
     }
 
     public func encode(to encoder: any Encoder) throws {
         var fields = encoder.container(keyedBy: CodingKeys.self)
-        try fields.encode(system, forKey: .system)
+        try fields.encode(variantID, forKey: .variantID)
         try fields.encode(metric, forKey: .metric)
         try fields.encodeIfPresent(pairing, forKey: .pairing)
         try result.encode(to: encoder)
@@ -313,29 +313,31 @@ extension ReportContent.SetValue: Codable {
 }
 
 extension ReportContent {
-    package func title(of system: String) -> String { systems.first { $0.id == system }?.title ?? system }
-
-    package func set(_ system: String, _ metric: String) -> SetValue? {
-        setValues.first { $0.system == system && $0.metric == metric }
+    package func title(of variantID: String) -> String {
+        variants.first { $0.id == variantID }?.title ?? variantID
     }
 
-    /// By system: the samples that have a value.
+    package func set(_ variantID: String, _ metric: String) -> SetValue? {
+        setValues.first { $0.variantID == variantID && $0.metric == metric }
+    }
+
+    /// By variant: the samples that have a value.
     var scoredSamples: [String: Set<String>] {
         scores.reduce(into: [:]) { samples, score in
-            if score.value != nil { samples[score.video.system, default: []].insert(score.video.sample) }
+            if score.value != nil { samples[score.video.variantID, default: []].insert(score.video.sample) }
         }
     }
 
-    /// The run that has a system's values of a metric; nil where no single run has them.
-    package func source(of system: System, _ metric: MetricInfo) -> Source? {
+    /// The run that has a variant's values of a metric; nil where no single run has them.
+    package func source(of variant: Variant, _ metric: MetricInfo) -> Source? {
         guard let sources else {
             return provenance.reference.map {
                 Source(
-                    run: $0, title: system.title, system: system.id, metrics: [metric.id],
+                    run: $0, title: variant.title, variantID: variant.id, metrics: [metric.id],
                     experiment: provenance.experiment)
             }
         }
-        return sources.first { $0.system == system.id && $0.metrics.contains(metric.id) }
+        return sources.first { $0.variantID == variant.id && $0.metrics.contains(metric.id) }
     }
 
     /// The runs behind the report, as commands name them.
@@ -361,36 +363,36 @@ extension ReportContent {
 extension ReportContent {
     /// False for a run that saves work by stopping early or with a faster sampler. It is never shown beside published numbers.
     package var followsPublishedProtocols: Bool {
-        stopping == nil && !systems.contains(where: \.hasFastSampler)
+        stopping == nil && !variants.contains(where: \.hasFastSampler)
     }
 
-    package var systemNames: [(name: String, id: String)] { systems.names }
+    package var variantNames: [(name: String, id: String)] { variants.names }
 
-    package func system(called name: String) -> System? { systems.called(name) }
+    package func variant(called name: String) -> Variant? { variants.called(name) }
 }
 
-extension System {
+extension Variant {
     /// Whether ConsistI2V ran with another sampler than its paper's.
     package var hasFastSampler: Bool { paperRow != nil && generator?.settings["sampler"] != nil }
 }
 
-extension [System] {
-    /// What people call the systems, with their ids: titles, also as tables shorten them, then ids, numbers from 1 and the
+extension [Variant] {
+    /// What people call the variants, with their ids: titles, also as tables shorten them, then ids, numbers from 1 and the
     /// folders of their videos. No name stands for two.
     fileprivate var names: [(name: String, id: String)] {
-        let systems = self
-        let places = systems.indices
-        let short = systems.withShortTitles
+        let variants = self
+        let places = variants.indices
+        let short = variants.withShortTitles
         let names: [(String?, Int)] =
-            places.flatMap { [(systems[$0].title, $0), (short[$0].title, $0)] }
-            + places.map { (systems[$0].id, $0) } + places.map { ("\($0 + 1)", $0) }
-            + places.map { (systems[$0].folderName, $0) }
-        return names.compactMap { name, place in name.map { (name: $0, id: systems[place].id) } }
+            places.flatMap { [(variants[$0].title, $0), (short[$0].title, $0)] }
+            + places.map { (variants[$0].id, $0) } + places.map { ("\($0 + 1)", $0) }
+            + places.map { (variants[$0].folderName, $0) }
+        return names.compactMap { name, place in name.map { (name: $0, id: variants[place].id) } }
             .uniqued(by: \.name)
     }
 
     /// Variants are ordered by their levels. A stated baseline without levels comes first.
-    package var inOrderOfTables: [System] {
+    package var inOrderOfTables: [Variant] {
         var ordered = inOrderOfLevels(\.self)
         if let index = ordered.firstIndex(where: {
             $0.isBaseline == true && $0.model == nil && $0.paperRow == nil
@@ -400,22 +402,24 @@ extension [System] {
         return ordered
     }
 
-    package func called(_ name: String) -> System? {
+    package func called(_ name: String) -> Variant? {
         names.first { $0.name == name }.flatMap { found in first { $0.id == found.id } }
     }
 
     /// The names that tables show. Variants of an ablation are called by what they lack, `w/o FrameInit` beside `ConsistI2V`,
     /// a control is labelled, and a built-in model has its own name.
-    package var withShortTitles: [System] { withLabels.map(\.withShownTitle) }
+    package var withShortTitles: [Variant] { withLabels.map(\.withShownTitle) }
 
     /// The same with the stored names of built-in models.
-    var withLabels: [System] {
+    var withLabels: [Variant] {
         let full = filter { $0.ablation == Ablation() }
-        return map { system in
-            var short = system
-            if system.isControl == true, !system.title.hasSuffix(" (control)") { short.title += " (control)" }
-            if full.count == 1, let row = system.ablation, let label = row.label,
-                system.title == row.title(of: full[0].title)
+        return map { variant in
+            var short = variant
+            if variant.isControl == true, !variant.title.hasSuffix(" (control)") {
+                short.title += " (control)"
+            }
+            if full.count == 1, let row = variant.ablation, let label = row.label,
+                variant.title == row.title(of: full[0].title)
             {
                 short.title = label
             }

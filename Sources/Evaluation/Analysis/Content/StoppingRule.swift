@@ -44,7 +44,7 @@ package struct SampleSequence: Sendable, Equatable {
     var position: Int
     var baselines: Set<Int>
 
-    /// - Parameter ids: those of the run's systems.
+    /// - Parameter ids: those of the run's variants.
     package init(_ rule: StoppingRule, position: Int, among ids: [String]) {
         order = rule.order
         comparisons = max(1, rule.pairs.count)

@@ -24,12 +24,12 @@ package struct Factor: Sendable, Hashable {
     package static let modelName = "model"
 }
 
-/// What the systems of a report differ in. Tables, charts and the planned comparisons follow from it.
+/// What the variants of a report differ in. Tables, charts and the planned comparisons follow from it.
 ///
-/// It reads what runs have recorded: the model and the settings of each system.
+/// It reads what runs have recorded: the model and the settings of each variant.
 package struct Design: Sendable {
-    package struct Variant: Sendable {
-        /// Id of the system.
+    package struct DesignedVariant: Sendable {
+        /// Id of the variant.
         package var id: String
         package var model: String
         /// By the name of the factor. A factor is missing if the model does not have it, or if it has no effect in this variant.
@@ -40,8 +40,8 @@ package struct Design: Sendable {
         package func lacks(_ component: String) -> Bool { ComponentLevel.isOff(levels[component]) }
     }
 
-    /// The systems that compete, in the order of the tables.
-    package private(set) var variants: [Variant]
+    /// The variants that compete, in the order of the tables.
+    package private(set) var variants: [DesignedVariant]
     /// The model first, if there are several beside other factors; then settings, then components.
     package private(set) var factors: [Factor]
     /// The planned comparisons, by model and factor.
@@ -59,13 +59,13 @@ package struct Design: Sendable {
     private var compared: Set<String> = []
     private var stepsByPair: [Comparisons.Pair: Step] = [:]
 
-    package init(_ systems: [System]) {
-        let competing = systems.filter(\.competes)
+    package init(_ allVariants: [Variant]) {
+        let competing = allVariants.filter(\.competes)
         let reading = LevelReading(competing)
         variants = reading.variants
         factors = reading.factors
         places = Dictionary(variants.enumerated().map { ($1.id, $0) }) { first, _ in first }
-        factorials = Factorial.all(of: variants, systems: competing, components: factors.components)
+        factorials = Factorial.all(of: variants, allVariants: competing, components: factors.components)
         families = PlannedComparisons(variants, factors, factorials: factorials).families
         steps = Array(families.joined())
         compared = Set(steps.flatMap { [$0.baseline, $0.variant] })
@@ -113,23 +113,23 @@ package struct Design: Sendable {
 
     /// The planned comparison of two variants in this direction, if there is one.
     package func step(from baseline: String, to variant: String) -> Step? {
-        stepsByPair[Comparisons.Pair(system: variant, baseline: baseline)]
+        stepsByPair[Comparisons.Pair(variantID: variant, baseline: baseline)]
     }
 
-    package func variant(_ id: String) -> Variant? { places[id].map { variants[$0] } }
+    package func variant(_ id: String) -> DesignedVariant? { places[id].map { variants[$0] } }
 
-    /// The level of a system in a factor; nil if it has none.
+    /// The level of a variant in a factor; nil if it has none.
     package func level(of id: String, in factor: Factor) -> String? {
         variant(id).flatMap { factor.kind == .model ? $0.model : $0.levels[factor.name] }
     }
 
-    /// The level, or the value at which the system's model holds the factor fixed.
+    /// The level, or the value at which the variant's model holds the factor fixed.
     package func printedLevel(of id: String, in factor: Factor) -> String? {
         level(of: id, in: factor) ?? variant(id)?.fixed[factor.name]
     }
 
     /// The full variant of the only ablated model, if there are other models and nothing else varies.
-    package var fullModelAmongRivals: Variant? {
+    package var fullModelAmongRivals: DesignedVariant? {
         let components = factors.filter { $0.kind == .component }.map(\.name)
         let ablated = variants.filter { components.contains(where: $0.lacks) }.map(\.model).uniqued()
         guard ablated.count == 1, variedSettings.isEmpty, variants.contains(where: { $0.model != ablated[0] })
@@ -148,8 +148,8 @@ package struct Design: Sendable {
         factors.filter { [.setting, .checkpoint].contains($0.kind) && $0.levels.count > 1 }
     }
 
-    /// Whether each of these systems takes part in a planned comparison.
-    package func covers(_ systems: [String]) -> Bool { systems.allSatisfy(compared.contains) }
+    /// Whether each of these variants takes part in a planned comparison.
+    package func covers(_ variantIDs: [String]) -> Bool { variantIDs.allSatisfy(compared.contains) }
 
     /// Whether reports test all pairs of variants, besides the planned ones. Otherwise they test the best against the rest.
     ///
@@ -177,7 +177,9 @@ package struct Factorial: Sendable {
 
     package var components: [String] { combinations.last ?? [] }
 
-    fileprivate static func all(of variants: [Design.Variant], systems: [System], components: [String])
+    fileprivate static func all(
+        of variants: [Design.DesignedVariant], allVariants: [Variant], components: [String]
+    )
         -> [Factorial]
     {
         guard components.count >= 2 else { return [] }
@@ -194,14 +196,14 @@ package struct Factorial: Sendable {
                 rows.count == 1 << varied.count, let full = rows[[]]
             else { return nil }
             return Factorial(
-                title: systems[full].title, model: first.model,
+                title: allVariants[full].title, model: first.model,
                 combinations: varied.combinations,
                 variants: rows.mapValues { variants[$0].id })
         }
     }
 }
 
-/// Collects the model and the levels of each system.
+/// Collects the model and the levels of each variant.
 private struct LevelReading {
     private struct Entry {
         /// Position in `variants`.
@@ -209,15 +211,15 @@ private struct LevelReading {
         var setting: VariantSetting
     }
 
-    private(set) var variants: [Design.Variant] = []
+    private(set) var variants: [Design.DesignedVariant] = []
     private var kinds: [String: Factor.Kind] = [:]
     /// Of the factors, as they were met.
     private var names: [String] = []
 
-    init(_ systems: [System]) {
-        variants = systems.map { Design.Variant(id: $0.id, model: $0.modelName, levels: [:]) }
-        let entries = systems.indices.flatMap { index in
-            systems[index].factorSettings.map { Entry(variant: index, setting: $0) }
+    init(_ allVariants: [Variant]) {
+        variants = allVariants.map { Design.DesignedVariant(id: $0.id, model: $0.modelName, levels: [:]) }
+        let entries = allVariants.indices.flatMap { index in
+            allVariants[index].factorSettings.map { Entry(variant: index, setting: $0) }
         }
         for entry in entries where entry.setting.level != nil { add(entry) }
         // A setting without a level is a factor of the models in which it varies.
@@ -230,17 +232,17 @@ private struct LevelReading {
         var seen: Set<[String: String]> = []
         for index in variants.indices {
             let key = variants[index].levels.merging([Factor.modelName: variants[index].model]) { $1 }
-            if !seen.insert(key).inserted { variants[index].model = systems[index].title }
+            if !seen.insert(key).inserted { variants[index].model = allVariants[index].title }
         }
-        addFixedValues(of: systems)
+        addFixedValues(of: allVariants)
     }
 
-    private mutating func addFixedValues(of systems: [System]) {
+    private mutating func addFixedValues(of allVariants: [Variant]) {
         for members in variants.indices.grouped(by: { variants[$0].model }) {
             // Where a model varies a setting, a variant without a level is one in which it has no effect.
             let varied = Set(members.flatMap { variants[$0].levels.keys })
             for index in members {
-                for setting in systems[index].settings ?? [] {
+                for setting in allVariants[index].settings ?? [] {
                     let name = Self.factorName(of: setting)
                     guard kinds[name] == .setting, !varied.contains(name) else { continue }
                     // As in levels, a path goes by its last part.
@@ -291,7 +293,7 @@ private struct LevelReading {
     }
 }
 
-extension Design.Variant {
+extension Design.DesignedVariant {
     /// Sorts the full model first, then the variants that lack one component, and so on.
     func rank(amongComponents components: [String]) -> [Int] {
         let absent = components.indices.filter { lacks(components[$0]) }
@@ -302,10 +304,10 @@ extension Design.Variant {
 extension Array {
     /// The same with checkpoints and the variants of finished videos in the order of their levels, whatever the order of their
     /// folders. Other elements keep their places.
-    package func inOrderOfLevels(_ system: (Element) -> System) -> [Element] {
-        let systems = map(system)
-        let movable = indices.filter { systems[$0].settings?.contains { $0.kind != nil } == true }
-        let reading = LevelReading(movable.map { systems[$0] })
+    package func inOrderOfLevels(_ planned: (Element) -> Variant) -> [Element] {
+        let variants = map(planned)
+        let movable = indices.filter { variants[$0].settings?.contains { $0.kind != nil } == true }
+        let reading = LevelReading(movable.map { variants[$0] })
         let factors = reading.factors
         let settings = factors.filter { $0.kind == .setting || $0.kind == .checkpoint }
         let positions = settings.map { Dictionary(uniqueKeysWithValues: zip($0.levels.map(\.name), 0...)) }
@@ -358,12 +360,12 @@ extension Design {
 
 extension Design {
     /// The same with the names under which built-in models are shown. A model keeps its name if only some of its variants are built in.
-    package func withShownNames(of systems: [System]) -> Design {
+    package func withShownNames(of allVariants: [Variant]) -> Design {
         var selection = Selection()
         for alike in variants.grouped(by: \.model) {
             let model = alike[0].model
             let ids = Set(alike.map(\.id))
-            let names = Set(systems.filter { ids.contains($0.id) }.map { $0.shown(model) })
+            let names = Set(allVariants.filter { ids.contains($0.id) }.map { $0.shown(model) })
             if names.count == 1, !names.contains(model) { selection.names.models[model] = names.first }
         }
         guard !selection.names.models.isEmpty else { return self }

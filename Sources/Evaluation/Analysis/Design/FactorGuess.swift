@@ -5,7 +5,7 @@ import Foundation
 /// A run does this once, before its first video, and records the result. ``Design`` reads only recorded values.
 package struct FactorGuess {
     /// In the given order, with their models and factors.
-    package private(set) var systems: [System]
+    package private(set) var variants: [Variant]
     /// What was guessed, for the user.
     package private(set) var notes: [String] = []
 
@@ -14,8 +14,8 @@ package struct FactorGuess {
     private static let mostSamplerSteps = 1000
     private static let checkpointFactors = ["checkpoint", "ckpt", "epoch", "iter", "iteration"]
 
-    package init(_ systems: [System]) {
-        self.systems = systems
+    package init(_ variants: [Variant]) {
+        self.variants = variants
         readModelsOfPaperRows()
         readAssignments()
         readCheckpoints()
@@ -31,18 +31,18 @@ package struct FactorGuess {
         var members: [Int]
     }
 
-    private func models(where isIncluded: (System) -> Bool) -> [Model] {
-        let positions = systems.indices.filter { systems[$0].competes && isIncluded(systems[$0]) }
-        return positions.grouped { systems[$0].modelName }.map {
-            Model(name: systems[$0[0]].modelName, members: $0)
+    private func models(where isIncluded: (Variant) -> Bool) -> [Model] {
+        let positions = variants.indices.filter { variants[$0].competes && isIncluded(variants[$0]) }
+        return positions.grouped { variants[$0].modelName }.map {
+            Model(name: variants[$0[0]].modelName, members: $0)
         }
     }
 
     private mutating func assign(_ settings: [VariantSetting], to model: Model, renaming name: String) {
         for index in model.members {
-            let all = settings + (systems[index].settings ?? [])
-            systems[index].model = name
-            systems[index].settings = all.isEmpty ? nil : all
+            let all = settings + (variants[index].settings ?? [])
+            variants[index].model = name
+            variants[index].settings = all.isEmpty ? nil : all
         }
     }
 
@@ -53,13 +53,13 @@ package struct FactorGuess {
 
     /// A variant that is planned on its own, such as “Ours w/o FrameInit”, has a row of the paper but no model.
     private mutating func readModelsOfPaperRows() {
-        let full = systems.first { $0.paperRow == Ablation() }?.modelName ?? ""
-        for index in systems.indices where systems[index].model == nil && systems[index].paperRow != nil {
-            let title = systems[index].title
+        let full = variants.first { $0.paperRow == Ablation() }?.modelName ?? ""
+        for index in variants.indices where variants[index].model == nil && variants[index].paperRow != nil {
+            let title = variants[index].title
             guard title.contains("w/o") else { continue }
             let name = title.replacing(
                 #/ ?w/o (?:(?:FrameInit|T\.Cond\.?|S\.Cond\.?)(?:, | & )?)+/#, with: "")
-            systems[index].model = name.isEmpty ? full : name
+            variants[index].model = name.isEmpty ? full : name
         }
     }
 }
@@ -77,7 +77,7 @@ extension FactorGuess {
 
         for (model, reading) in zip(candidates, names.readings) {
             let settings = zip(names.keys, reading.values).map { VariantSetting($0, $1, origin: .name) }
-            let name = reading.prefix.isEmpty ? System.unnamed : reading.prefix
+            let name = reading.prefix.isEmpty ? Variant.unnamed : reading.prefix
             assign(settings, to: model, renaming: name)
         }
         note("the variants differ in \(Phrase.list(varied))", from: candidates)
@@ -94,7 +94,7 @@ extension FactorGuess {
 
     /// Models whose names differ only in a training step are one model with that factor.
     private mutating func readCheckpoints() {
-        let knownSeries = Set(systems.filter(\.isCheckpoint).map(\.modelName))
+        let knownSeries = Set(variants.filter(\.isCheckpoint).map(\.modelName))
         let all = models { !$0.isCheckpoint }.compactMap { model in
             CheckpointName(model.name).map { Checkpoint(model: model, name: $0) }
         }
@@ -182,13 +182,13 @@ extension FactorGuess {
             prefix + "full", prefix + "full model", prefix + "with" + everything, prefix + "w" + everything,
         ]
         names += prefix.isEmpty ? ["ours full", "ours"] : [prefix, "full"]
-        let ungrouped = models.filter { !systems[$0.members[0]].hasComponents }
+        let ungrouped = models.filter { !variants[$0.members[0]].hasComponents }
         for name in names {
             let found = ungrouped.filter { Spelling($0.name) == Spelling(name) }
             if found.count == 1 { return found[0] }
         }
         // A baseline among several models may be a competitor.
-        guard ungrouped.count == 1, ungrouped[0].members.contains(where: { systems[$0].isBaseline == true })
+        guard ungrouped.count == 1, ungrouped[0].members.contains(where: { variants[$0].isBaseline == true })
         else { return nil }
         return ungrouped[0]
     }
@@ -199,20 +199,20 @@ extension FactorGuess {
 extension FactorGuess {
     /// In `wo_baseline_loss`, the word names a component. So a variant that lacks a component is never taken.
     private mutating func readBaseline() {
-        let candidates = systems.indices.filter { systems[$0].competes }
-        let isKnown = systems.contains { $0.isBaseline == true || $0.isGuessedBaseline == true }
+        let candidates = variants.indices.filter { variants[$0].competes }
+        let isKnown = variants.contains { $0.isBaseline == true || $0.isGuessedBaseline == true }
         guard candidates.count > 1, !isKnown else { return }
 
         for index in candidates {
-            let system = systems[index]
-            let title = system.title.lowercased()
-            guard title.contains("baseline") || title == "base", system.removedComponents.isEmpty else {
+            let variant = variants[index]
+            let title = variant.title.lowercased()
+            guard title.contains("baseline") || title == "base", variant.removedComponents.isEmpty else {
                 continue
             }
-            systems[index].isGuessedBaseline = true
+            variants[index].isGuessedBaseline = true
             note(
                 "the others are compared with this model; choose another with --baseline",
-                from: [Model(name: system.title, members: [index])])
+                from: [Model(name: variant.title, members: [index])])
             return
         }
     }
@@ -223,13 +223,13 @@ extension FactorGuess {
 extension FactorGuess {
     /// A value that describes finished videos is a factor if it varies.
     private mutating func classifyValues() {
-        let described = systems.flatMap { $0.settings ?? [] }.filter(\.isUnclassified)
+        let described = variants.flatMap { $0.settings ?? [] }.filter(\.isUnclassified)
         var kinds = Dictionary(grouping: described, by: \.name).compactMapValues { alike in
             Self.kind(ofFactor: alike[0].name, levels: alike.map(\.value).uniqued())
         }
         joinKeysThatVaryTogether(&kinds)
-        for index in systems.indices {
-            systems[index].settings = systems[index].settings?.map { setting in
+        for index in variants.indices {
+            variants[index].settings = variants[index].settings?.map { setting in
                 guard setting.isUnclassified, let kind = kinds[setting.name] else { return setting }
                 var factor = setting
                 factor.level = setting.value
@@ -242,7 +242,7 @@ extension FactorGuess {
     /// In `epoch=0-step=500`, `epoch=1-step=1000` and so on, no two variants differ in one key alone. So only one key is a
     /// factor, and the others describe its levels.
     private func joinKeysThatVaryTogether(_ kinds: inout [String: VariantSetting.Kind]) {
-        let rows = systems.map { ($0.settings ?? []).filter { $0.origin?.isDescriptive == true } }.filter {
+        let rows = variants.map { ($0.settings ?? []).filter { $0.origin?.isDescriptive == true } }.filter {
             !$0.isEmpty
         }
         // Between two variants, all keys vary together.
@@ -288,8 +288,8 @@ extension VariantSetting {
     fileprivate var isUnclassified: Bool { kind == nil && origin?.isDescriptive == true }
 }
 
-extension System {
-    /// Whether its videos came finished. In a report, only the settings tell, because no system has a generator there.
+extension Variant {
+    /// Whether its videos came finished. In a report, only the settings tell, because no variant has a generator there.
     var isFinished: Bool {
         guard let settings else { return kind == .imported && !hasComponents && !isGridPoint }
         return !settings.isEmpty && settings.allSatisfy { $0.origin?.isDescriptive == true }
@@ -297,15 +297,15 @@ extension System {
 }
 
 extension ReportContent {
-    /// The same with the factors of its systems, and with these in the order of the tables.
+    /// The same with the factors of its variants, and with these in the order of the tables.
     var withFactors: ReportContent {
         var content = self
         if !hasRecordedFactors {
-            let guess = FactorGuess(systems)
-            content.systems = guess.systems
+            let guess = FactorGuess(variants)
+            content.variants = guess.variants
             content.add(guess.notes.map(Note.routine))
         }
-        content.systems = content.systems.inOrderOfTables
+        content.variants = content.variants.inOrderOfTables
         return content
     }
 }

@@ -59,7 +59,7 @@ extension ScoreColumn {
     init(averaging sources: [ScoreColumn]) {
         let anonymous = sources.flatMap(\.scores).map { score in
             var score = score
-            score.video.system = ""
+            score.video.variantID = ""
             score.basis = ScoreBasis()
             return score
         }

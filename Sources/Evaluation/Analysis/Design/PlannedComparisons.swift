@@ -5,7 +5,7 @@ extension Design {
         /// The levels of the baseline and of the variant. The baseline has the component, or the lower or earlier level.
         package var from: String
         package var to: String
-        /// Ids of the systems.
+        /// Ids of the variants.
         package var baseline: String
         package var variant: String
         var isRemoval = false
@@ -27,7 +27,7 @@ struct PlannedComparisons {
 
     private static let mostLevelsForAllPairs = 8
 
-    init(_ variants: [Design.Variant], _ factors: [Factor], factorials: [Factorial]) {
+    init(_ variants: [Design.DesignedVariant], _ factors: [Factor], factorials: [Factorial]) {
         // Comparisons go from the full model downwards, whatever the order of the rows.
         let components = factors.components
         let models = variants.grouped(by: \.model).map { members in
@@ -62,7 +62,8 @@ struct PlannedComparisons {
     }
 
     /// A variant in which some factor has no effect stands for all levels of that factor.
-    private static func steps(along factor: Factor, among variants: [Design.Variant]) -> [Design.Step] {
+    private static func steps(along factor: Factor, among variants: [Design.DesignedVariant]) -> [Design.Step]
+    {
         let name = factor.name
         let members = variants.filter { $0.levels[name] != nil }
         let used = Set(members.map { $0.levels[name] })
@@ -97,14 +98,15 @@ struct PlannedComparisons {
         return steps
     }
 
-    private static func steps(from baselines: [Design.Variant], to variants: [Design.Variant]) -> [Design
+    private static func steps(from baselines: [Design.DesignedVariant], to variants: [Design.DesignedVariant])
+        -> [Design
         .Step]
     {
         let shared = Set(baselines.flatMap(\.levels.keys)).intersection(variants.flatMap(\.levels.keys))
-        func key(_ variant: Design.Variant) -> [String: String] {
+        func key(_ variant: Design.DesignedVariant) -> [String: String] {
             variant.levels.filter { shared.contains($0.key) }
         }
-        func step(_ baseline: Design.Variant, _ variant: Design.Variant) -> Design.Step {
+        func step(_ baseline: Design.DesignedVariant, _ variant: Design.DesignedVariant) -> Design.Step {
             Design.Step(
                 factor: Factor.modelName, from: baseline.model, to: variant.model, baseline: baseline.id,
                 variant: variant.id)

@@ -1,4 +1,4 @@
-/// What was varied and what was held fixed, over the systems that compete.
+/// What was varied and what was held fixed, over the variants that compete.
 package struct SettingsSummary {
     /// One setting, with the variants that have each of its values.
     package struct Row {
@@ -19,13 +19,13 @@ package struct SettingsSummary {
     /// More levels are shortened to the first and the last ones.
     private static let longestList = 8
 
-    package init(_ systems: [System], _ design: Design) {
+    package init(_ variants: [Variant], _ design: Design) {
         factors = design.factors.filter { $0.levels.count > 1 }
         var factorNames = Set(factors.map(\.name))
         if factorNames.contains(VariantSetting.stopFrequency) { factorNames.formUnion(["ds", "dt"]) }
-        let entries = systems.filter(\.competes).flatMap { system in
-            (system.settings ?? []).map {
-                (setting: $0, model: design.variant(system.id)?.model ?? system.title)
+        let entries = variants.filter(\.competes).flatMap { variant in
+            (variant.settings ?? []).map {
+                (setting: $0, model: design.variant(variant.id)?.model ?? variant.title)
             }
         }
         rows = entries.grouped(by: \.setting.name).map { alike in

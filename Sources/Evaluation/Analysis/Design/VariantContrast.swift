@@ -1,7 +1,7 @@
 /// The mean of some variants minus the mean of as many baselines. A pair, an average effect, an interaction and a difference
 /// of two effects all have this form.
 package struct VariantContrast: Hashable, Sendable {
-    /// Ids of systems.
+    /// Ids of variants.
     package var variants: [String]
     package var baselines: [String]
 

@@ -128,9 +128,9 @@ struct CaveatSearch {
 
     /// - Parameter search: gets a metric, and the competing variants that have a value in it.
     private func forEachMetric(_ search: (MetricInfo, [String]) -> [Caveat]) -> [Caveat] {
-        let variants = content.systems.filter(\.competes).map(\.id)
+        let variants = content.variants.filter(\.competes).map(\.id)
         return content.metrics.flatMap { metric -> [Caveat] in
-            let scored = variants.filter { aggregates.group(system: $0, metric: metric.id) != nil }
+            let scored = variants.filter { aggregates.group(variantID: $0, metric: metric.id) != nil }
             guard !scored.isEmpty else { return [] }
             return search(metric, scored).map {
                 Caveat(kind: $0.kind, variants: $0.variants, others: $0.others, metric: metric.id)
@@ -146,7 +146,7 @@ struct CaveatSearch {
                 return [Caveat(kind: .found(fact.kind), variants: fact.variants)]
             }
             let scored = metrics.filter { metric in
-                content.systems.contains { aggregates.group(system: $0.id, metric: metric) != nil }
+                content.variants.contains { aggregates.group(variantID: $0.id, metric: metric) != nil }
             }
             return scored.map { Caveat(kind: .found(fact.kind), variants: fact.variants, metric: $0) }
         }
@@ -160,14 +160,16 @@ struct CaveatSearch {
     private var failures: [Caveat] {
         var failed: [String: Set<String>] = [:]
         for score in content.scores where score.status == .failed {
-            failed[score.metric, default: []].insert(score.video.system)
+            failed[score.metric, default: []].insert(score.video.variantID)
         }
-        for gap in content.setGaps where gap.isFailure { failed[gap.metric, default: []].insert(gap.system) }
+        for gap in content.setGaps where gap.isFailure {
+            failed[gap.metric, default: []].insert(gap.variantID)
+        }
 
         return content.metrics.compactMap { metric in
-            let variants = content.systems.map(\.id).filter { id in
+            let variants = content.variants.map(\.id).filter { id in
                 failed[metric.id]?.contains(id) == true
-                    && aggregates.group(system: id, metric: metric.id) == nil
+                    && aggregates.group(variantID: id, metric: metric.id) == nil
             }
             return variants.isEmpty ? nil : Caveat(kind: .failed, variants: variants, metric: metric.id)
         }
@@ -177,7 +179,7 @@ struct CaveatSearch {
         let pairs = ranking?.confoundedPairs[metric.id] ?? []
         guard !pairs.isEmpty else { return [] }
         let sides = Dictionary(
-            uniqueKeysWithValues: content.systems.map { ($0.id, Doubt.Side($0, in: content)) })
+            uniqueKeysWithValues: content.variants.map { ($0.id, Doubt.Side($0, in: content)) })
         return pairs.flatMap { pair in
             let ids = [pair.variant, pair.baseline]
             return pair.confounds.compactMap { confound -> Caveat? in
@@ -197,26 +199,26 @@ struct CaveatSearch {
         let sets = variants.compactMap { aggregates.set($0, metric.id) }
         return sets.grouped(by: \.result.videos).allPairs.map { sides in
             Caveat(
-                kind: .unequalSets(sides.map { $0[0].result.videos }), variants: sides[1].map(\.system),
-                others: sides[0].map(\.system))
+                kind: .unequalSets(sides.map { $0[0].result.videos }), variants: sides[1].map(\.variantID),
+                others: sides[0].map(\.variantID))
         }
     }
 
     private var ofVariants: [Caveat] {
-        var found = (content.crops ?? []).grouped(by: \.video.system).map { crops in
-            Caveat(kind: .cropped(videos: crops.count), variants: [crops[0].video.system])
+        var found = (content.crops ?? []).grouped(by: \.video.variantID).map { crops in
+            Caveat(kind: .cropped(videos: crops.count), variants: [crops[0].video.variantID])
         }
-        let ablated = content.systems.filter { !$0.removedAtInference.isEmpty }.map(\.id)
+        let ablated = content.variants.filter { !$0.removedAtInference.isEmpty }.map(\.id)
         if !ablated.isEmpty { found.append(Caveat(kind: .inferenceOnly, variants: ablated)) }
 
-        let blocks = ranking?.systems.blocks ?? []
+        let blocks = ranking?.variants.blocks ?? []
         if !blocks.isEmpty { found.append(Caveat(kind: .separateSamples)) }
-        let others = Set(content.systems.filter(\.competes).map(\.id)).subtracting(blocks.joined())
-        for entry in ranking?.systems.apart ?? [] where others.contains(entry.system) {
+        let others = Set(content.variants.filter(\.competes).map(\.id)).subtracting(blocks.joined())
+        for entry in ranking?.variants.apart ?? [] where others.contains(entry.variantID) {
             found.append(
                 Caveat(
                     kind: .notRanked(reason: entry.reason, lacksSamples: entry.isShort),
-                    variants: [entry.system]))
+                    variants: [entry.variantID]))
         }
         return found
     }
@@ -226,7 +228,7 @@ struct CaveatSearch {
         if content.isSequential(metric.id) { found.append(Caveat(kind: .stoppedEarly)) }
 
         guard let common = aggregates.common[metric.id] else { return found }
-        if common.isPartial { found.append(Caveat(kind: .sharedSamples, variants: common.systems)) }
+        if common.isPartial { found.append(Caveat(kind: .sharedSamples, variants: common.variantIDs)) }
         for variant in variants {
             guard let shortage = common.short[variant] else { continue }
             found.append(

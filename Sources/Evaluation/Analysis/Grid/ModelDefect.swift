@@ -71,10 +71,10 @@ package struct ModelDefect: Sendable, Hashable {
     }
 
     static func all(in content: ReportContent, _ flaws: VideoFlaws) -> [ModelDefect] {
-        let timelines = Dictionary(grouping: content.timelines, by: \.video.system)
-        let copies = Dictionary(grouping: flaws.copies, by: \.system)
+        let timelines = Dictionary(grouping: content.timelines, by: \.video.variantID)
+        let copies = Dictionary(grouping: flaws.copies, by: \.variantID)
         var found: [ModelDefect] = []
-        for variant in content.systems.filter(\.competes).map(\.id) {
+        for variant in content.variants.filter(\.competes).map(\.id) {
             let inspected = timelines[variant, default: []].filter { $0.events != nil }
             if let copied = copies[variant] {
                 let blank = inspected.count {
@@ -94,7 +94,7 @@ package struct ModelDefect: Sendable, Hashable {
                         lookalikes: zooming))
             }
         }
-        found += content.systems.filter(\.competes).flatMap { ofFiles(of: $0.id, in: content) }
+        found += content.variants.filter(\.competes).flatMap { ofFiles(of: $0.id, in: content) }
         return found.filter { !Shortage.tolerates($0.affected, of: $0.inspected) }
     }
 

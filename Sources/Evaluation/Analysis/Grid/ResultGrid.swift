@@ -14,9 +14,9 @@ package struct ResultCell {
 /// The results of one test set by variant, metric and category, with all that a reader has to know about them.
 package struct ResultGrid: Sendable {
 
-    /// By system: the N of captions.
+    /// By variant: the N of captions.
     package private(set) var videoCounts: [String: Int] = [:]
-    /// By system: the seconds to generate one video.
+    /// By variant: the seconds to generate one video.
     package private(set) var seconds: [String: Double] = [:]
     /// What “all” stands for under a selection.
     var selected = ResultScope()
@@ -29,15 +29,15 @@ package struct ResultGrid: Sendable {
 
     init(_ content: ReportContent, _ aggregates: Aggregates, _ ranking: Ranking?) {
         self.aggregates = aggregates
-        competing = Set(content.systems.filter(\.competes).map(\.id))
+        competing = Set(content.variants.filter(\.competes).map(\.id))
         setSizes = Dictionary(content.setValues.map { ($0.metric, $0.result.videos) }, uniquingKeysWith: max)
-        hasSeparateSamples = ranking?.systems.blocks != nil
+        hasSeparateSamples = ranking?.variants.blocks != nil
 
-        for cost in content.costs { seconds[cost.system] = cost.secondsPerVideo }
+        for cost in content.costs { seconds[cost.variantID] = cost.secondsPerVideo }
         let scored = Dictionary(
-            grouping: Set(content.scores.lazy.filter { $0.value != nil }.map(\.video)), by: \.system)
-        for system in content.systems {
-            videoCounts[system.id] = videoCount(of: system, scored: scored[system.id] ?? [], content)
+            grouping: Set(content.scores.lazy.filter { $0.value != nil }.map(\.video)), by: \.variantID)
+        for variant in content.variants {
+            videoCounts[variant.id] = videoCount(of: variant, scored: scored[variant.id] ?? [], content)
         }
         allCaveats =
             CaveatSearch(content: content, aggregates: aggregates, ranking: ranking, videoCounts: videoCounts)
@@ -45,17 +45,17 @@ package struct ResultGrid: Sendable {
     }
 
     /// Imported videos: the number scored; generated ones: the number planned.
-    private func videoCount(of system: System, scored: [ReportContent.VideoKey], _ content: ReportContent)
+    private func videoCount(of variant: Variant, scored: [ReportContent.VideoKey], _ content: ReportContent)
         -> Int
     {
-        if usesSharedSamples(system.id) {
+        if usesSharedSamples(variant.id) {
             return content.metrics.compactMap {
-                aggregates.group(system: system.id, metric: $0.id)?.summary.count
+                aggregates.group(variantID: variant.id, metric: $0.id)?.summary.count
             }.max() ?? 0
         }
-        let isImported = system.generator == nil && system.weights == nil
+        let isImported = variant.generator == nil && variant.weights == nil
         guard isImported || content.stopping != nil, !scored.isEmpty else {
-            return content.suite.videos(of: system)
+            return content.suite.videos(of: variant)
         }
         // A rating without a seed is of its sample's videos, and no further one.
         let seeded = Set(scored.filter { $0.seed != nil }.map(\.sample))
@@ -73,7 +73,7 @@ package struct ResultGrid: Sendable {
 
     /// - Parameter category: nil for all videos.
     package subscript(variant: String, metric: MetricInfo, category: String? = nil) -> ResultCell? {
-        guard let group = aggregates.group(system: variant, metric: metric.id, category: category) else {
+        guard let group = aggregates.group(variantID: variant, metric: metric.id, category: category) else {
             return nil
         }
         var expected = group.expectedVideos

@@ -66,7 +66,7 @@ package enum NumberFormat {
     }
 }
 
-/// The end of its range at which a metric saturates, so that it cannot separate the systems.
+/// The end of its range at which a metric saturates, so that it cannot separate the variants.
 package enum RangeEnd: Sendable, Hashable {
     case floor, ceiling
 

@@ -76,22 +76,22 @@ struct DriftAnalysis {
     /// In the order of the measures, with motion last.
     func drifts(of measures: [FrameMeasure]) -> [Drift] {
         let timelines = Dictionary(
-            grouping: content.timelines.filter { $0.frames >= Self.fewestFrames }, by: \.video.system
+            grouping: content.timelines.filter { $0.frames >= Self.fewestFrames }, by: \.video.variantID
         )
         .mapValues { $0.sorted { $0.video < $1.video } }
         return (measures.uniqued(by: \.id) + [.motion]).flatMap { measure in
-            content.systems.compactMap { system in
+            content.variants.compactMap { variant in
                 // The same samples as in the summary.
                 let common = aggregates.common[measure.metric.id]
-                let videos = (timelines[system.id] ?? []).filter {
+                let videos = (timelines[variant.id] ?? []).filter {
                     common?.includes($0.video, category: nil) != false
                 }
-                return drift(of: measure, in: videos, system: system.id)
+                return drift(of: measure, in: videos, variantID: variant.id)
             }
         }
     }
 
-    private func drift(of measure: FrameMeasure, in videos: [ReportContent.Timeline], system: String)
+    private func drift(of measure: FrameMeasure, in videos: [ReportContent.Timeline], variantID: String)
         -> Drift?
     {
         var starts: [Double] = []
@@ -140,7 +140,8 @@ struct DriftAnalysis {
         contrast.interval = contrast.interval?.clamped(lower: 0, upper: nil).clamped(
             difference: contrast.mean, width: width)
         return Drift(
-            metric: measure.metric.id, variant: system, curve: curve, start: start, end: start + change.mean,
+            metric: measure.metric.id, variant: variantID, curve: curve, start: start,
+            end: start + change.mean,
             change: change, contrast: contrast)
     }
 

@@ -36,14 +36,14 @@ package struct EventSummary: Sendable, Codable, Equatable {
     /// nil for a report without videos, such as one of imported scores.
     init?(_ content: ReportContent) {
         guard !content.timelines.isEmpty else { return nil }
-        let bySystem = Dictionary(grouping: content.timelines, by: \.video.system)
-        for system in content.systems {
-            guard let timelines = bySystem[system.id] else { continue }
+        let byVariant = Dictionary(grouping: content.timelines, by: \.video.variantID)
+        for variant in content.variants {
+            guard let timelines = byVariant[variant.id] else { continue }
             let affected = timelines.filter { $0.events?.isEmpty == false }.sorted { $0.video < $1.video }
             let inspected = timelines.count { $0.events != nil }
             counts.append(
                 Count(
-                    variant: system.id, inspected: inspected, notInspected: timelines.count - inspected,
+                    variant: variant.id, inspected: inspected, notInspected: timelines.count - inspected,
                     affected: inspected == 0 ? nil : affected.count))
             found += affected.flatMap { timeline in
                 (timeline.events ?? []).map {
@@ -66,7 +66,8 @@ package struct EventSummary: Sendable, Codable, Equatable {
         ]
         let rows = found.map { row -> [String] in
             [
-                row.video.system, row.video.sample, row.video.seed.map(String.init) ?? "", row.kind.rawValue,
+                row.video.variantID, row.video.sample, row.video.seed.map(String.init) ?? "",
+                row.kind.rawValue,
                 "\(row.frame)", "\(row.lastFrame)", NumberFormat.exact(row.seconds),
                 NumberFormat.exact(row.strength), testSet,
             ]
@@ -88,7 +89,7 @@ extension Report {
     /// Names the first videos of one model that have events.
     package struct EventNotice {
         /// Id of the model.
-        var system: String
+        var variantID: String
         /// `Events in 4 of 12 videos of mine`
         package var title: String
         /// `02 (glitch at frame 10), 08 (freeze in frames 9–15)`
@@ -99,20 +100,20 @@ extension Report {
     package var eventNotices: [EventNotice] {
         let content = shown
         let counts = Dictionary((events?.counts ?? []).map { ($0.variant, $0) }) { first, _ in first }
-        let affected = content.systems.filter { $0.competes && counts[$0.id]?.affected ?? 0 > 0 }
+        let affected = content.variants.filter { $0.competes && counts[$0.id]?.affected ?? 0 > 0 }
         let withEvents = Dictionary(
-            grouping: content.timelines.filter { $0.events?.isEmpty == false }, by: \.video.system)
+            grouping: content.timelines.filter { $0.events?.isEmpty == false }, by: \.video.variantID)
         let limit = max(1, min(8, 12 / max(1, affected.count)))
-        return affected.map { system in
-            let timelines = withEvents[system.id] ?? []
-            let inspected = counts[system.id]?.inspected ?? 0
+        return affected.map { variant in
+            let timelines = withEvents[variant.id] ?? []
+            let inspected = counts[variant.id]?.inspected ?? 0
             let names = timelines.sorted { $0.video < $1.video }.prefix(limit).map {
-                "\(system.name(of: $0.video)) (\(($0.events ?? []).text))"
+                "\(variant.name(of: $0.video)) (\(($0.events ?? []).text))"
             }
             let rest = timelines.count > limit ? " and \(timelines.count - limit) more" : ""
-            let model = content.systems.count > 1 ? " of \(system.title)" : ""
+            let model = content.variants.count > 1 ? " of \(variant.title)" : ""
             return EventNotice(
-                system: system.id,
+                variantID: variant.id,
                 title: "Events in \(timelines.count) of \(CountText.text(inspected, "video"))\(model)",
                 videos: names.joined(separator: ", ") + rest)
         }
@@ -143,7 +144,7 @@ package enum FramesCSV {
         suite: String? = nil
     ) -> String {
         let names = [
-            video.system, video.category, video.sample, video.seed.map(String.init) ?? "", metric,
+            video.variantID, video.category, video.sample, video.seed.map(String.init) ?? "", metric,
             series.part,
         ]
         // The names are quoted once for all rows.

@@ -37,13 +37,13 @@ extension ReportContent {
 
     /// Without those of real videos and controls.
     package var timelinesOfModels: [Timeline] {
-        let models = Set(systems.filter(\.competes).map(\.id))
-        return timelines.filter { models.contains($0.video.system) }
+        let models = Set(variants.filter(\.competes).map(\.id))
+        return timelines.filter { models.contains($0.video.variantID) }
     }
 
     /// The sample of a video, with its seed if the model has several.
     package func name(of video: VideoKey) -> String {
-        systems.first { $0.id == video.system }?.name(of: video) ?? video.sample
+        variants.first { $0.id == video.variantID }?.name(of: video) ?? video.sample
     }
 
     /// The series that `curves` lists, for each video. Metrics that share a curve give one.
@@ -73,7 +73,7 @@ extension ReportContent {
     }
 }
 
-extension System {
+extension Variant {
     func name(of video: ReportContent.VideoKey) -> String { seeds.count > 1 ? video.name : video.sample }
 }
 

@@ -65,34 +65,34 @@ package struct WorstCases: Sendable {
     /// The full model of an ablation, or else the report's baseline. Either of two other models may be the
     /// new one, so each is compared with the other.
     private static func baselines(in content: ReportContent, _ design: Design) -> [String: String] {
-        let systems = content.systems.filter(\.competes)
-        let byID = Dictionary(systems.map { ($0.id, $0) }) { first, _ in first }
+        let variants = content.variants.filter(\.competes)
+        let byID = Dictionary(variants.map { ($0.id, $0) }) { first, _ in first }
         let withComponent = Dictionary(
             design.steps.filter { $0.component != nil }.map { ($0.variant, $0.baseline) }
         ) { first, _ in first }
         let general = content.baseline()
-        let isPair = systems.count == 2 && withComponent.isEmpty
+        let isPair = variants.count == 2 && withComponent.isEmpty
         var baselines: [String: String] = [:]
-        for system in systems {
-            let full = Array(sequence(first: system.id) { withComponent[$0] }).dropFirst().last
+        for variant in variants {
+            let full = Array(sequence(first: variant.id) { withComponent[$0] }).dropFirst().last
             let other =
-                isPair ? content.baseline(preferring: systems.first { $0.id != system.id }?.id) : general
+                isPair ? content.baseline(preferring: variants.first { $0.id != variant.id }?.id) : general
             guard let baseline = (full ?? other).flatMap({ byID[$0] }),
-                baseline.id != system.id,
-                system.sharesProtocol(with: baseline), baselines[baseline.id] != system.id || isPair
+                baseline.id != variant.id,
+                variant.sharesProtocol(with: baseline), baselines[baseline.id] != variant.id || isPair
             else { continue }
             // The full model is no case against its own variants.
-            if sequence(first: baseline.id, next: { withComponent[$0] }).contains(system.id) { continue }
-            baselines[system.id] = baseline.id
+            if sequence(first: baseline.id, next: { withComponent[$0] }).contains(variant.id) { continue }
+            baselines[variant.id] = baseline.id
         }
         return baselines
     }
 
     /// The baseline's video of the same sample and seed, or its only one.
     private func counterpart(of video: VideoKey) -> VideoKey? {
-        guard let baseline = baselines[video.system] else { return nil }
+        guard let baseline = baselines[video.variantID] else { return nil }
         var other = video
-        other.system = baseline
+        other.variantID = baseline
         if timelines.keys.contains(other) { return other }
         other.seed = video.seed == nil ? 0 : nil
         return timelines.keys.contains(other) ? other : nil
@@ -107,7 +107,7 @@ package struct WorstCases: Sendable {
             let deviations = (metric.direction == .higher ? baseline - value : value - baseline) / spread
             guard deviations > losses[video]?.deviations ?? -.infinity else { continue }
             losses[video] = WorstCase.Loss(
-                metric: metric.id, baseline: other.system, value: value, baselineValue: baseline,
+                metric: metric.id, baseline: other.variantID, value: value, baselineValue: baseline,
                 deviations: deviations)
         }
     }
@@ -120,7 +120,7 @@ package struct WorstCases: Sendable {
                 ? notable[one].video < notable[other].video : deviations[one] > deviations[other]
         }
         let ordered = notable.indices.sorted(by: precedes).map { notable[$0] }
-        let byModel = ordered.filter(hasLost).grouped(by: \.video.system)
+        let byModel = ordered.filter(hasLost).grouped(by: \.video.variantID)
         let each = max(2, 6 / max(1, byModel.count))
         // The table lists the largest losses, whichever models they belong to.
         let largest = ordered.filter(hasLost).prefix(Self.listedVideos)

@@ -167,7 +167,7 @@ extension SlurmStatus.Task {
             scores += try store.countScores(run: run.id, videos: own.map(\.video))[.finished] ?? 0
             if reason == nil, let failed = own.first(where: { $0.status == .failed }) {
                 reason =
-                    "\(failed.sample) (\(plan.systems[failed.system].id), seed \(failed.seed)): \(failed.reason ?? "")"
+                    "\(failed.sample) (\(plan.variants[failed.variantIndex].id), seed \(failed.seed)): \(failed.reason ?? "")"
             }
         }
         plannedVideos = max(plannedVideos, units.count)

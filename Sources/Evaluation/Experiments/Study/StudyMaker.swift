@@ -11,8 +11,8 @@ import Studies
 package struct StudyMaker {
     package var form = BlindStudy.Form.best
     package var words: StudyWords
-    /// Names of the systems to compare; empty for all that are not real videos.
-    package var systems: [String] = []
+    /// Names of the models to compare; empty for all that are not real videos.
+    package var variantNames: [String] = []
     package var samples = 60
     package var raters = 10
     package var ratings = 3
@@ -32,7 +32,7 @@ package struct StudyMaker {
 
     /// Writes the study's folder.
     ///
-    /// - Returns: the study, and notes on what raters could tell systems apart by.
+    /// - Returns: the study, and notes on what raters could tell models apart by.
     package func make(_ runs: [(report: StoredRun, home: URL)], in folder: URL) throws -> (
         study: BlindStudy, notes: [String]
     ) {
@@ -47,7 +47,7 @@ package struct StudyMaker {
                 "runs", expected: "experiments over the same samples", found: "others",
                 advice: "Score the folders together: `i2vbench score A B` matches their videos.")
         }
-        let chosen = try chosenSystems(joined.content)
+        let chosen = try chosenVariants(joined.content)
         let drawn = try drawnSamples(joined, chosen)
         var clips = ClipWriter(folder: folder.appendingPathComponent(File.media))
         try RunnerError.makeFolder(clips.folder.path)
@@ -68,7 +68,7 @@ package struct StudyMaker {
         // Few samples keep only some raters busy.
         let study = BlindStudy(
             form: form, words: words, sources: runs.map { $0.report.source(home: $0.home, from: folder) },
-            systems: chosen, clips: clips.clips, raters: design.tasks().filter { !$0.isEmpty })
+            variantIDs: chosen, clips: clips.clips, raters: design.tasks().filter { !$0.isEmpty })
         let tokens = study.raters.map { _ in Self.secret() }
         _ = try StudyStore(creating: store.path, plan: CanonicalJSON.text(study), tokens: tokens)
         runs.first?.report.linkStudy(to: folder)
@@ -84,13 +84,13 @@ package struct StudyMaker {
         }.joined()
     }
 
-    private func chosenSystems(_ content: ReportContent) throws -> [String] {
-        let candidates = content.systems.filter { $0.isReal != true }
-        let chosen = try systems.map { name in
-            guard let system = content.system(called: name) else {
-                throw RunnerError.unknownName(kind: "model", name, content.systems.map(\.title))
+    private func chosenVariants(_ content: ReportContent) throws -> [String] {
+        let candidates = content.variants.filter { $0.isReal != true }
+        let chosen = try variantNames.map { name in
+            guard let variant = content.variant(called: name) else {
+                throw RunnerError.unknownName(kind: "model", name, content.variants.map(\.title))
             }
-            return system.id
+            return variant.id
         }
         let ids = chosen.isEmpty ? candidates.map(\.id) : chosen.uniqued()
         guard Set(ids).count > 1 || form == .scale else {
@@ -101,21 +101,22 @@ package struct StudyMaker {
         return ids
     }
 
-    /// Samples that all systems have a video of, as many from each category as possible, with a seed drawn for each.
-    private func drawnSamples(_ joined: JoinedReport, _ systems: [String]) throws -> [[JoinedReport.Video]] {
+    /// Samples that all models have a video of, as many from each category as possible, with a seed drawn for each.
+    private func drawnSamples(_ joined: JoinedReport, _ variantIDs: [String]) throws -> [[JoinedReport.Video]]
+    {
         var random = SplitMix64(seed: seed)
-        let videos = Dictionary(grouping: joined.videos.filter { systems.contains($0.video.system) }) {
+        let videos = Dictionary(grouping: joined.videos.filter { variantIDs.contains($0.video.variantID) }) {
             $0.video.sample
         }
         var byCategory: [String: [[JoinedReport.Video]]] = [:]
         for (_, own) in videos.sorted(by: { $0.key < $1.key }) {
-            let seeds = systems.map { system in
-                Set(own.lazy.filter { $0.video.system == system }.map(\.video.seed))
+            let seeds = variantIDs.map { variantID in
+                Set(own.lazy.filter { $0.video.variantID == variantID }.map(\.video.seed))
             }
             let shared = seeds.dropFirst().reduce(seeds[0]) { $0.intersection($1) }
-            let choices = systems.map { system in
+            let choices = variantIDs.map { variantID in
                 own.filter {
-                    $0.video.system == system && (shared.isEmpty || shared.contains($0.video.seed))
+                    $0.video.variantID == variantID && (shared.isEmpty || shared.contains($0.video.seed))
                 }
             }
             let fewest = choices.map(\.count).min() ?? 0
@@ -150,8 +151,8 @@ package struct StudyMaker {
             }
             return files
         }
-        let isReal = Set(joined.content.systems.filter { $0.isReal == true }.map(\.id))
-        let clips = joined.videos.filter { isReal.contains($0.video.system) }.map(\.path)
+        let isReal = Set(joined.content.variants.filter { $0.isReal == true }.map(\.id))
+        let clips = joined.videos.filter { isReal.contains($0.video.variantID) }.map(\.path)
         return clips.isEmpty ? drawn.map { $0[0].path } : clips
     }
 }
@@ -210,7 +211,7 @@ private struct ClipWriter {
             var left = max(1, Int((seconds * video.file.framesPerSecond).rounded()))
             let clip = BlindStudy.Clip(
                 file: "", sample: video.video.sample, category: video.video.category,
-                system: video.video.system, seed: video.video.seed)
+                variantID: video.video.variantID, seed: video.video.seed)
             return try add(clip, size, video.file.framesPerSecond) {
                 left -= 1
                 return left < 0 ? nil : try reader.next()

@@ -15,7 +15,7 @@ public struct PlanOverrides: Sendable {
     public var data: [String] = []
     /// The annotation file of the only dataset, or `SUITE=FILE`.
     public var annotations: [String] = []
-    /// Over the plan's common generator options. Those of a single suite or system still take precedence.
+    /// Over the plan's common generator options. Those of a single suite or variant still take precedence.
     public var options = GeneratorOptionValues()
     /// Factors, each as `--vary` takes it: `text-guidance=1,4,7.5`. They replace the plan's values of the same settings.
     public var vary: [String] = []

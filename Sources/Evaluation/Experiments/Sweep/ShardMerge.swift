@@ -258,7 +258,7 @@ extension ShardMerge {
         ("the test set's contents", { "\($0.suite.id), hash \($0.suite.hash.prefix(12))…" }),
         ("the samples", { "\($0.selection.count): \($0.selection.joined(separator: ", "))" }),
         ("the seeds", { SeedList.describe($0.seeds) }), ("the weights", { $0.weights }),
-        ("the variants", { $0.systems.map(\.id).joined(separator: ", ") }),
+        ("the variants", { $0.variants.map(\.id).joined(separator: ", ") }),
         ("the source code of custom models", revisions), ("the models' weights or settings", generators),
         ("the video files", { $0.encoding }), ("the arithmetic", { $0.arithmeticText }),
         ("the metrics", { $0.metrics.map { "\($0.id) \($0.version)" }.joined(separator: ", ") }),
@@ -276,12 +276,12 @@ extension ShardMerge {
     }
 
     private static func revisions(_ plan: RunPlan) -> String {
-        let revisions = plan.systems.compactMap { $0.generator?.settings["program"] }.uniqued()
+        let revisions = plan.variants.compactMap { $0.generator?.settings["program"] }.uniqued()
         return "code with the hash " + revisions.map { "\($0.prefix(12))…" }.joined(separator: ", ")
     }
 
     private static func generators(_ plan: RunPlan) throws -> String {
-        try plan.systems.map { "\($0.id): \(try CanonicalJSON.text($0.generator))" }.joined(separator: "; ")
+        try plan.variants.map { "\($0.id): \(try CanonicalJSON.text($0.generator))" }.joined(separator: "; ")
     }
 
     private static func weights(_ plan: RunPlan) -> String {

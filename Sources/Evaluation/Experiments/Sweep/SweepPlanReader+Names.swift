@@ -2,7 +2,7 @@ import Checkpoints
 import Generators
 import Harness
 
-// Names the systems that a plan gives settings but no name.
+// Names the variants that a plan gives settings but no name.
 extension SweepPlanReader {
     /// Only bundled generators: a program tells its own name when the plan is resolved.
     func nameByDifferences(_ generators: inout [NamedGenerator]) {

@@ -62,7 +62,7 @@ extension SweepPlanReader {
         return setting.values.count == given.values.count ? setting : nil
     }
 
-    /// The `options`, weights and `negative_prompt` of a plan or of one of its systems.
+    /// The `options`, weights and `negative_prompt` of a plan or of one of its variants.
     func settings(
         in fields: PlanFields, weightsField: String, origin: VariantSetting.Origin,
         for models: [ChosenGenerator], except replaced: Set<String> = []

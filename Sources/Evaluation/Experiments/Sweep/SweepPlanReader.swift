@@ -54,7 +54,7 @@ struct SweepPlanReader {
         guard let fields = PlanFields(root, "the plan", known: Self.keys, problems: problems) else {
             return []
         }
-        let models = systems(fields).generators.map(\.choice)
+        let models = readModels(fields).generators.map(\.choice)
         let otherProblems = problems.list.count
         let settings = commonSettings(fields, for: models)
         guard problems.list.count == otherProblems else {
@@ -64,18 +64,18 @@ struct SweepPlanReader {
     }
 
     private func plan(_ fields: PlanFields) -> Plan {
-        let systems = systems(fields)
-        let generators = systems.generators
+        let models = readModels(fields)
+        let generators = models.generators
         let values = commonValues(fields)
-        var run = configuration(fields, values, generators, folders: systems.folders)
-        run.comparison = sharedProtocol(of: systems, run.comparison)
+        var run = configuration(fields, values, generators, folders: models.folders)
+        run.comparison = sharedProtocol(of: models, run.comparison)
         let devices = values[PlanOption.device.name].flatMap { try? DeviceList($0.text) } ?? .cpu
-        var entries = suiteEntries(fields, systems, common: run)
+        var entries = suiteEntries(fields, models, common: run)
         nameTablesThatCanRun(entries)
-        assign(systems.imported, to: &entries, comparison: run.comparison)
+        assign(models.imported, to: &entries, comparison: run.comparison)
         // A misspelt generator is told already.
-        if generators.isEmpty, systems.folders.isEmpty, problems.list.isEmpty {
-            for entry in entries where entry.systems.isEmpty {
+        if generators.isEmpty, models.folders.isEmpty, problems.list.isEmpty {
+            for entry in entries where entry.importedModels.isEmpty {
                 problems.add(
                     "the test set “\(entry.id)” has nothing to score; add a model "
                         + "under “models”", at: entry.line)
@@ -130,10 +130,10 @@ extension SweepPlanReader {
         + PlanOption.all.filter(\.isOfSuite).map(\.key)
 
     private func suiteEntries(
-        _ fields: PlanFields, _ systems: Systems, common: RunConfiguration
+        _ fields: PlanFields, _ models: Models, common: RunConfiguration
     ) -> [Plan.TestSet] {
-        let generators = systems.generators
-        let needsNoTestSet = !systems.folders.isEmpty && generators.isEmpty && systems.imported.isEmpty
+        let generators = models.generators
+        let needsNoTestSet = !models.folders.isEmpty && generators.isEmpty && models.imported.isEmpty
         let implied = needsNoTestSet ? [Placed(value: Node.mapping([:]), line: fields.line)] : nil
         guard
             let nodes = fields.node("test_sets") == nil
@@ -281,7 +281,7 @@ extension SweepPlanReader {
 }
 
 extension SweepPlanReader {
-    fileprivate typealias Imported = (file: String, system: ImportedSystem, line: Int)
+    fileprivate typealias Imported = (file: String, model: ImportedModel, line: Int)
 
     struct NamedGenerator {
         var choice: ChosenGenerator
@@ -298,9 +298,9 @@ extension SweepPlanReader {
         }
     }
 
-    private static let systemFields = ["model", "name", "options", "weights", "negative_prompt", "protocol"]
+    private static let modelFields = ["model", "name", "options", "weights", "negative_prompt", "protocol"]
 
-    fileprivate struct Systems {
+    fileprivate struct Models {
         var generators: [NamedGenerator] = []
         var imported: [Imported] = []
         /// As `score` takes them.
@@ -310,12 +310,12 @@ extension SweepPlanReader {
     }
 
     /// Ids of generators, files that `i2vbench import` wrote, manifests, folders and patterns; either as a word or as a record of fields.
-    private func systems(_ fields: PlanFields) -> Systems {
+    private func readModels(_ fields: PlanFields) -> Models {
         guard let nodes = fields.entries("models", of: "model") else {
-            return Systems(generators: [generator(ConsistI2VGenerator.id, at: fields.line, nil)])
+            return Models(generators: [generator(ConsistI2VGenerator.id, at: fields.line, nil)])
         }
         var generators: [NamedGenerator] = []
-        var systems: [Imported] = []
+        var importedModels: [Imported] = []
         var folders: [String] = []
         var protocols: [Placed<String?>] = []
         for node in nodes {
@@ -325,7 +325,7 @@ extension SweepPlanReader {
                     at: node.line)
                 continue
             }
-            guard let (id, own) = named(node, in: "models", "NAME", known: Self.systemFields) else {
+            guard let (id, own) = named(node, in: "models", "NAME", known: Self.modelFields) else {
                 continue
             }
             let folderCount = folders.count
@@ -342,7 +342,7 @@ extension SweepPlanReader {
             if VideoArgument.isManifest(path(id.value)) {
                 folders += words(of: [path(id.value)], id, own)
             } else if id.value.hasSuffix(".json") {
-                imported(id, own, &systems)
+                imported(id, own, &importedModels)
             } else if GeneratorRegistry.ids.contains(id.value) {
                 generators.append(generator(id.value, at: id.line, own))
             } else if let program = program(id.value) {
@@ -361,8 +361,9 @@ extension SweepPlanReader {
         nameByDifferences(&generators)
         let choices = generators.map(\.choice)
         for index in generators.indices { generators[index].choice = choices[index].named(beside: choices) }
-        checkNames(generators, systems)
-        return Systems(generators: generators, imported: systems, folders: folders, protocols: protocols)
+        checkNames(generators, importedModels)
+        return Models(
+            generators: generators, imported: importedModels, folders: folders, protocols: protocols)
     }
 
     /// - Parameter paths: what the entry stands for.
@@ -393,7 +394,7 @@ extension SweepPlanReader {
         guard let own else { return generator }
         generator.optionsLine = own.node("options")?.line
         generator.choice.settings = settings(
-            in: own, weightsField: "weights", origin: .system, for: [generator.choice])
+            in: own, weightsField: "weights", origin: .model, for: [generator.choice])
         if let name = own.text("name") {
             if name.value.allSatisfy(\.isWhitespace) {
                 problems.add("name: expected a display name, found “\(name.value)”", at: name.line)
@@ -414,26 +415,26 @@ extension SweepPlanReader {
         return small
     }
 
-    private func imported(_ name: Placed<String>, _ own: PlanFields?, _ systems: inout [Imported]) {
-        for field in Self.systemFields.dropFirst().dropLast() {
+    private func imported(_ name: Placed<String>, _ own: PlanFields?, _ importedModels: inout [Imported]) {
+        for field in Self.modelFields.dropFirst().dropLast() {
             guard let odd = own?.node(field) else { continue }
             problems.add(
                 "models: “\(name.value)” is an imported model, which takes no “\(field)”; remove it",
                 at: odd.line)
         }
         let file = path(name.value)
-        if let other = systems.first(where: { $0.file == file }) {
+        if let other = importedModels.first(where: { $0.file == file }) {
             return problems.add(
                 "models: “\(name.value)” is also on line \(other.line); remove one", at: name.line)
         }
         do {
-            systems.append((file, try ImportedSystem(file: file), name.line))
+            importedModels.append((file, try ImportedModel(file: file), name.line))
         } catch {
             problems.add("models: \(error)", at: name.line)
         }
     }
 
-    private func checkNames(_ generators: [NamedGenerator], _ systems: [Imported]) {
+    private func checkNames(_ generators: [NamedGenerator], _ importedModels: [Imported]) {
         func refuse(_ name: String, _ line: Int, like other: Int) {
             problems.add(
                 "models: the name “\(name)” is also on line \(other); give one of them another “name”",
@@ -452,44 +453,44 @@ extension SweepPlanReader {
                 refuse(one.title, one.line, like: other.line)
             }
         }
-        for system in systems {
-            guard let other = known.first(where: { $0.title == system.system.name }) else { continue }
-            refuse(other.title, other.line, like: system.line)
+        for importedModel in importedModels {
+            guard let other = known.first(where: { $0.title == importedModel.model.name }) else { continue }
+            refuse(other.title, other.line, like: importedModel.line)
         }
     }
 
     /// The protocol of all finished videos. Those of two protocols could not be compared.
     ///
     /// - Parameter common: what the plan or the command line says.
-    private func sharedProtocol(of systems: Systems, _ common: String?) -> String? {
-        guard let shared = common ?? systems.protocols.compactMap(\.value).first else { return nil }
-        for own in systems.protocols where own.value ?? common ?? System.nativeProtocol != shared {
+    private func sharedProtocol(of models: Models, _ common: String?) -> String? {
+        guard let shared = common ?? models.protocols.compactMap(\.value).first else { return nil }
+        for own in models.protocols where own.value ?? common ?? Variant.nativeProtocol != shared {
             problems.add(
-                "contradictory protocols: other videos have \(shared), and these \(own.value ?? System.nativeProtocol); "
+                "contradictory protocols: other videos have \(shared), and these \(own.value ?? Variant.nativeProtocol); "
                     + "give all folders the same “protocol”", at: own.line)
         }
         return shared
     }
 
-    /// Gives every system to the suite that it was imported for, and holds all of them to one protocol.
+    /// Gives every variant to the suite that it was imported for, and holds all of them to one protocol.
     private func assign(
-        _ systems: [Imported], to entries: inout [Plan.TestSet], comparison: String?
+        _ importedModels: [Imported], to entries: inout [Plan.TestSet], comparison: String?
     ) {
-        for (file, system, line) in systems {
-            let places = entries.indices.filter { entries[$0].id == system.suite }
+        for (file, importedModel, line) in importedModels {
+            let places = entries.indices.filter { entries[$0].id == importedModel.suite }
             if places.isEmpty {
                 problems.add(
-                    "models: “\(system.name)” was imported for the test set “\(system.suite)”, which is not "
+                    "models: “\(importedModel.name)” was imported for the test set “\(importedModel.suite)”, which is not "
                         + "in the plan", at: line)
             }
-            for place in places { entries[place].systems.append(file) }
+            for place in places { entries[place].importedModels.append(file) }
         }
-        let rules = systems.map { $0.system.comparison ?? System.nativeProtocol }
-        for (named, rule) in zip(systems, rules) where rule != comparison ?? rules[0] {
-            let name = named.system.name
+        let rules = importedModels.map { $0.model.comparison ?? Variant.nativeProtocol }
+        for (named, rule) in zip(importedModels, rules) where rule != comparison ?? rules[0] {
+            let name = named.model.name
             guard let comparison else {
                 return problems.add(
-                    "contradictory protocols: “\(systems[0].system.name)” was imported with \(rules[0]), "
+                    "contradictory protocols: “\(importedModels[0].model.name)” was imported with \(rules[0]), "
                         + "“\(name)” with \(rule); import one of them again", at: named.line)
             }
             problems.add(

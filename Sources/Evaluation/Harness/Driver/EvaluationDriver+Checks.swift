@@ -22,7 +22,7 @@ private struct PlannedCheck {
 
     static func all(in plan: RunPlan, _ configuration: RunConfiguration) -> [PlannedCheck] {
         let networks = plan.metrics.flatMap { $0.components ?? [] }
-        let generators = plan.systems.compactMap(\.generator).filter { $0.id == "consisti2v" }
+        let generators = plan.variants.compactMap(\.generator).filter { $0.id == "consisti2v" }
         let choice = WeightChoice(plan.weights)
         let choices = [.official, configuration.generatorWeights.map { WeightChoice($0) } ?? choice]
         return KnownAnswer.all.flatMap { answer -> [PlannedCheck] in

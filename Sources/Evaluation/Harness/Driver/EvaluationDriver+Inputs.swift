@@ -35,7 +35,7 @@ extension EvaluationDriver {
         }
         let today = RunInputs(resolved)
         let recorded = try RunInputs(run: run, in: store).restricted(
-            to: today, selectsVariants: !configuration.onlySystems.isEmpty)
+            to: today, selectsVariants: !configuration.onlyVariants.isEmpty)
         let changes = today.changes(since: recorded)
 
         // Further samples leave the recorded scores as they are, and another version is what a user may want to test.

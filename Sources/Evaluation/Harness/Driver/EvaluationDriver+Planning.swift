@@ -106,9 +106,9 @@ extension EvaluationDriver {
     func checkEncoder(for resolved: ResolvedPlan) throws {
         guard resolved.makesVideos, case .h264 = resolved.encoding, !FFmpegLibrary.writesH264 else { return }
         let stored = try withStoreForReading { try $0?.units(of: resolved.request(RunEnvironment())) ?? [] }
-        for (index, system) in resolved.plan.systems.enumerated() where system.kind != .imported {
-            let finished = stored.count { $0.system == index && $0.status == .finished }
-            if finished < resolved.members.count * max(1, system.seeds.count) {
+        for (index, variant) in resolved.plan.variants.enumerated() where variant.kind != .imported {
+            let finished = stored.count { $0.variantIndex == index && $0.status == .finished }
+            if finished < resolved.members.count * max(1, variant.seeds.count) {
                 try FFmpegLibrary.requireH264(for: context.folder.path)
             }
         }

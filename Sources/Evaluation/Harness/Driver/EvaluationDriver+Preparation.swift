@@ -206,8 +206,8 @@ extension EvaluationDriver {
             guard let earlier = try? store.run(other).decodedPlan(),
                 earlier.invocation.reportFolder == report.plan.invocation.reportFolder
             else { continue }
-            let shownModels = Set(report.plan.systems.map(\.id))
-            let lostModels = earlier.systems.filter { !shownModels.contains($0.id) }.map(
+            let shownModels = Set(report.plan.variants.map(\.id))
+            let lostModels = earlier.variants.filter { !shownModels.contains($0.id) }.map(
                 \.withShownTitle.title)
             if !lostModels.isEmpty {
                 try note("the results of \(PlanWarnings.listed(lostModels))", other)

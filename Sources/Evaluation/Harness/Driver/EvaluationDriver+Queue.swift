@@ -44,16 +44,16 @@ extension EvaluationDriver {
 
     /// The plan with all its variants.
     func whole(_ selected: ResolvedPlan, of configuration: RunConfiguration) throws -> ResolvedPlan {
-        guard !configuration.onlySystems.isEmpty, configuration.task.isGenerating else { return selected }
+        guard !configuration.onlyVariants.isEmpty, configuration.task.isGenerating else { return selected }
         return try self.plan.resolve(
-            configuration.selecting(systems: []), with: context.resolver(.everything))
+            configuration.selecting(variants: []), with: context.resolver(.everything))
     }
 
     /// Suites may share a generator and call it differently. Whichever of them generates a video, it gets the same path: that of
     /// the generator's first name.
     private static func folderNames(for plans: [RunPlan]) throws -> [String: String] {
         let names = try plans.flatMap { plan in
-            try plan.systems.map { (try $0.generatorHash(arithmetic: plan.arithmetic), $0.id) }
+            try plan.variants.map { (try $0.generatorHash(arithmetic: plan.arithmetic), $0.id) }
         }
         return Dictionary(names) { first, _ in first }
     }
@@ -64,9 +64,10 @@ extension EvaluationDriver {
     {
         var assignment = entry.assignment
         let wider = try planWithEarlierVariants(for: entry, request, in: store)
-        if let systems = wider?.plan.systems {
-            let selectedIDs = Set(entry.selected.plan.systems.map(\.id))
-            assignment.selectedSystems = Set(systems.indices.filter { selectedIDs.contains(systems[$0].id) })
+        if let variants = wider?.plan.variants {
+            let selectedIDs = Set(entry.selected.plan.variants.map(\.id))
+            assignment.selectedVariants = Set(
+                variants.indices.filter { selectedIDs.contains(variants[$0].id) })
         }
 
         let plan = wider ?? entry.selected
@@ -84,18 +85,18 @@ extension EvaluationDriver {
         -> ResolvedPlan?
     {
         let selected = entry.selected.plan
-        let systems = entry.whole.plan.systems
+        let variants = entry.whole.plan.variants
         // Where a run stops depends on all its variants, so a selection of them is a run of its own.
-        guard selected.systems.count < systems.count, selected.hashed.stopping == nil else { return nil }
+        guard selected.variants.count < variants.count, selected.hashed.stopping == nil else { return nil }
 
-        let selectedIDs = Set(selected.systems.map(\.id))
+        let selectedIDs = Set(selected.variants.map(\.id))
         let wholeRun = try entry.whole.request(RunEnvironment())
-        let started = Set(try store.units(of: wholeRun).filter { $0.status != .planned }.map(\.system))
-        let kept = systems.indices.filter { started.contains($0) || selectedIDs.contains(systems[$0].id) }
-        guard kept.count < systems.count, try store.run(of: wholeRun) == nil else { return entry.whole }
+        let started = Set(try store.units(of: wholeRun).filter { $0.status != .planned }.map(\.variantIndex))
+        let kept = variants.indices.filter { started.contains($0) || selectedIDs.contains(variants[$0].id) }
+        guard kept.count < variants.count, try store.run(of: wholeRun) == nil else { return entry.whole }
         guard kept.count > selectedIDs.count else { return nil }
 
-        let names = kept.map { systems[$0] }.filter { $0.kind != .reference }.map(\.id)
-        return try self.plan.resolve(request.selecting(systems: names), with: context.resolver(.everything))
+        let names = kept.map { variants[$0] }.filter { $0.kind != .reference }.map(\.id)
+        return try self.plan.resolve(request.selecting(variants: names), with: context.resolver(.everything))
     }
 }

@@ -184,8 +184,8 @@ package struct EvaluationDriver: Sendable {
 
     /// Checks the names that only all test sets together can know.
     func checkNames(in plans: [ResolvedPlan], knowsSamples: Bool) throws {
-        guard hasAllTestSets, requests.allSatisfy(\.onlySystems.isEmpty) else { return }
-        let known = plans.flatMap(\.plan.systems).flatMap(\.optionNames).uniqued()
+        guard hasAllTestSets, requests.allSatisfy(\.onlyVariants.isEmpty) else { return }
+        let known = plans.flatMap(\.plan.variants).flatMap(\.optionNames).uniqued()
         if let unknown = requests.flatMap(\.frames.models).first(where: { !known.contains($0) }) {
             throw RunnerError.unknownName(kind: "model", unknown, known)
         }
@@ -348,7 +348,7 @@ package struct EvaluationDriver: Sendable {
 
         var report = try unchanged ?? files.write(run, to: folder, inputs: .init(plan, decoded: runner.shown))
         try files.write(plan.videoTable, to: folder)
-        if let selected = assigned.assignment.selectedSystems {
+        if let selected = assigned.assignment.selectedVariants {
             report = try run.report(of: selected, withPublished: self.plan.withPublished)
         }
         return EvaluationReport(

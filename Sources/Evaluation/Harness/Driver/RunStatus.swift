@@ -50,7 +50,7 @@ package struct RunStatus: Sendable {
         record = builder.record
         report = try Report(try builder.content(withPeople: withPeople))
         let generated = Set(
-            builder.plan.systems.indices.filter { builder.plan.systems[$0].kind == .generated })
+            builder.plan.variants.indices.filter { builder.plan.variants[$0].kind == .generated })
         func stage(_ name: String, _ timing: String, _ all: [RunUnit], done: Int) throws -> Stage {
             let times = try store.seconds(ofStage: timing)
             let mean = Summary(all.compactMap { times[$0.video] })?.mean
@@ -59,7 +59,7 @@ package struct RunStatus: Sendable {
                 name: name, done: done, failed: all.count { $0.status == .failed }, total: all.count,
                 secondsLeft: left == 0 ? 0 : mean.map { $0 * Double(left) })
         }
-        let made = units.filter { generated.contains($0.system) }
+        let made = units.filter { generated.contains($0.variantIndex) }
         let scored = units.filter { unit in
             builder.scores[unit.video]?.isEmpty == false
                 || unit.file != nil

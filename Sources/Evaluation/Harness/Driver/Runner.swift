@@ -123,7 +123,7 @@ package final class Runner {
         }
         try store.finish(run: recorded.id, state: state(after: outcome))
         let plan = recorded.resolved.plan
-        if !outcome.isInterrupted, plan.systems.count > 1,
+        if !outcome.isInterrupted, plan.variants.count > 1,
             plan.metrics.contains(where: { $0.describesSets == true })
         {
             try StoredRun(store: store, run: recorded.id, status: nil).keepComparedSets()
@@ -136,8 +136,8 @@ package final class Runner {
         let resolved = recorded.resolved
         guard resolved.makesVideos else { return [] }
         let units = try recorded.units().filter { unit in
-            unit.status == .finished && resolved.plan.systems[unit.system].kind == .generated
-                && recorded.assignment.selects(system: unit.system)
+            unit.status == .finished && resolved.plan.variants[unit.variantIndex].kind == .generated
+                && recorded.assignment.selects(variantIndex: unit.variantIndex)
         }
         return Set(units.map(\.video))
     }
@@ -179,9 +179,9 @@ package final class Runner {
         if outcome.isInterrupted { return .interrupted }
         var isComplete = outcome.isComplete && !recorded.part.isShard
 
-        if recorded.assignment.selectedSystems != nil {
-            // What the other systems lack has not failed, and is still to be done.
-            let whole = try recorded.outcome(after: share.done, ofAllSystems: true)
+        if recorded.assignment.selectedVariants != nil {
+            // What the other variants lack has not failed, and is still to be done.
+            let whole = try recorded.outcome(after: share.done, ofAllVariants: true)
             let ofFailedVideos = whole.failedVideos * recorded.resolved.metrics.count
             let attempted = whole.finishedScores + whole.failedScores + whole.skippedScores + ofFailedVideos
             if attempted < whole.scores { return .interrupted }
@@ -199,7 +199,7 @@ package final class Runner {
             if let rule = recorded.resolved.plan.hashed.stopping, !recorded.wasFinished {
                 try workUntilDecided(by: rule)
             } else if delegate == nil {
-                try work { recorded.assignment.selects(system: $0.system) }
+                try work { recorded.assignment.selects(variantIndex: $0.variantIndex) }
             }
             endPrograms(except: nextPlan)
             if !recorded.wasFinished { try intake.files.completeCustomVideos() }

@@ -28,7 +28,7 @@ package final class ShardPrograms {
     private struct Run {
         var id: Int64
         var plan: RunPlan
-        var systems: [System] = []
+        var variants: [Variant] = []
         /// The new records of these, by their former keys.
         var records: [String: ProgramRecord] = [:]
         var pairs: [Pair] = []
@@ -54,7 +54,7 @@ package final class ShardPrograms {
         for run in runs {
             try copy.rekey(
                 run: run.id, plan: CanonicalJSON.text(run.plan), planHash: run.plan.hash,
-                systems: run.systems,
+                variants: run.variants,
                 arithmetic: run.plan.arithmetic,
                 programs: run.records)
         }
@@ -97,15 +97,15 @@ package final class ShardPrograms {
                 guard code.isSameVariant(as: record) else { continue }
                 run.pairs += codes.map { Pair(code: $0, record: record) }
             }
-            guard let place = run.plan.systems.firstIndex(where: { $0.id == former.user }),
-                var settings = plan.systems.first(where: { $0.id == former.user })?.generator?.settings
+            guard let place = run.plan.variants.firstIndex(where: { $0.id == former.user }),
+                var settings = plan.variants.first(where: { $0.id == former.user })?.generator?.settings
             else { continue }
             let promptKey = GeneratorIdentity.negativePromptKey
-            settings[promptKey] = run.plan.systems[place].generator?.settings[promptKey]
-            run.plan.systems[place].generator?.settings = settings
+            settings[promptKey] = run.plan.variants[place].generator?.settings[promptKey]
+            run.plan.variants[place].generator?.settings = settings
             run.plan.inputs.programs?[index] = planned
             run.records[former.key] = code.record
-            run.systems.append(run.plan.systems[place])
+            run.variants.append(run.plan.variants[place])
         }
         return run
     }

@@ -36,7 +36,7 @@ extension Plan {
         let made = resolved.sources.compactMap { source in
             source.cost.map {
                 Form(
-                    model: source.system.model ?? source.system.id, label: source.system.id,
+                    model: source.variant.model ?? source.variant.id, label: source.variant.id,
                     form: "\($0.width)×\($0.height), \($0.frames) frames")
             }
         }
@@ -51,8 +51,8 @@ extension Plan {
                     + "“\(other.label)” of \(other.form); set the same size and length under “options”, or add --allow size,length"
             )
         }
-        let imported = try suite.systems.first.flatMap { try ImportedSystem(file: $0).comparison }
-        guard let named = run.comparison ?? imported, named != System.nativeProtocol else { return }
+        let imported = try suite.importedModels.first.flatMap { try ImportedModel(file: $0).comparison }
+        guard let named = run.comparison ?? imported, named != Variant.nativeProtocol else { return }
         let rule = try ComparisonProtocol.named(named)
         let rate = resolved.plan.suite.settings.framesPerSecond
         let form = "\(rule.width)×\(rule.height), \(rule.frames) frames"

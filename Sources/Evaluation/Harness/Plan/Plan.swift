@@ -26,7 +26,7 @@ package struct Plan: Sendable {
         /// Of the options that each test set may have, such as `limit`.
         package var values = PlanValues()
         /// Files of imported models.
-        package var systems: [String] = []
+        package var importedModels: [String] = []
         /// The dataset's annotation file; nil for those that the test set looks for.
         package var annotations: String?
         /// Number of the ConsistI2V paper's table that its results fill.
@@ -131,10 +131,10 @@ extension Plan {
             : .generate(suite: testSet.id, files: testSet.data)
         let paths = testSet.values.of { $0.paths != nil }.mapValues { $0.mapTexts(filled) }
         run.apply(checked: testSet.values.replaced(by: paths))
-        run.systems = testSet.systems
+        run.importedModels = testSet.importedModels
         run.annotations = testSet.annotations
         run.metrics = part.metrics ?? testSet.metrics ?? run.metrics
-        run.onlySystems = part.systems
+        run.onlyVariants = part.variants
         run.ablations = testSet.ablations ?? run.ablations
         if testSet.ablations != nil { run.ablationsOrigin = .suite }
         run.settings += testSet.settings

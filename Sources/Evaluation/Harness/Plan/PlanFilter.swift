@@ -4,13 +4,13 @@ import Planning
 public struct PlanFilter: Sendable, Hashable {
     /// Names of suites in the plan; empty for all.
     public var suites: [String]
-    /// Names of systems; empty for all.
-    public var systems: [String]
+    /// Names of variants; empty for all.
+    package var variants: [String]
     /// Metrics that replace the plan's.
     public var metrics: [String]?
 
-    public init(suites: [String] = [], systems: [String] = [], metrics: [String]? = nil) {
-        (self.suites, self.systems, self.metrics) = (suites, systems, metrics)
+    public init(suites: [String] = [], systems variants: [String] = [], metrics: [String]? = nil) {
+        (self.suites, self.variants, self.metrics) = (suites, variants, metrics)
     }
 
     package var isWhole: Bool { self == PlanFilter() }
@@ -19,7 +19,7 @@ public struct PlanFilter: Sendable, Hashable {
     ///
     /// - Parameter suite: nil for the only one.
     package func options(suite: String?) -> [PlanCommand.Option] {
-        .init("--suite", each: [suite]) + .init("--row", each: systems) + metricOptions
+        .init("--suite", each: [suite]) + .init("--row", each: variants) + metricOptions
     }
 
     package var metricOptions: [PlanCommand.Option] {

@@ -70,7 +70,7 @@ package struct PlannedPaper: Sendable {
         let path = RelativePath.text(to: identifyingPath(name: name), from: folder.standardizedPath)
         var origin = ReportFolder.Origin("the plan “\(name)”", plan: path, options: options)
         if !options.isEmpty {
-            origin.videos = contents.flatMap { $0.systems.map($0.suite.videos) }.reduce(0, +)
+            origin.videos = contents.flatMap { $0.variants.map($0.suite.videos) }.reduce(0, +)
         }
         if let reason = reasonToKeepFiles(from: origin) {
             note(reasonToKeep(reason))

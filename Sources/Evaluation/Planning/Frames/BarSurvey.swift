@@ -25,7 +25,7 @@ package struct BarSurvey {
     package init(_ resolved: ResolvedPlan, decoder: GuardedDecoder?) {
         let members = Dictionary(resolved.members.map { ($0.id, $0) }) { first, _ in first }
         notes = [resolved.plan.hashed.frames?.noteOnInputBars].compactMap(\.self)
-        for (position, system) in resolved.plan.systems.enumerated() where system.kind == .imported {
+        for (position, variant) in resolved.plan.variants.enumerated() where variant.kind == .imported {
             let videos = Self.chosenVideos(of: position, in: resolved).filter { video in
                 (try? decoder?.check(video.path, content: FileHash.of(video.path))) != nil || decoder == nil
             }
@@ -36,7 +36,7 @@ package struct BarSurvey {
             }
             guard let first = barred.first, let picture = pictures[first] else { continue }
             let found =
-                "\(system.id): bars in \(barred.count) of \(CountText.text(videos.count, "checked video")), such as "
+                "\(variant.id): bars in \(barred.count) of \(CountText.text(videos.count, "checked video")), such as "
                 + "around \(picture) in \(videos[first].path.fileName)"
             if videos[first].crop == .auto {
                 notes.append("\(found); --crop auto will remove them")
@@ -47,13 +47,14 @@ package struct BarSurvey {
         }
     }
 
-    /// Evenly spaced among the videos of a system.
+    /// Evenly spaced among the videos of a variant.
     private static func chosenVideos(of position: Int, in resolved: ResolvedPlan) -> [Video] {
         guard case .files(let files) = resolved.sources[position].producer else { return [] }
         let all = files.readable(of: resolved.members.map(\.id))
         let count = min(all.count, max(fewestVideosOfModel, videosInAll / resolved.sources.count))
         return (0..<count).map { all[$0 * all.count / count] }.map { video in
-            let address = PlannedFrames.Address(system: position, sample: video.sample, seed: video.index)
+            let address = PlannedFrames.Address(
+                variantIndex: position, sample: video.sample, seed: video.index)
             return Video(
                 sample: video.sample, path: video.file,
                 crop: resolved.plan.hashed.frames?.selection(of: address).crop)

@@ -5,11 +5,11 @@ import Metrics
 ///
 /// A report must not state a protocol that was not followed: FID reads the first frame even with `--conditioning-frames 1`.
 package struct FrameOptionEffects {
-    /// One option, as some systems have it.
+    /// One option, as some variants have it.
     private struct Use {
         /// Such as `--crop right`.
         var words: String
-        /// Ids of the systems; empty for all.
+        /// Ids of the variants; empty for all.
         var variants: [String]
         var metrics: [String]
     }
@@ -20,12 +20,12 @@ package struct FrameOptionEffects {
     package init(_ plan: RunPlan) {
         self.plan = plan
         guard let frames = plan.hashed.frames else { return }
-        let models = plan.systems.indices.filter { plan.systems[$0].kind != .reference }
-        let groups = models.grouped { frames.systems[$0] }
+        let models = plan.variants.indices.filter { plan.variants[$0].kind != .reference }
+        let groups = models.grouped { frames.variants[$0] }
         for group in groups {
-            let variants = groups.count > 1 ? group.map { plan.systems[$0].id } : []
-            for (option, value) in frames.systems[group[0]].options {
-                let changed = plan.metrics.filter { changes(option, $0, ofSystem: group[0]) }
+            let variants = groups.count > 1 ? group.map { plan.variants[$0].id } : []
+            for (option, value) in frames.variants[group[0]].options {
+                let changed = plan.metrics.filter { changes(option, $0, ofVariant: group[0]) }
                 uses.append(
                     Use(words: "\(option.flag) \(value)", variants: variants, metrics: changed.map(\.id)))
             }
@@ -51,7 +51,7 @@ package struct FrameOptionEffects {
     /// Warnings about the options that change no metric.
     var unused: [String] {
         // The column of real clips is cut by these options too, whatever the metrics read.
-        let hasRealClips = plan.hashed.cuts != nil && plan.systems.contains { $0.kind == .reference }
+        let hasRealClips = plan.hashed.cuts != nil && plan.variants.contains { $0.kind == .reference }
         guard !hasRealClips else { return [] }
         let metrics = PlanWarnings.listed(plan.metrics.map(\.id))
         return uses.filter(\.metrics.isEmpty).map {
@@ -63,14 +63,16 @@ package struct FrameOptionEffects {
         use.variants.isEmpty ? "" : " of \(use.variants.joined(separator: ", "))"
     }
 
-    private func changes(_ option: FrameOptions.Option, _ metric: MetricInfo, ofSystem system: Int) -> Bool {
+    private func changes(_ option: FrameOptions.Option, _ metric: MetricInfo, ofVariant variantIndex: Int)
+        -> Bool
+    {
         // A custom metric opens the file itself.
         guard metric.program == nil else { return false }
         let readsPairs = metric.neededInputs.contains(.realClip)
         let readsSet = metric.neededInputs.contains(.referenceSet)
         // The samples' own videos are cut like those of pairs. A separate set is only cropped and thinned.
         let readsClips = readsPairs || readsSet && plan.hashed.cuts != nil
-        let isCutByTime = plan.hashed.cuts?.rules[system].stride == nil
+        let isCutByTime = plan.hashed.cuts?.rules[variantIndex].stride == nil
 
         switch option {
         case .crop:

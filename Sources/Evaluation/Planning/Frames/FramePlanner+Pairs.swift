@@ -58,7 +58,7 @@ struct PlannedPair: Sendable {
 /// How the videos of a plan are aligned with their reference videos.
 struct PlannedPairs: Sendable {
     fileprivate var pairs: [PlannedFrames.Address: PlannedPair] = [:]
-    /// The positions of the systems whose stride depends on a length that only their videos will tell.
+    /// The positions of the variants whose stride depends on a length that only their videos will tell.
     fileprivate(set) var awaitingLength: Set<Int> = []
     /// What readers of the scores should know about it.
     fileprivate(set) var facts: [ScoreFact] = []
@@ -94,21 +94,24 @@ extension FramePlanner {
         var reader = VideoHeader.Reader(makeDecoder)
         let samplesByID = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
         for video in videos {
-            let system = video.address.system
+            let variantIndex = video.address.variantIndex
             var pair = PlannedPair(selection: frames.selection(of: video.address))
             pair.isCheckedLater = video.isCustom
             pair.isOffsetStated = pair.selection.offset != nil
-            if let offset = clips.cuts?.rules[system].offset, offset != 0 { pair.selection.offset = offset }
+            if let offset = clips.cuts?.rules[variantIndex].offset, offset != 0 {
+                pair.selection.offset = offset
+            }
             pair.pace = .stride(pair.selection.referenceStride ?? 1)
             defer { result.pairs[video.address] = pair }
 
-            if let cuts = clips.cuts, let stride = cuts.rules[system].stride {
-                var length = cuts.rules[system].frames
-                if cuts.rules[system].acceptsCutVideos == true {
+            if let cuts = clips.cuts, let stride = cuts.rules[variantIndex].stride {
+                var length = cuts.rules[variantIndex].frames
+                if cuts.rules[variantIndex].acceptsCutVideos == true {
                     if let path = video.path { length = try reader.headerWithLength(of: path)?.frames }
-                    if video.path == nil, length == nil { result.awaitingLength.insert(system) }
+                    if video.path == nil, length == nil { result.awaitingLength.insert(variantIndex) }
                 }
-                let isCut = cuts.isCutAlready(video.address.sample, system: system, videoLength: length)
+                let isCut = cuts.isCutAlready(
+                    video.address.sample, variantIndex: variantIndex, videoLength: length)
                 pair.pace = .stride(isCut ? 1 : stride)
                 continue
             }
@@ -123,12 +126,13 @@ extension FramePlanner {
                 of: video, and: path, into: &pair, clips.cuts, findsBars: mayCropReference, &reader)
             guard let own = pair.video, let real = pair.real else { continue }
             let name =
-                (frames.systems.count > 1 ? "\(video.system.id)/" : "") + (video.path?.fileName ?? sample.id)
+                (frames.variants.count > 1 ? "\(video.variant.id)/" : "")
+                + (video.path?.fileName ?? sample.id)
             try Self.decidePace(of: &pair, video, name: name, hasProtocol: clips.hasProtocol)
 
             var kinds: [Remark.Kind] = []
             switch pair.pace {
-            case _ where pair.pendingRule != nil || !video.system.competes: break
+            case _ where pair.pendingRule != nil || !video.variant.competes: break
             case .byTime: kinds.append(.byTime)
             case .sameLength: kinds.append(.equalLength)
             case .shortReference: kinds.append(.shortReference)
@@ -136,7 +140,7 @@ extension FramePlanner {
             }
             if mayCropReference, own.size.hasOtherShape(than: real.size) { kinds.append(.aspectRatio) }
             remarks += kinds.map {
-                Remark(kind: $0, variant: video.system.id, name: name, video: own, reference: real)
+                Remark(kind: $0, variant: video.variant.id, name: name, video: own, reference: real)
             }
         }
         result.facts = remarks.grouped(by: \.kind).map(Self.fact)
@@ -149,7 +153,7 @@ extension FramePlanner {
         _ reader: inout VideoHeader.Reader
     ) throws {
         let selection = pair.selection
-        let expected = cuts?.rules[video.address.system].format ?? video.expected
+        let expected = cuts?.rules[video.address.variantIndex].format ?? video.expected
         guard var own = try video.path.map({ try reader.header(of: $0) }) ?? expected else { return }
         var crop = selection.crop
         if crop == .auto, findsBars, let file = video.path {

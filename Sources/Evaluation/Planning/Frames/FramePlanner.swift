@@ -11,7 +11,7 @@ struct FramePlanner: Sendable {
     struct Video: Sendable {
         var address: PlannedFrames.Address
         var place: VideoPlace
-        var system: System
+        var variant: Variant
         /// nil for a video that is yet to be generated.
         var path: String?
         /// Of a video that is yet to be generated.
@@ -28,7 +28,7 @@ struct FramePlanner: Sendable {
     /// Names the frame options for models that this test set does not have.
     private(set) var unusedOptions: [String] = []
     private(set) var videos: [Video]
-    private(set) var systems: [System]
+    private(set) var variants: [Variant]
     /// The format of generated videos.
     let settings: SuiteProtocol
     /// Opens the record of the files that crash the decoder.
@@ -41,21 +41,23 @@ struct FramePlanner: Sendable {
         makeDecoder: @escaping @Sendable () throws -> GuardedDecoder?
     ) throws {
         let suite = sources.suite
-        let systems = variants.systems
-        self.systems = systems.map(\.system)
+        let plannedVariants = variants.variants
+        self.variants = plannedVariants.map(\.variant)
         settings = variants.settings
         self.makeDecoder = makeDecoder
         frames.shared = configuration.frames.selection()
-        frames.systems = systems.map(\.system).map {
+        frames.variants = plannedVariants.map(\.variant).map {
             $0.kind == .reference ? FrameSelection() : configuration.frameSelection(of: $0)
         }
         let ids = members.map(\.id)
-        videos = systems.enumerated().flatMap { Self.videos(of: $1, at: $0, samples: ids, variants.settings) }
-        try check(configuration, systems.map(\.system), suite)
+        videos = plannedVariants.enumerated().flatMap {
+            Self.videos(of: $1, at: $0, samples: ids, variants.settings)
+        }
+        try check(configuration, plannedVariants.map(\.variant), suite)
         // Where all clips are cut by a stated stride, the rates of a test set would only change the plan's hash.
-        let needsRates = zip(systems, frames.systems).contains { planned, selection in
+        let needsRates = zip(plannedVariants, frames.variants).contains { planned, selection in
             let hasStride = selection.referenceStride != nil || planned.abilities?.frameStride != nil
-            return selection.alignment == .time || planned.system.competes && !hasStride
+            return selection.alignment == .time || planned.variant.competes && !hasStride
         }
         let readsOwnRates = sources.references.videos.isEmpty && !sources.testSetVideos.isEmpty && needsRates
         try takeRates(
@@ -65,9 +67,9 @@ struct FramePlanner: Sendable {
     }
 
     mutating func add(_ column: RealClipColumn, samples: [String]) {
-        videos += Self.videos(of: column.system, at: frames.systems.count, samples: samples, settings)
-        frames.systems.append(column.selection)
-        systems.append(column.system.system)
+        videos += Self.videos(of: column.variant, at: frames.variants.count, samples: samples, settings)
+        frames.variants.append(column.selection)
+        variants.append(column.variant.variant)
     }
 
     private mutating func findBars(inImagesOf members: [SampleRecord], _ suite: any Suite) throws {
@@ -80,11 +82,11 @@ struct FramePlanner: Sendable {
     }
 
     static func videos(
-        of planned: PlannedSystem, at position: Int, samples: [String], _ settings: SuiteProtocol
+        of planned: PlannedVariant, at position: Int, samples: [String], _ settings: SuiteProtocol
     )
         -> [Video]
     {
-        let system = planned.system
+        let variant = planned.variant
         guard case .files(let files) = planned.producer else {
             let header = VideoHeader(
                 width: planned.size?.width ?? settings.width, height: planned.size?.height ?? settings.height,
@@ -92,29 +94,29 @@ struct FramePlanner: Sendable {
                 rate: planned.framesPerSecond ?? settings.framesPerSecond)
             return samples.map {
                 Video(
-                    address: .init(system: position, sample: $0), place: VideoPlace(sample: $0),
-                    system: system,
+                    address: .init(variantIndex: position, sample: $0), place: VideoPlace(sample: $0),
+                    variant: variant,
                     expected: header, modelStride: planned.abilities?.frameStride,
                     isCustom: planned.custom != nil,
                     declaredFrames: planned.size?.frames ?? planned.custom?.declaredFrames,
                     isRateDeclared: planned.framesPerSecond != nil)
             }
         }
-        let name = system.generator?.settings[System.nameSetting] ?? System.unnamed
+        let name = variant.generator?.settings[Variant.nameSetting] ?? Variant.unnamed
         return files.readable(of: samples).map {
             Video(
-                address: .init(system: position, sample: $0.sample, seed: $0.index),
-                place: VideoPlace(sample: $0.sample, system: name, seed: $0.index), system: system,
+                address: .init(variantIndex: position, sample: $0.sample, seed: $0.index),
+                place: VideoPlace(sample: $0.sample, variantID: name, seed: $0.index), variant: variant,
                 path: $0.file)
         }
     }
 
-    private mutating func check(_ configuration: RunConfiguration, _ systems: [System], _ suite: any Suite)
+    private mutating func check(_ configuration: RunConfiguration, _ variants: [Variant], _ suite: any Suite)
         throws
     {
-        let names = systems.flatMap(\.optionNames).uniqued()
+        let names = variants.flatMap(\.optionNames).uniqued()
         for model in configuration.frames.models
-        where !names.contains(model) && configuration.onlySystems.isEmpty {
+        where !names.contains(model) && configuration.onlyVariants.isEmpty {
             // The suites of a sweep share their options, but not all of their models.
             guard configuration.reportFolder != nil else {
                 throw RunnerError.unknownName(kind: "model", model, names)
@@ -151,7 +153,7 @@ struct FramePlanner: Sendable {
             }
             return rates
         }
-        let needed = videos.filter { frames.systems[$0.address.system].rate == nil }
+        let needed = videos.filter { frames.variants[$0.address.variantIndex].rate == nil }
         let paths = Set(needed.compactMap(\.path))
         let own = try rates(of: found.filter { $0.video.map(paths.contains) ?? false })
         for video in needed { frames.rates[video.address.key] = video.path.flatMap { own[$0] } }

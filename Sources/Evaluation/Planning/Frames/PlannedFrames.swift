@@ -1,7 +1,7 @@
 /// The `FrameSelection` of every video of a plan. Plans in which all videos have the default have none.
 package struct PlannedFrames: Sendable, Hashable, Codable {
-    /// By the position of the system.
-    package var systems: [FrameSelection] = []
+    /// By the position of the variant.
+    package var variants: [FrameSelection] = []
     /// What applies to the reference set.
     package var shared = FrameSelection()
     /// Frame rates from the column `fps` of a manifest, by `Address.key`.
@@ -12,23 +12,25 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
     /// `FrameCrop.auto` leaves the videos of these samples whole. nil for none, and without that crop.
     var inputPictures: [String: FrameCrop.Window]?
 
-    private enum CodingKeys: String, CodingKey { case systems, shared, rates, referenceRates, inputPictures }
+    private enum CodingKeys: String, CodingKey {
+        case variants = "systems", shared, rates, referenceRates, inputPictures
+    }
 
     /// One video of a plan.
     struct Address: Sendable, Hashable {
-        var system: Int
+        var variantIndex: Int
         var sample: String
-        /// nil for all seeds of a generated system.
+        /// nil for all seeds of a generated variant.
         var seed: Int?
 
-        var key: String { "\(system) \(seed ?? 0) \(sample)" }
+        var key: String { "\(variantIndex) \(seed ?? 0) \(sample)" }
     }
 
     var isDefault: Bool {
-        shared.isDefault && systems.allSatisfy(\.isDefault) && rates.isEmpty && referenceRates.isEmpty
+        shared.isDefault && variants.allSatisfy(\.isDefault) && rates.isEmpty && referenceRates.isEmpty
     }
 
-    package var removesBars: Bool { systems.contains { $0.crop == .auto } }
+    package var removesBars: Bool { variants.contains { $0.crop == .auto } }
 
     var noteOnInputBars: String? {
         inputPictures.map { pictures in
@@ -38,7 +40,7 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
     }
 
     func selection(of video: Address) -> FrameSelection {
-        var selection = systems[video.system]
+        var selection = variants[video.variantIndex]
         selection.rate = selection.rate ?? rates[video.key]
         if selection.crop == .auto, inputPictures?[video.sample] != nil { selection.crop = nil }
         return selection
@@ -55,7 +57,7 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
 }
 
 extension PlannedFrames.Address {
-    init(_ unit: RunUnit) { self.init(system: unit.system, sample: unit.sample, seed: unit.seed) }
+    init(_ unit: RunUnit) { self.init(variantIndex: unit.variantIndex, sample: unit.sample, seed: unit.seed) }
 }
 
 extension RunPlan {

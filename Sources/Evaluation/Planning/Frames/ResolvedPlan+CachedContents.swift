@@ -3,8 +3,8 @@ import Media
 
 extension ResolvedPlan {
     /// The finished videos that the plan brings, as far as they can be read.
-    package var files: [ImportedSystem.Video] {
-        sources.flatMap { source -> [ImportedSystem.Video] in
+    package var files: [ImportedModel.Video] {
+        sources.flatMap { source -> [ImportedModel.Video] in
             guard case .files(let videos) = source.producer else { return [] }
             return videos.readable(of: members.map(\.sample.id))
         }
@@ -28,19 +28,20 @@ extension ResolvedPlan {
         }
         guard pairs != nil || plan.hashed.frames != nil else { return found }
         let samples = Dictionary(uniqueKeysWithValues: members.map { ($0.id, $0.sample) })
-        for position in plan.systems.indices {
+        for position in plan.variants.indices {
             let name = plan.folderName(of: position)
             guard case .files(let files) = sources[position].producer else { continue }
             for video in files.readable(of: plan.selection) {
                 guard let sample = samples[video.sample] else { continue }
-                let address = PlannedFrames.Address(system: position, sample: video.sample, seed: video.index)
+                let address = PlannedFrames.Address(
+                    variantIndex: position, sample: video.sample, seed: video.index)
                 let content = FrameView(
                     ofVideo: plan.hashed.frames?.selection(of: address) ?? FrameSelection()
                 )
                 .content(video.sha256)
                 found[content] = PictureFindings.key(of: content)
                 guard let pairs else { continue }
-                let place = VideoPlace(sample: video.sample, system: name, seed: video.index)
+                let place = VideoPlace(sample: video.sample, variantID: name, seed: video.index)
                 let partner = VideoPairs.Video(sample: sample, place: place, address: address)
                 // A clip that cannot be read fails with its reason when the video is scored.
                 guard pairs.hasClip(partner),

@@ -33,9 +33,9 @@ extension RunConfiguration {
     }
 
     /// The frame options of one model, without a rate that has reached it as a setting.
-    func frameSelection(of system: System) -> FrameSelection {
-        var selection = frames.selection(for: system.optionNames)
-        let hasSetting = system.kind == .generated && settings.contains { $0.name == rateName }
+    func frameSelection(of variant: Variant) -> FrameSelection {
+        var selection = frames.selection(for: variant.optionNames)
+        let hasSetting = variant.kind == .generated && settings.contains { $0.name == rateName }
         if hasSetting, selection.rate == frames.selection().rate { selection.rate = nil }
         return selection
     }
@@ -45,7 +45,7 @@ extension RunConfiguration {
     }
 }
 
-extension System {
+extension Variant {
     /// What `NAME=VALUE` may call it. The name of a model stands for all its variants.
     package var optionNames: [String] { [id, title, model].compactMap(\.self) }
 }

@@ -109,7 +109,7 @@ struct ClipMatching {
                 if !notes.contains(text) { notes.append(text) }
             }
         }
-        notes += [places.first?.system == nil ? reports.first?.text : MatchReport.text(of: reports)]
+        notes += [places.first?.model == nil ? reports.first?.text : MatchReport.text(of: reports)]
             .compactMap(\.self)
         return matched
     }

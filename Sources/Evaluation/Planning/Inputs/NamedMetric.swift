@@ -57,7 +57,7 @@ extension ResolvedPlan {
         case .statistics:
             return (try? MetricRegistry.metric(metric.id)) is any FrechetMetric
                 ? nil : .plain(.onlyStatistics)
-        case .system, .videos: return nil
+        case .variant, .videos: return nil
         }
     }
 
@@ -76,7 +76,7 @@ extension ResolvedPlan {
     /// Only videos that are still to be generated have a length and size that is known for all of them.
     private func shortcomingOfAllVideos(for column: MetricInfo) -> String? {
         guard let metric = try? MetricRegistry.metric(column.id) else { return nil }
-        let models = sources.filter { $0.system.kind != .reference }
+        let models = sources.filter { $0.variant.kind != .reference }
         let sizes = models.compactMap(\.size)
         guard sizes.count == models.count, let longest = sizes.map(\.frames).max(),
             let largest = sizes.map({ min($0.width, $0.height) }).max()

@@ -155,7 +155,7 @@ extension PlanResolver {
                 } else if min(header.width, header.height) < side {
                     reason = "needs \(side)×\(side) pixels"
                 } else {
-                    let seeds = video.path == nil ? max(1, plan.systems[position].seeds.count) : 1
+                    let seeds = video.path == nil ? max(1, plan.variants[position].seeds.count) : 1
                     vectors += seeds * (metric.descriptor.takesImages ? frames : 1)
                 }
             }

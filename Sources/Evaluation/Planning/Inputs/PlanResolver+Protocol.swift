@@ -8,20 +8,20 @@ extension PlanResolver {
     /// Gives the models of folders and manifests the converted copies of their selected videos. A video that cannot be converted is
     /// missing. In a dry run, the originals stand for their copies.
     func convert(_ sources: inout RunSources, toProtocol name: String?) throws {
-        guard let name, name != System.nativeProtocol else { return }
+        guard let name, name != Variant.nativeProtocol else { return }
         let rule = try ComparisonProtocol.named(name)
         let samples = sources.samples.map(\.id)
         for (index, model) in sources.finished.models.enumerated() {
             // `import` has converted its models.
             guard case .files(let files) = model.producer,
-                model.system.generator?.settings[System.protocolSetting] != name
+                model.variant.generator?.settings[Variant.protocolSetting] != name
             else { continue }
 
             let originals = files.readable(of: samples)
             let copies = PlanningProgress.map(originals, "converting video") { video in
                 Result { try copy(of: video, following: rule) }
             }
-            var videos: [ImportedSystem.Video] = []
+            var videos: [ImportedModel.Video] = []
             var reasons: [String] = []
             for copy in copies {
                 do { videos.append(try copy.get()) } catch  where !error.endsRun {
@@ -30,24 +30,24 @@ extension PlanResolver {
             }
             if let first = reasons.first {
                 guard !videos.isEmpty else {
-                    throw SuiteError.definition(file: model.system.id, reason: first)
+                    throw SuiteError.definition(file: model.variant.id, reason: first)
                 }
                 let problem =
-                    "\(CountText.text(reasons.count, "video")) of \(model.system.id) cannot be converted to \(name)"
+                    "\(CountText.text(reasons.count, "video")) of \(model.variant.id) cannot be converted to \(name)"
                 sources.notes.append(
                     .changing(
-                        nil, of: [model.system.id], "\(problem): \(first.withoutFullStop)", brief: problem))
+                        nil, of: [model.variant.id], "\(problem): \(first.withoutFullStop)", brief: problem))
             }
-            sources.finished.models[index].producer = .files(SystemVideos(model.system.id, videos))
-            sources.finished.models[index].system.generator?.settings[System.protocolSetting] = name
+            sources.finished.models[index].producer = .files(VariantVideos(model.variant.id, videos))
+            sources.finished.models[index].variant.generator?.settings[Variant.protocolSetting] = name
         }
     }
 
-    private func copy(of video: ImportedSystem.Video, following rule: ComparisonProtocol) throws
-        -> ImportedSystem.Video
+    private func copy(of video: ImportedModel.Video, following rule: ComparisonProtocol) throws
+        -> ImportedModel.Video
     {
         guard let file = try host.copy(of: video, following: rule) else { return video }
-        return ImportedSystem.Video(
+        return ImportedModel.Video(
             sample: video.sample, index: video.index, file: file, sha256: try FileHash.of(file),
             original: video.file,
             originalSHA256: video.sha256)

@@ -14,7 +14,7 @@ extension PlanResolver {
         if videos.count == 1, let advice = advice(toAddMetricsTo: videos[0], configuration) {
             throw SuiteError.definition(file: videos[0], reason: advice)
         }
-        let suite = try registry.systems(
+        let suite = try registry.importedModels(
             videos, prompts: locator.path(ofPrompts: prompts), images: images,
             categories: configuration.categories, by: configuration.match)
         guard let found = suite.finished else { preconditionFailure("a suite of scored videos has them") }
@@ -100,7 +100,7 @@ extension PlanResolver {
         }
         if let error = found.unmatchedImages { throw error }
 
-        let affectsPairs = found.systems.count > 1 && !check.onlyAddsInputs
+        let affectsPairs = found.importedModels.count > 1 && !check.onlyAddsInputs
         let doGuessesMatter = affectsPairs || !read.isEmpty || check.hasWrongGroups
         var doubts: [String] = []
         if let model = check.modelWithUnknownGap {
@@ -121,9 +121,10 @@ extension PlanResolver {
         }
         if mayStop, let doubt = doubts.first { throw SuiteError.unmatched(doubt) }
 
-        let models = zip(found.systems, found.table.models).map { system, rows in
-            var model = PlannedSystem(system, isPlain: found.isPlain, label: found.table.rows[rows[0]].label)
-            model.wrongStarts = check.wrongStarts(of: system.name, includesGuesses: doGuessesMatter)
+        let models = zip(found.importedModels, found.table.models).map { importedModel, rows in
+            var model = PlannedVariant(
+                importedModel, isPlain: found.isPlain, label: found.table.rows[rows[0]].label)
+            model.wrongStarts = check.wrongStarts(of: importedModel.name, includesGuesses: doGuessesMatter)
             return model
         }
         let videos = FinishedVideos(

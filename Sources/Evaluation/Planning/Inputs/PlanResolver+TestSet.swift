@@ -18,7 +18,7 @@ extension PlanResolver {
         registry.inputOptions.needsPrompts = configuration.generators.contains {
             $0.bundled?.descriptor.isControl != true
         }
-        registry.inputOptions.sharesPatterns = !(configuration.folders + configuration.systems).isEmpty
+        registry.inputOptions.sharesPatterns = !(configuration.folders + configuration.importedModels).isEmpty
         var suite: any Suite =
             try outline ?? registry.suite(id, files: files, annotations: configuration.annotations)
         if let naming = try storedNaming(of: suite.samples) {
@@ -165,14 +165,14 @@ extension PlanResolver {
 
         let rows = starts.check.table.rows
         let table = isByOrder ? starts.check.table : found.table
-        let systems = zip(table.systems, table.models).map { system, own in
-            var model = PlannedSystem(system, label: table.rows[own[0]].label)
-            model.wrongStarts = starts.wrongStarts(of: system.name)
+        let variants = zip(table.importedModels, table.models).map { importedModel, own in
+            var model = PlannedVariant(importedModel, label: table.rows[own[0]].label)
+            model.wrongStarts = starts.wrongStarts(of: importedModel.name)
             return model
         }
         let summary = TableSummary(starts.check, matches: found.files.notes, seedNote: found.seedNote).lines
         return FinishedVideos(
-            models: systems, listed: all.map(\.found) + found.excluded, all: table.rows.filter(\.hasSample),
+            models: variants, listed: all.map(\.found) + found.excluded, all: table.rows.filter(\.hasSample),
             selected: VideoTable(rows.filter { selected.contains($0.sample.id) }),
             summary: summary + [advice].compactMap(\.self)
                 + rows.map(\.model).uniqued().compactMap(starts.noteOnRedrawing))
@@ -183,51 +183,54 @@ extension PlanResolver {
         _ configuration: RunConfiguration, of samples: [Sample], in suite: any Suite, _ patterns: InputOptions
     ) throws -> FinishedVideos {
         var finished = FinishedVideos()
-        for var system in try importedSystems(configuration.systems, suite: suite) {
-            let listed = system.videos.map {
+        for var importedModel in try importedModels(configuration.importedModels, suite: suite) {
+            let listed = importedModel.videos.map {
                 Sample(id: $0.sample, category: Manifest.defaultCategory, video: $0.original ?? $0.file)
             }
-            system.videos.removeAll { !patterns.selects($0.original ?? $0.file, below: ".") }
-            guard !system.videos.isEmpty else { throw patterns.nothingSelected(in: system.name, of: listed) }
+            importedModel.videos.removeAll { !patterns.selects($0.original ?? $0.file, below: ".") }
+            guard !importedModel.videos.isEmpty else {
+                throw patterns.nothingSelected(in: importedModel.name, of: listed)
+            }
 
-            let rows = system.rows(of: samples)
-            var model = PlannedSystem(system)
+            let rows = importedModel.rows(of: samples)
+            var model = PlannedVariant(importedModel)
             // The import knew neither this run's samples nor its crop and offset.
-            if system.warning != nil {
+            if importedModel.warning != nil {
                 let starts = try InputImageCheck(rows, of: suite, reader: reader(of: rows, configuration))
-                model.wrongStarts = starts.wrongStarts(of: system.name)
+                model.wrongStarts = starts.wrongStarts(of: importedModel.name)
             }
             finished.append(
                 FinishedVideos(
-                    models: [model], listed: listed, all: system.rows(of: suite.samples),
+                    models: [model], listed: listed, all: importedModel.rows(of: suite.samples),
                     selected: VideoTable(rows)))
         }
         return finished
     }
 
-    /// Throws: `SuiteError` for a system of another suite, `RunnerError.otherSamples`, `.changedSystem` naming every video that
+    /// Throws: `SuiteError` for a variant of another suite, `RunnerError.otherSamples`, `.changedSystem` naming every video that
     /// is gone or is not the one that was imported.
-    private func importedSystems(_ files: [String], suite: any Suite) throws -> [ImportedSystem] {
+    private func importedModels(_ files: [String], suite: any Suite) throws -> [ImportedModel] {
         guard !files.isEmpty else { return [] }
         let hash = try suite.hash
         return try files.map { file in
-            let system = try ImportedSystem(file: file)
-            guard system.suite == suite.id else {
-                throw SuiteError.otherSuite(file: file, expected: suite.id, found: system.suite)
+            let importedModel = try ImportedModel(file: file)
+            guard importedModel.suite == suite.id else {
+                throw SuiteError.otherSuite(file: file, expected: suite.id, found: importedModel.suite)
             }
-            guard system.suiteHash == hash else {
+            guard importedModel.suiteHash == hash else {
                 throw RunnerError.otherSamples(
-                    system: system.name, suite: suite.id, expected: hash, found: system.suiteHash)
+                    variantID: importedModel.name, suite: suite.id, expected: hash,
+                    found: importedModel.suiteHash)
             }
-            let odd = try system.videos.compactMap { video -> DatasetFinding? in
+            let odd = try importedModel.videos.compactMap { video -> DatasetFinding? in
                 guard MediaPath(video.file).exists else {
                     return DatasetFinding(.missing, video.file)
                 }
                 return try FileHash.of(video.file) == video.sha256
                     ? nil : DatasetFinding(.changed, video.file)
             }
-            guard odd.isEmpty else { throw RunnerError.changedSystem(name: system.name, videos: odd) }
-            return system
+            guard odd.isEmpty else { throw RunnerError.changedModel(name: importedModel.name, videos: odd) }
+            return importedModel
         }
     }
 }

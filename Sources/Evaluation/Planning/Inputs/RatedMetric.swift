@@ -66,7 +66,7 @@ extension [RatedMetric] {
 /// What the tables of scores say of the videos of a plan.
 package struct PlannedRatings: Sendable {
     private struct Key: Hashable {
-        var system: Int
+        var variantIndex: Int
         var sample: String
         var seed: Int
     }
@@ -78,33 +78,34 @@ package struct PlannedRatings: Sendable {
 
     /// - Throws: `SuiteError` if the table rates a model that the plan lacks.
     package mutating func add(_ metrics: [RatedMetric], from table: ScoreTable, in plan: RunPlan) throws {
-        let systems = plan.systems
+        let variants = plan.variants
         let ids = metrics.map(\.descriptor.id)
         columns += plan.metrics.filter { ids.contains($0.id) }
         let names = Set(metrics.map(\.name))
-        for own in table.entries.filter({ names.contains($0.metric) }).grouped(by: \.system) {
-            let name = own[0].system
-            let id = systems.called(name)?.id ?? systems.map(\.id).spelt(like: name)
+        for own in table.entries.filter({ names.contains($0.metric) }).grouped(by: \.variantID) {
+            let name = own[0].variantID
+            let id = variants.called(name)?.id ?? variants.map(\.id).spelt(like: name)
             guard
-                let position = systems.firstIndex(where: { $0.id == name })
-                    ?? systems.firstIndex(where: { $0.id == id })
+                let position = variants.firstIndex(where: { $0.id == name })
+                    ?? variants.firstIndex(where: { $0.id == id })
             else {
                 throw SuiteError.definition(
                     file: metrics[0].table.file,
                     reason:
-                        "it rates “\(name)”, but the models are \(systems.map(\.id).joined(separator: ", ")); "
+                        "it rates “\(name)”, but the models are \(variants.map(\.id).joined(separator: ", ")); "
                         + "name them in a column “model”")
             }
             for entry in own {
-                entries[Key(system: position, sample: entry.sample, seed: entry.index), default: []].append(
-                    entry)
+                entries[Key(variantIndex: position, sample: entry.sample, seed: entry.index), default: []]
+                    .append(
+                        entry)
             }
         }
     }
 
     /// One for each judge and metric.
     package func entries(of unit: RunUnit) -> [ScoreTable.Entry] {
-        entries[Key(system: unit.system, sample: unit.sample, seed: unit.seed)] ?? []
+        entries[Key(variantIndex: unit.variantIndex, sample: unit.sample, seed: unit.seed)] ?? []
     }
 }
 
@@ -116,7 +117,7 @@ extension RunSources {
         let videos = finished.all.filter(\.hasSample).map {
             ScoreTable.Video(model: $0.model, sample: $0.sample.id, index: $0.seed, file: $0.video)
         }
-        let models = plan.systems.filter { $0.kind != .reference }
+        let models = plan.variants.filter { $0.kind != .reference }
         for metrics in selection.metrics.compactMap({ $0 as? RatedMetric }).grouped(by: \.table.file) {
             let table = try ScoreTable(
                 metrics[0].table, samples: suite.samples, videos: videos,

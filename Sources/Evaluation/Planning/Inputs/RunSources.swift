@@ -43,7 +43,7 @@ struct RunSources {
 
 /// The videos that came finished, from folders, manifests or imports.
 struct FinishedVideos {
-    var models: [PlannedSystem] = []
+    var models: [PlannedVariant] = []
     /// Every file beside a test set, also one that is excluded or has no sample.
     var listed: [Sample] = []
     /// Of all samples, so that a selection changes no evidence.

@@ -5,17 +5,17 @@ package struct EarlierColumn: Sendable, Hashable, Codable {
     package struct Stopping: Sendable, Hashable, Codable {
         package var rule: StoppingRule
         /// The ids of that command's variants.
-        package var systems: [String]
+        package var variantIDs: [String]
 
-        private enum CodingKeys: String, CodingKey { case rule, systems }
+        private enum CodingKeys: String, CodingKey { case rule, variantIDs = "systems" }
 
     }
 
     package struct Origin: Sendable, Hashable, Codable {
         /// The position of a variant among those of that command.
-        package var system: Int
+        package var variantIndex: Int
 
-        private enum CodingKeys: String, CodingKey { case system }
+        private enum CodingKeys: String, CodingKey { case variantIndex = "system" }
 
     }
 

@@ -7,7 +7,7 @@ extension RunPlan.Hashed {
     private struct Essence: Codable {
         var suite: String
         var selection: [String]
-        var systems: [[String]]
+        var variants: [[String]]
         var seeds: [UInt64]
         var metrics: [String]
         var weights: String
@@ -25,7 +25,7 @@ extension RunPlan.Hashed {
         var sortsSets: Bool?
 
         private enum CodingKeys: String, CodingKey {
-            case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
+            case suite, selection, variants, seeds, metrics, weights, encoding, arithmetic,
                 reference, inputs, frames, stopping, networkArithmetic, metricArithmetic, cuts, imageWindows,
                 sortsSets
         }
@@ -33,11 +33,11 @@ extension RunPlan.Hashed {
 
     /// The plan's hash.
     func digest() throws -> String {
-        let generators = try systems.map { system in
-            [system.id, try system.generatorHash(arithmetic: arithmetic)]
+        let generators = try variants.map { variant in
+            [variant.id, try variant.generatorHash(arithmetic: arithmetic)]
         }
         var essence = Essence(
-            suite: suite.hash, selection: selection, systems: generators, seeds: seeds,
+            suite: suite.hash, selection: selection, variants: generators, seeds: seeds,
             metrics: metrics.map { "\($0.id) \($0.version)" }, weights: weights, encoding: encoding,
             arithmetic: arithmetic)
         essence.reference = requestedReference?.hash.unlessEmpty
@@ -61,7 +61,9 @@ extension RunPlan.Hashed {
         var conditions = stopping.metrics + [margins.text] + factors(awaitedBy: stopping)
         if let allowed = reportSettings?.allowed { conditions.append("allows \(allowed.text)") }
         if stopping.clearsMargin == true { conditions.append("clears the margin") }
-        for system in systems where system.isBaseline == true { conditions.append("baseline \(system.id)") }
+        for variant in variants where variant.isBaseline == true {
+            conditions.append("baseline \(variant.id)")
+        }
         return conditions
     }
 
@@ -69,7 +71,7 @@ extension RunPlan.Hashed {
     /// pairs of their levels, which is another run.
     private func factors(awaitedBy stopping: StoppingRule) -> [String] {
         let awaited = Set(stopping.pairs.map { [$0.variant, $0.baseline] })
-        let steps = Design(systems).steps
+        let steps = Design(variants).steps
         guard awaited.count <= steps.count else { return [] }
         return steps.filter { $0.component == nil }.map(\.factor).uniqued()
     }

@@ -11,11 +11,11 @@ extension RunPlan.Hashed {
         arithmetic == Precision.int16.rawValue ? metricArithmetic : nil
     }
 
-    /// Fills in what follows from the other fields: the seeds and weights of each system, and the identity of each metric.
+    /// Fills in what follows from the other fields: the seeds and weights of each variant, and the identity of each metric.
     mutating func complete() {
-        for place in systems.indices {
-            if systems[place].kind == .generated { systems[place].seeds = seeds }
-            systems[place].weights = .worst(systems[place].generator?.weights ?? [])
+        for place in variants.indices {
+            if variants[place].kind == .generated { variants[place].seeds = seeds }
+            variants[place].weights = .worst(variants[place].generator?.weights ?? [])
         }
         for place in metrics.indices {
             let components = metrics[place].components ?? []
@@ -64,7 +64,7 @@ extension RunPlan {
 
     /// What all generated variants compute in, if the full-size models have been removed from the plan; otherwise nil.
     package var arithmeticOfSmallModels: String? {
-        let generated = systems.filter { $0.kind == .generated }
+        let generated = variants.filter { $0.kind == .generated }
         return generated.allSatisfy { $0.arithmetic != nil } ? generated.first?.arithmetic : nil
     }
 

@@ -15,10 +15,10 @@ extension RunPlan {
         set { hashed.selection = newValue }
     }
 
-    /// The compared systems.
-    public var systems: [System] {
-        get { hashed.systems }
-        set { hashed.systems = newValue }
+    /// The compared variants.
+    package var variants: [Variant] {
+        get { hashed.variants }
+        set { hashed.variants = newValue }
     }
 
     public var seeds: [UInt64] {

@@ -28,7 +28,7 @@ extension RunPlan {
     package var suiteName: String { invocation.reportFolder ?? suite.dataName ?? suite.id }
 
     /// Total number of videos.
-    package var videoCount: Int { systems.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
+    package var videoCount: Int { variants.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
 
     /// The camera movement that a sample asks for.
     package func movement(of sample: Sample) -> CameraMovement? {
@@ -36,12 +36,12 @@ extension RunPlan {
     }
 
     func place(of unit: RunUnit) -> VideoPlace {
-        VideoPlace(sample: unit.sample, system: folderName(of: unit.system), seed: unit.seed)
+        VideoPlace(sample: unit.sample, variantID: folderName(of: unit.variantIndex), seed: unit.seed)
     }
 
-    /// The name under which a system's videos were found. A report of several runs may have given it another id.
-    func folderName(of system: Int) -> String {
-        systems[system].generator?.settings[System.nameSetting] ?? System.unnamed
+    /// The name under which a variant's videos were found. A report of several runs may have given it another id.
+    func folderName(of variantIndex: Int) -> String {
+        variants[variantIndex].generator?.settings[Variant.nameSetting] ?? Variant.unnamed
     }
 
     /// What a sample lacks for a metric; nil where it has everything, as far as that can be told without its files.
@@ -70,9 +70,9 @@ extension RunPlan {
 
     /// A video with a generated first frame has nothing to do with its sample's input image or reference video.
     ///
-    /// - Parameter unit: nil asks about the videos of all systems.
+    /// - Parameter unit: nil asks about the videos of all variants.
     private func lackOfCounterpart(for metric: MetricInfo, unit: RunUnit?) -> Reason? {
-        let concerned = unit.map { [systems[$0.system]] } ?? systems
+        let concerned = unit.map { [variants[$0.variantIndex]] } ?? variants
         guard !concerned.isEmpty, concerned.allSatisfy({ $0.generator?.generatesFirstFrame == true }) else {
             return nil
         }

@@ -20,7 +20,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
     package struct Hashed: Sendable, Hashable, Codable {
         package var suite: SuiteReference
         package var selection: [String]
-        package var systems: [System]
+        package var variants: [Variant]
         package var seeds: [UInt64]
         package var metrics: [MetricInfo]
         package var weights: String
@@ -31,7 +31,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var reference: PlannedReference?
         /// How reference clips are cut from the samples' own videos. Plans with other references have none.
         package var cuts: CutRules?
-        /// The part of the input images that metrics read, by the position of the system. Without it, they read whole images.
+        /// The part of the input images that metrics read, by the position of the variant. Without it, they read whole images.
         package var imageWindows: [ImageWindow?]?
         /// Which frames are scored, if that differs from the defaults.
         package var frames: PlannedFrames?
@@ -46,7 +46,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var files: FileCounts?
 
         private enum CodingKeys: String, CodingKey {
-            case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
+            case suite, selection, variants, seeds, metrics, weights, encoding, arithmetic,
                 metricArithmetic, reference, cuts, imageWindows, frames, ownInputsHash, stopping,
                 reportSettings,
                 files
@@ -83,11 +83,11 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var notes: [Note] = []
         /// nil in plans of the versions that did not record the factors of all variants.
         package var hasRecordedFactors: Bool?
-        /// Positions of the systems with videos that do not start from their input images.
+        /// Positions of the variants with videos that do not start from their input images.
         package var wrongStarts: [Int]?
         /// The samples of those videos, by the same positions.
         package var misnamedSamples: [Int: [String]]?
-        /// How finished videos keep their pixels, by the position of their system.
+        /// How finished videos keep their pixels, by the position of their variant.
         package var pixelStorage: [Int: PixelStorage]?
         /// True if some videos of the reference set state no frame rate.
         package var isReferenceRateUnknown: Bool?
@@ -129,14 +129,14 @@ public struct RunPlan: Sendable, Hashable, Codable {
     }
 
     package init(
-        suite: SuiteReference, selection: [String], systems: [System], seeds: [UInt64],
+        suite: SuiteReference, selection: [String], variants: [Variant], seeds: [UInt64],
         metrics: [MetricInfo], weights: String, encoding: String, arithmetic: String,
         scoringArithmetic: String? = nil, promptSource: String? = nil, command: PlanCommand?,
         directory: String? = nil,
         reference: PlannedReference? = nil, prescribed: SuiteProtocol? = nil, files: FileCounts? = nil
     ) {
         hashed = Hashed(
-            suite: suite, selection: selection, systems: systems, seeds: seeds, metrics: metrics,
+            suite: suite, selection: selection, variants: variants, seeds: seeds, metrics: metrics,
             weights: weights, encoding: encoding, arithmetic: arithmetic,
             metricArithmetic: scoringArithmetic == arithmetic ? nil : scoringArithmetic, reference: reference,
             files: files)
@@ -149,18 +149,18 @@ public struct RunPlan: Sendable, Hashable, Codable {
 
     init(
         _ configuration: RunConfiguration, _ suite: SuiteReference, _ samples: [Sample],
-        _ planned: [PlannedSystem],
+        _ planned: [PlannedVariant],
         _ metrics: [MetricInfo], weights: String
     ) {
         let hasFullSizeModel = planned.contains(where: \.isFullSize)
         let generating = configuration.compute.generating(isFullSize: hasFullSizeModel).arithmeticLabel
-        let systems = planned.map { source in
-            var system = source.system
+        let variants = planned.map { source in
+            var variant = source.variant
             let own = configuration.compute.generating(isFullSize: source.isFullSize).arithmeticLabel
-            if system.kind == .generated, own != generating { system.arithmetic = own }
-            return system
+            if variant.kind == .generated, own != generating { variant.arithmetic = own }
+            return variant
         }
-        let areMade = systems.contains { $0.kind != .imported }
+        let areMade = variants.contains { $0.kind != .imported }
         let scoring = configuration.compute.scoring.arithmeticLabel
         let metrics = metrics.map { metric in
             var metric = metric
@@ -168,7 +168,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             return metric
         }
         self.init(
-            suite: suite, selection: samples.map(\.id), systems: systems,
+            suite: suite, selection: samples.map(\.id), variants: variants,
             seeds: areMade ? configuration.seeds : [0],
             metrics: metrics, weights: weights, encoding: areMade ? configuration.encoding.label : "as found",
             arithmetic: areMade ? generating : scoring, scoringArithmetic: scoring,

@@ -17,8 +17,8 @@ package struct ClipQuestions: Sendable, Equatable {
         var affectsSets: Bool
     }
 
-    private var systems: [System] = []
-    /// By the position of the system.
+    private var variants: [Variant] = []
+    /// By the position of the variant.
     private var asked: [Int: Asked] = [:]
 
     /// So many videos of each model are decoded to see which real frames they show.
@@ -26,14 +26,16 @@ package struct ClipQuestions: Sendable, Equatable {
 
     package init() {}
 
-    init(among systems: [System]) { self.systems = systems }
+    init(among variants: [Variant]) { self.variants = variants }
 
     /// Replaces the questions about the models that these videos belong to.
     mutating func ask(about videos: [Video], in pairs: VideoPairs, _ reader: inout VideoHeader.Reader) throws
     {
-        let paired = videos.filter { systems[$0.pair.address.system].competes && pairs.hasClip($0.pair) }
-        for own in paired.grouped(by: \.pair.address.system) {
-            asked[own[0].pair.address.system] = try Self.question(about: own, in: pairs, &reader)
+        let paired = videos.filter {
+            variants[$0.pair.address.variantIndex].competes && pairs.hasClip($0.pair)
+        }
+        for own in paired.grouped(by: \.pair.address.variantIndex) {
+            asked[own[0].pair.address.variantIndex] = try Self.question(about: own, in: pairs, &reader)
         }
     }
 
@@ -95,12 +97,12 @@ package struct ClipQuestions: Sendable, Equatable {
     }
 
     func isOpen(for video: PlannedFrames.Address) -> Bool {
-        guard let asked = asked[video.system] else { return false }
+        guard let asked = asked[video.variantIndex] else { return false }
         return asked.videos?.contains(video) ?? true
     }
 
-    private func affects(_ metric: MetricInfo, ofSystem system: Int) -> Bool {
-        guard let asked = asked[system] else { return false }
+    private func affects(_ metric: MetricInfo, ofVariant variantIndex: Int) -> Bool {
+        guard let asked = asked[variantIndex] else { return false }
         if metric.neededInputs.contains(.referenceSet) { return asked.affectsSets }
         guard metric.neededInputs.contains(.realClip) else { return false }
         // Such a metric scores the given frames by definition.
@@ -109,17 +111,20 @@ package struct ClipQuestions: Sendable, Equatable {
     }
 
     package func withholds(_ metric: MetricInfo, of unit: RunUnit) -> Bool {
-        isOpen(for: .init(unit)) && affects(metric, ofSystem: unit.system)
+        isOpen(for: .init(unit)) && affects(metric, ofVariant: unit.variantIndex)
     }
 
-    /// Why a system's withheld scores have no value; nil without a question.
-    package func reason(ofSystem system: Int) -> Reason? { text(ofSystem: system).map(Reason.openQuestion) }
+    /// Why a variant's withheld scores have no value; nil without a question.
+    package func reason(ofVariant variantIndex: Int) -> Reason? {
+        text(ofVariant: variantIndex).map(Reason.openQuestion)
+    }
 
     /// - Throws: `Unanswered` if no model can have one of these metrics.
     func requireAnswers(for metrics: [MetricInfo]) throws {
-        let models = systems.indices.filter { systems[$0].competes }
+        let models = variants.indices.filter { variants[$0].competes }
         let impossible = metrics.filter { metric in
-            !models.isEmpty && models.allSatisfy { affects(metric, ofSystem: $0) && asked[$0]?.videos == nil }
+            !models.isEmpty
+                && models.allSatisfy { affects(metric, ofVariant: $0) && asked[$0]?.videos == nil }
         }
         guard !impossible.isEmpty else { return }
         throw Unanswered(description: warnings(about: metrics).texts.joined(separator: ".\n") + ".")
@@ -136,10 +141,10 @@ package struct ClipQuestions: Sendable, Equatable {
 extension ClipQuestions {
     /// One for each question that affects any of these metrics.
     package func warnings(about metrics: [MetricInfo]) -> [Note] {
-        asked.keys.sorted().grouped(by: text(ofSystem:)).compactMap { alike in
-            let affected = metrics.filter { affects($0, ofSystem: alike[0]) }.map(\.id)
-            guard !affected.isEmpty, let text = text(ofSystem: alike[0]) else { return nil }
-            var subject = PlanWarnings.listed(alike.map { systems[$0].withShownTitle.title })
+        asked.keys.sorted().grouped(by: text(ofVariant:)).compactMap { alike in
+            let affected = metrics.filter { affects($0, ofVariant: alike[0]) }.map(\.id)
+            guard !affected.isEmpty, let text = text(ofVariant: alike[0]) else { return nil }
+            var subject = PlanWarnings.listed(alike.map { variants[$0].withShownTitle.title })
             if let samples = asked[alike[0]]?.videos?.map(\.sample).sorted().uniqued() {
                 subject += " in \(CountText.text(samples.count, "sample")) (\(PlanWarnings.listed(samples)))"
             }
@@ -149,12 +154,12 @@ extension ClipQuestions {
         }
     }
 
-    private func text(ofSystem system: Int) -> String? {
-        guard let question = asked[system]?.question else { return nil }
+    private func text(ofVariant variantIndex: Int) -> String? {
+        guard let question = asked[variantIndex]?.question else { return nil }
         let alike = asked.keys.sorted().filter { asked[$0]?.question == question }
-        guard alike.count < systems.count(where: \.competes) else { return question.text(for: []) }
+        guard alike.count < variants.count(where: \.competes) else { return question.text(for: []) }
         // Commas separate the values of an option.
-        let names = alike.compactMap { systems[$0].optionNames.first { !$0.contains(",") } }
+        let names = alike.compactMap { variants[$0].optionNames.first { !$0.contains(",") } }
         return question.text(for: names.uniqued())
     }
 }
@@ -169,7 +174,7 @@ extension ResolvedPlan {
         -> ClipQuestions
     {
         guard let pairs = checkedPairs else { return ClipQuestions() }
-        let generated = units.filter { sources[$0.system].custom != nil && $0.file != nil }
+        let generated = units.filter { sources[$0.variantIndex].custom != nil && $0.file != nil }
         guard !generated.isEmpty else { return pairs.questions }
 
         let inputs = PlannedInputs(self)

@@ -4,7 +4,7 @@ import Foundation
 
 extension ClipTable {
     /// The reference clips of one model: its planned rule, completed with the length, sizes and window of its videos.
-    package struct Variant {
+    package struct VariantClips {
         /// What is known of one of the model's videos.
         struct Video {
             var sample: String
@@ -15,7 +15,7 @@ extension ClipTable {
 
         let rule: CutRules.Rule
         private let cuts: CutRules
-        private let system: Int
+        private let variantIndex: Int
         /// By sample. A sample is missing while the format of its video is unknown.
         private var formats: [String: VideoHeader] = [:]
         /// nil if it is unknown, or differs from sample to sample.
@@ -25,10 +25,10 @@ extension ClipTable {
         /// What each of the checked first frames matches.
         private let matches: [[ReferenceWindow.Fit]]
 
-        init(_ cuts: CutRules, system: Int, videos all: [Video]) {
+        init(_ cuts: CutRules, variantIndex: Int, videos all: [Video]) {
             self.cuts = cuts
-            self.system = system
-            rule = cuts.rules[system]
+            self.variantIndex = variantIndex
+            rule = cuts.rules[variantIndex]
             let videos = all.filter { cuts.sources[$0.sample] != nil }
             matches = videos.compactMap(\.fits)
             for sample in cuts.sources.keys { formats[sample] = rule.format }
@@ -80,14 +80,16 @@ extension ClipTable {
         private func clipPace(of sample: String) -> ClipPace {
             var video = formats[sample]
             video?.frames = length(of: sample)
-            return cuts.pace(of: sample, system: system, video: video)
+            return cuts.pace(of: sample, variantIndex: variantIndex, video: video)
         }
 
         /// Whether the user has yet to state the stride of a sample's clip.
         func isOpen(_ sample: String) -> Bool { clipPace(of: sample) == .open }
 
         private func clipWithoutFormat(of sample: String) -> ClipSpec? {
-            guard var clip = cuts.clip(of: sample, system: system, step: clipPace(of: sample).step) else {
+            guard
+                var clip = cuts.clip(of: sample, variantIndex: variantIndex, step: clipPace(of: sample).step)
+            else {
                 return nil
             }
             clip.resampler = .window(fit ?? .crop)
@@ -110,12 +112,14 @@ extension ClipTable {
                 (fit ?? .crop).windowSize(in: real.size, for: real.size) == real.size
             else { return false }
             return length(of: sample) == frames && clipWithoutFormat(of: sample)?.pairing.step == 1
-                && cuts.firstFrame(of: sample, system: system) == 0
+                && cuts.firstFrame(of: sample, variantIndex: variantIndex) == 0
         }
 
         /// Whether any real video is read at stride 1 only because of its length.
         var hasCutVideos: Bool {
-            cuts.sources.keys.contains { cuts.isCutAlready($0, system: system, videoLength: length(of: $0)) }
+            cuts.sources.keys.contains {
+                cuts.isCutAlready($0, variantIndex: variantIndex, videoLength: length(of: $0))
+            }
         }
 
         /// Whether the real videos are compared as they are.
@@ -153,7 +157,7 @@ extension ClipTable {
 
 }
 
-extension ClipTable.Variant {
+extension ClipTable.VariantClips {
     /// What its clips have in common.
     package var cut: ClipCut {
         var cut = ClipCut.uncut
@@ -202,7 +206,7 @@ extension ClipTable.Variant {
 }
 
 // In words.
-extension ClipTable.Variant {
+extension ClipTable.VariantClips {
     var strideText: String { cut.paceText }
 
     private var videosOfSameLength: Int {
@@ -219,7 +223,7 @@ extension ClipTable.Variant {
     }
 
     /// nil unless the model's settings contradict it.
-    func otherStride(than model: System) -> ScoreFact? {
+    func otherStride(than model: Variant) -> ScoreFact? {
         guard !seemsCutAlready, rule.strideOrigin == .option, let own = rule.modelStride, pace != .stride(own)
         else { return nil }
         let note =
@@ -229,7 +233,7 @@ extension ClipTable.Variant {
     }
 
     /// nil unless most first frames contradict the window.
-    func otherWindow(than model: System) -> ScoreFact? {
+    func otherWindow(than model: Variant) -> ScoreFact? {
         guard let fit, let bestFit, 2 * votes(for: fit) < matches.count else { return nil }
         let remedy: String
         if 2 * votes(for: bestFit) <= matches.count {

@@ -5,8 +5,8 @@ import Metrics
 
 /// The reference clip of each variant and sample, where the references are the samples' own videos.
 package struct ClipTable {
-    /// By the position of the system.
-    package let models: [ClipTable.Variant]
+    /// By the position of the variant.
+    package let models: [ClipTable.VariantClips]
     private let plan: RunPlan
     private let cuts: CutRules
 
@@ -24,7 +24,7 @@ package struct ClipTable {
         findings: (RunUnit, VideoFile) throws -> (path: String, view: FrameView, fits: [ReferenceWindow.Fit]?)
     ) rethrows {
         guard let cuts = plan.hashed.usedCuts else { return nil }
-        var videos: [Int: [ClipTable.Variant.Video]] = [:]
+        var videos: [Int: [ClipTable.VariantClips.Video]] = [:]
         for unit in units {
             guard let file = unit.file else { continue }
             let found = try findings(unit, file)
@@ -32,21 +32,24 @@ package struct ClipTable {
             var format = VideoHeader(
                 width: seen.width, height: seen.height, frames: seen.frames, rate: seen.framesPerSecond)
             // The store has a default rate for arrays and folders of frames, which is no evidence of a stride.
-            if cuts.rules[unit.system].strideOrigin == .videos, plan.systems[unit.system].kind == .imported,
+            if cuts.rules[unit.variantIndex].strideOrigin == .videos,
+                plan.variants[unit.variantIndex].kind == .imported,
                 !MediaPath(found.path).canStateFrameRate
             {
                 format.rate = plan.frameSelection(of: unit).rate
             }
-            videos[unit.system, default: []].append(
+            videos[unit.variantIndex, default: []].append(
                 .init(sample: unit.sample, format: format, fits: found.fits))
         }
         self.init(plan, cuts, videos)
     }
 
-    private init(_ plan: RunPlan, _ cuts: CutRules, _ videos: [Int: [ClipTable.Variant.Video]]) {
+    private init(_ plan: RunPlan, _ cuts: CutRules, _ videos: [Int: [ClipTable.VariantClips.Video]]) {
         self.plan = plan
         self.cuts = cuts
-        models = plan.systems.indices.map { ClipTable.Variant(cuts, system: $0, videos: videos[$0] ?? []) }
+        models = plan.variants.indices.map {
+            ClipTable.VariantClips(cuts, variantIndex: $0, videos: videos[$0] ?? [])
+        }
     }
 
     package var hasShortVideos: Bool { models.contains { !$0.shortSamples.isEmpty } }
@@ -55,37 +58,37 @@ package struct ClipTable {
 
     /// nil while it is unknown.
     subscript(variant: Int, sample: String) -> ClipSpec? {
-        if plan.systems[variant].competes, models[variant].isOpen(sample) { return nil }
+        if plan.variants[variant].competes, models[variant].isOpen(sample) { return nil }
         // A model's own frame rate would keep models from sharing a clip.
         return models[variant].clip(of: sample, framesPerSecond: plan.suite.settings.framesPerSecond)
     }
 
-    /// The clips of a sample's real video that are known so far: one for all systems, or else one for each.
+    /// The clips of a sample's real video that are known so far: one for all variants, or else one for each.
     package func clips(of real: ReferenceVideo) -> [ReferenceVideo] {
         guard let sample = real.sample else { return [] }
-        let clips = models.enumerated().compactMap { system, model -> ReferenceVideo? in
-            guard let clip = self[system, sample] else { return nil }
+        let clips = models.enumerated().compactMap { variantIndex, model -> ReferenceVideo? in
+            guard let clip = self[variantIndex, sample] else { return nil }
             return ReferenceVideo(
-                path: real.path, clip: model.isWhole(sample) ? nil : clip, system: system,
+                path: real.path, clip: model.isWhole(sample) ? nil : clip, variantIndex: variantIndex,
                 sample: sample)
         }
         guard var shared = clips.first, clips.allSatisfy({ $0.clip == shared.clip }) else {
             return clips
         }
-        shared.system = nil
+        shared.variantIndex = nil
         return [shared]
     }
 }
 
 extension FramePlanner {
-    /// What the files of finished videos tell about their reference clips, by the position of the system.
+    /// What the files of finished videos tell about their reference clips, by the position of the variant.
     ///
     /// - Parameter own: the real videos to compare first frames with; nil reads only headers.
-    func finishedVideos(checkedAgainst own: CutPlanner.Result? = nil) throws -> [Int: [ClipTable.Variant
+    func finishedVideos(checkedAgainst own: CutPlanner.Result? = nil) throws -> [Int: [ClipTable.VariantClips
         .Video]]
     {
         var reader = VideoHeader.Reader(makeDecoder)
-        var result: [Int: [ClipTable.Variant.Video]] = [:]
+        var result: [Int: [ClipTable.VariantClips.Video]] = [:]
         for video in videos {
             let selection = frames.selection(of: video.address)
             guard selection.crop != .auto, let path = video.path,
@@ -94,13 +97,13 @@ extension FramePlanner {
             format.apply(rate: selection.rate, crop: selection.crop)
 
             let sample = video.address.sample
-            var found = ClipTable.Variant.Video(sample: sample, format: format)
+            var found = ClipTable.VariantClips.Video(sample: sample, format: format)
             if let own, let real = own.files[sample] {
                 var start = selection
-                start.offset = own.cuts.firstFrame(of: sample, system: video.address.system)
+                start.offset = own.cuts.firstFrame(of: sample, variantIndex: video.address.variantIndex)
                 found.fits = try reader.match(of: path, to: real, start)?.fits
             }
-            result[video.address.system, default: []].append(found)
+            result[video.address.variantIndex, default: []].append(found)
         }
         return result
     }
@@ -108,8 +111,8 @@ extension FramePlanner {
 
 // In words.
 extension ClipTable {
-    private func names(_ systems: [Int]) -> String {
-        PlanWarnings.listed(systems.map { plan.systems[$0].withShownTitle.title })
+    private func names(_ variantIndices: [Int]) -> String {
+        PlanWarnings.listed(variantIndices.map { plan.variants[$0].withShownTitle.title })
     }
 
     private var metrics: String {
@@ -140,8 +143,8 @@ extension ClipTable {
     }
 
     /// A control does not move, so its stride matters only if it is alone.
-    private var movingSystems: [Int] {
-        let competing = models.indices.filter { plan.systems[$0].competes }
+    private var movingVariants: [Int] {
+        let competing = models.indices.filter { plan.variants[$0].competes }
         return competing.isEmpty ? Array(models.indices) : competing
     }
 
@@ -149,25 +152,27 @@ extension ClipTable {
     private var assumption: ScoreFact? {
         let readers = plan.metrics.filter(\.readsReferences).map(\.id)
         guard !readers.isEmpty else { return nil }
-        func fact(_ kind: ScoreFact.Kind, about systems: [Int], advice: String) -> ScoreFact {
-            let owners = systems.count < movingSystems.count ? " of \(names(systems))" : ""
+        func fact(_ kind: ScoreFact.Kind, about variantIndices: [Int], advice: String) -> ScoreFact {
+            let owners = variantIndices.count < movingVariants.count ? " of \(names(variantIndices))" : ""
             return ScoreFact(
-                kind, variants: systems.map { plan.systems[$0].id }, metrics: readers,
+                kind, variants: variantIndices.map { plan.variants[$0].id }, metrics: readers,
                 note: "\(kind.text(owners: owners)); \(advice)")
         }
         if models.contains(where: \.hasCutVideos) {
-            return fact(.assumedCut, about: movingSystems, advice: "--reference-stride sets the stride")
+            return fact(.assumedCut, about: movingVariants, advice: "--reference-stride sets the stride")
         }
 
-        let assumed = movingSystems.filter { models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut }
+        let assumed = movingVariants.filter {
+            models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut
+        }
         guard let first = assumed.first, let stride = models[first].rule.stride else { return nil }
         let advice = "if one generated frame spans N real frames, add --reference-stride N"
         return fact(.assumedStride(stride), about: assumed, advice: advice)
     }
 
     private var misfits: [ScoreFact] {
-        let found = zip(models, plan.systems).flatMap { model, system in
-            [model.otherStride(than: system), model.otherWindow(than: system)].compactMap(\.self)
+        let found = zip(models, plan.variants).flatMap { model, variant in
+            [model.otherStride(than: variant), model.otherWindow(than: variant)].compactMap(\.self)
         }
         let metrics = plan.metrics.filter(\.readsReferences).map(\.id)
         return found.map { ScoreFact($0.kind, variants: $0.variants, metrics: metrics, note: $0.note) }
@@ -207,15 +212,16 @@ extension ClipTable {
         }
         if let adviceOnShortVideos { effects.append(adviceOnShortVideos) }
 
-        return models.indices.filter { !short[$0].isEmpty }.grouped { short[$0] }.map { systems in
-            let samples = short[systems[0]]
+        return models.indices.filter { !short[$0].isEmpty }.grouped { short[$0] }.map { variantIndices in
+            let samples = short[variantIndices[0]]
             let kind = ScoreFact.Kind.shortReferences(videos: samples.count, total: cuts.sources.count)
-            let owners = systems.count < models.count ? " of \(names(systems))" : ""
+            let owners = variantIndices.count < models.count ? " of \(names(variantIndices))" : ""
             let note =
-                "\(kind.text(owners: owners)) at \(models[systems[0]].strideText) (\(PlanWarnings.listed(samples))); "
+                "\(kind.text(owners: owners)) at \(models[variantIndices[0]].strideText) (\(PlanWarnings.listed(samples))); "
                 + effects.joined(separator: "; ")
             return ScoreFact(
-                kind, variants: systems.map { plan.systems[$0].id }, metrics: readers.map(\.id), note: note)
+                kind, variants: variantIndices.map { plan.variants[$0].id }, metrics: readers.map(\.id),
+                note: note)
         }
     }
 

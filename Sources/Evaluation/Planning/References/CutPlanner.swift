@@ -49,7 +49,7 @@ struct CutPlanner {
         // All variants count, so that selecting some of them changes no clip.
         let rules = rules(of: variants.all, realLengths: Set(real.values.compactMap(\.header?.frames)))
         var cuts = CutRules(
-            rules: variants.systems.compactMap { rules[$0.system.id] }, sources: real,
+            rules: variants.variants.compactMap { rules[$0.variant.id] }, sources: real,
             crop: frames.shared.referenceCrop,
             isImplied: sources.references.videos.isEmpty
                 && sources.samples.allSatisfy { $0.reference == nil })
@@ -93,10 +93,10 @@ struct CutPlanner {
         for video in planner.videos {
             guard let path = video.path, var header = try reader.headerWithLength(of: path) else { continue }
             header.apply(rate: frames.selection(of: video.address).rate, crop: nil)
-            finished[video.system.id, default: []].append(header)
+            finished[video.variant.id, default: []].append(header)
         }
-        return rules(of: variants.all, realLengths: []).map { system, rule in
-            guard let videos = finished[system] else {
+        return rules(of: variants.all, realLengths: []).map { variantID, rule in
+            guard let videos = finished[variantID] else {
                 return Demand(rule: rule, frames: rule.frames, rate: rule.format?.rate)
             }
             return Demand(
@@ -146,21 +146,23 @@ struct CutPlanner {
     private mutating func survey(_ cuts: CutRules) throws -> Survey {
         var survey = Survey()
         for video in planner.videos {
-            let address = PlannedFrames.Address(system: video.address.system, sample: video.address.sample)
+            let address = PlannedFrames.Address(
+                variantIndex: video.address.variantIndex, sample: video.address.sample)
             guard let real = cuts.sources[address.sample]?.header, let available = real.frames else {
                 continue
             }
             let selection = frames.selection(of: video.address)
-            var format = cuts.rules[address.system].format
+            var format = cuts.rules[address.variantIndex].format
             if let path = video.path {
                 format = try reader.headerWithLength(of: path)
                 format?.apply(rate: selection.rate, crop: selection.crop)
                 guard format?.frames ?? 0 > 1 else { continue }
             }
             survey.pairs += 1
-            let step = cuts.pace(of: address.sample, system: address.system, video: format).step
+            let step = cuts.pace(of: address.sample, variantIndex: address.variantIndex, video: format).step
             guard let length = format?.frames,
-                let pairing = cuts.clip(of: address.sample, system: address.system, step: step)?.pairing
+                let pairing = cuts.clip(of: address.sample, variantIndex: address.variantIndex, step: step)?
+                    .pairing
             else {
                 survey.toCut += 1
                 continue
@@ -184,20 +186,20 @@ struct CutPlanner {
 
 // The rules: the user's options, then the model's settings, then its videos.
 extension CutPlanner {
-    /// By the id of the system.
-    private func rules(of systems: [PlannedSystem], realLengths: Set<Int>) -> [String: CutRules.Rule] {
-        let own = systems.map { rule(of: $0, realLengths: realLengths) }
+    /// By the id of the variant.
+    private func rules(of variants: [PlannedVariant], realLengths: Set<Int>) -> [String: CutRules.Rule] {
+        let own = variants.map { rule(of: $0, realLengths: realLengths) }
         let stated = own.indices.filter { own[$0].strideOrigin != .videos }
         func slowest(_ indices: [Int]) -> CutRules.Rule? {
             indices.map { own[$0] }.min { $0.stride ?? .infinity < $1.stride ?? .infinity }
         }
 
         var rules: [String: CutRules.Rule] = [:]
-        for (planned, var rule) in zip(systems, own) {
+        for (planned, var rule) in zip(variants, own) {
             // A control has the format of its model, and follows it. Without one, it follows the slowest stated stride.
-            let isControl = planned.system.isControl == true
+            let isControl = planned.variant.isControl == true
             let alike = own.indices.filter {
-                isControl && systems[$0].system.competes && systems[$0].videoFormat == planned.videoFormat
+                isControl && variants[$0].variant.competes && variants[$0].videoFormat == planned.videoFormat
             }
             let statedAlike = alike.filter(stated.contains)
             let followsVideos = !alike.isEmpty && statedAlike.isEmpty
@@ -207,16 +209,16 @@ extension CutPlanner {
                 rule.stride = leader == nil ? 1 : leader?.stride
                 rule.acceptsCutVideos = leader?.acceptsCutVideos
             }
-            if let model = slowest(alike), configuration.frameSelection(of: planned.system).offset == nil {
+            if let model = slowest(alike), configuration.frameSelection(of: planned.variant).offset == nil {
                 rule.offset = model.offset
             }
-            rules[planned.system.id] = rule
+            rules[planned.variant.id] = rule
         }
         return rules
     }
 
-    private func rule(of planned: PlannedSystem, realLengths: Set<Int>) -> CutRules.Rule {
-        let selection = configuration.frameSelection(of: planned.system)
+    private func rule(of planned: PlannedVariant, realLengths: Set<Int>) -> CutRules.Rule {
+        let selection = configuration.frameSelection(of: planned.variant)
         var rule = CutRules.Rule(strideOrigin: .videos, offset: selection.offset ?? 0)
         rule.modelStride = planned.abilities?.frameStride
         rule.frames = planned.size?.frames ?? planned.custom?.declaredFrames
@@ -250,7 +252,7 @@ extension CutPlanner {
             rule.checksWindow =
                 planned.custom != nil || selection.crop != nil || selection.referenceCrop != nil
         }
-        if planned.system.generator?.generatesFirstFrame == true {
+        if planned.variant.generator?.generatesFirstFrame == true {
             rule.fit = rule.fit ?? .crop
             rule.checksWindow = false
         }

@@ -14,7 +14,7 @@ package struct CutRules: Sendable, Hashable, Codable {
         case alreadyCut
     }
 
-    /// What one system was asked to make.
+    /// What one variant was asked to make.
     package struct Rule: Sendable, Hashable, Codable {
         /// Real frames per frame of a video; nil if it depends on the video, as with `--align time`.
         var stride: Double?
@@ -57,7 +57,7 @@ package struct CutRules: Sendable, Hashable, Codable {
 
     }
 
-    /// By the position of the system.
+    /// By the position of the variant.
     package var rules: [Rule]
     /// By sample.
     package var sources: [String: Source]
@@ -81,9 +81,9 @@ package struct CutRules: Sendable, Hashable, Codable {
     }
 
     /// - Parameter video: nil while its format is unknown.
-    func pace(of sample: String, system: Int, video: VideoHeader?) -> ClipPace {
-        let rule = rules[system]
-        if isCutAlready(sample, system: system, videoLength: video?.frames ?? rule.frames) {
+    func pace(of sample: String, variantIndex: Int, video: VideoHeader?) -> ClipPace {
+        let rule = rules[variantIndex]
+        if isCutAlready(sample, variantIndex: variantIndex, videoLength: video?.frames ?? rule.frames) {
             return .stride(1)
         }
         if let stride = rule.stride { return .stride(stride) }
@@ -93,9 +93,9 @@ package struct CutRules: Sendable, Hashable, Codable {
     }
 
     /// Without a format; nil for a sample without a real video.
-    func clip(of sample: String, system: Int, step: Double) -> ClipSpec? {
+    func clip(of sample: String, variantIndex: Int, step: Double) -> ClipSpec? {
         guard let source = sources[sample] else { return nil }
-        let rule = rules[system]
+        let rule = rules[variantIndex]
         var selection = FrameSelection()
         selection.offset = rule.offset
         selection.referenceCrop = crop
@@ -104,16 +104,16 @@ package struct CutRules: Sendable, Hashable, Codable {
             resampler: .window(rule.fit))
     }
 
-    func isCutAlready(_ sample: String, system: Int, videoLength: Int?) -> Bool {
-        guard rules[system].acceptsCutVideos == true, let videoLength else {
-            return rules[system].strideOrigin == .alreadyCut
+    func isCutAlready(_ sample: String, variantIndex: Int, videoLength: Int?) -> Bool {
+        guard rules[variantIndex].acceptsCutVideos == true, let videoLength else {
+            return rules[variantIndex].strideOrigin == .alreadyCut
         }
         return sources[sample]?.header?.frames == videoLength
     }
 
-    /// The number of the real frame that a system's video of a sample starts with.
-    package func firstFrame(of sample: String, system: Int) -> Int {
-        (sources[sample]?.inputFrame ?? 0) + rules[system].offset
+    /// The number of the real frame that a variant's video of a sample starts with.
+    package func firstFrame(of sample: String, variantIndex: Int) -> Int {
+        (sources[sample]?.inputFrame ?? 0) + rules[variantIndex].offset
     }
 }
 
@@ -138,7 +138,7 @@ extension RunPlan {
     package func hasOtherCuts(than old: RunPlan) -> Bool {
         guard let cuts = hashed.usedCuts, cuts.id != old.hashed.cuts?.id else { return false }
         guard let oldRules = old.hashed.cuts?.rules else { return true }
-        let rules = Dictionary(zip(systems.map(\.id), cuts.rules)) { first, _ in first }
-        return zip(old.systems, oldRules).contains { system, rule in rules[system.id]?.id != rule.id }
+        let rules = Dictionary(zip(variants.map(\.id), cuts.rules)) { first, _ in first }
+        return zip(old.variants, oldRules).contains { variant, rule in rules[variant.id]?.id != rule.id }
     }
 }

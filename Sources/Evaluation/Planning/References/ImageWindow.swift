@@ -51,12 +51,12 @@ package struct ImageWindow: Sendable, Hashable, Codable {
 }
 
 extension FramePlanner {
-    /// By the position of the system; nil for one that saw all its images whole.
+    /// By the position of the variant; nil for one that saw all its images whole.
     func imageWindows(
-        of systems: [PlannedSystem], _ members: [SampleRecord], in suite: any Suite
+        of variants: [PlannedVariant], _ members: [SampleRecord], in suite: any Suite
     ) throws -> [ImageWindow?] {
         // VBench-I2V prescribes its images, and has them in each shape.
-        guard suite.id != PublishedResults.TableID.vbenchSuite else { return systems.map { _ in nil } }
+        guard suite.id != PublishedResults.TableID.vbenchSuite else { return variants.map { _ in nil } }
         let decoder = try makeDecoder()
         let samples = Dictionary(
             uniqueKeysWithValues: members.filter { $0.imageHash != nil }.map { ($0.id, $0.sample) })
@@ -75,15 +75,17 @@ extension FramePlanner {
         }
 
         var reader = VideoHeader.Reader { decoder }
-        return try systems.enumerated().map { position, system in
-            let selection = frames.systems[position]
+        return try variants.enumerated().map { position, variant in
+            let selection = frames.variants[position]
             let window = ImageWindow(
-                fit: system.imageFit ?? selection.statedFit,
+                fit: variant.imageFit ?? selection.statedFit,
                 crop: selection.referenceCrop)
-            let isDrawn = system.system.kind == .reference && suite.definition.source == .procedural
+            let isDrawn = variant.variant.kind == .reference && suite.definition.source == .procedural
             let isNeeded = try videos.contains { video in
-                guard video.address.system == position, let image = imageSize(of: video) else { return false }
-                let isSizeKnown = video.path != nil || system.size != nil || isDrawn
+                guard video.address.variantIndex == position, let image = imageSize(of: video) else {
+                    return false
+                }
+                let isSizeKnown = video.path != nil || variant.size != nil || isDrawn
                 guard isSizeKnown, window.crop == nil, selection.crop != .auto else { return true }
                 var format = try video.expected ?? video.path.flatMap { try reader.header(of: $0) }
                 format?.apply(rate: nil, crop: selection.crop)
@@ -94,7 +96,7 @@ extension FramePlanner {
     }
 }
 
-extension PlannedSystem {
+extension PlannedVariant {
     /// How the model says that it fits its input image.
     var imageFit: ReferenceWindow.Fit? {
         (abilities?.firstFrame?.fit.rawValue ?? custom?.declaredFit).flatMap(ReferenceWindow.Fit.init)
@@ -113,5 +115,5 @@ extension MetricInfo {
 }
 
 extension RunPlan {
-    package func imageWindow(of unit: RunUnit) -> ImageWindow? { hashed.imageWindows?[unit.system] }
+    package func imageWindow(of unit: RunUnit) -> ImageWindow? { hashed.imageWindows?[unit.variantIndex] }
 }

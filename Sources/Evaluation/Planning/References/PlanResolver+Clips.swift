@@ -32,14 +32,14 @@ extension PlanResolver {
         if sources.scoresRealClips {
             let given = sources.testSetVideos.isEmpty ? sources.references.planned?.hash : nil
             let column = try RealClipColumn(
-                own, systems: variants.systems, videosHash: suiteHash + (given ?? ""), frames)
-            variants.systems.append(column.system)
+                own, variants: variants.variants, videosHash: suiteHash + (given ?? ""), frames)
+            variants.variants.append(column.variant)
             variants.notes.append(.routine(column.note))
             own?.cuts.rules.append(column.rule)
             frames.add(column, samples: members.map(\.id))
         }
 
-        var reference = reference(sources, variants.systems)
+        var reference = reference(sources, variants.variants)
         if let own { reference.take(own.files, of: sources.samples) }
         let suite = sources.suite
         let readsPairs = sources.selection.reads(.realClip)

@@ -47,25 +47,25 @@ extension PlanResolver {
     }
 
     /// What sets are compared with: what was asked for, else the real clips of the suite.
-    func reference(_ sources: RunSources, _ systems: [PlannedSystem]) -> Reference {
+    func reference(_ sources: RunSources, _ variants: [PlannedVariant]) -> Reference {
         let given = sources.references
         guard given.planned == nil else { return Reference(source: given.source, planned: given.planned) }
-        return referenceBySystem(systems, sources) ?? ownReference(systems, sources.suite, sources.samples)
+        return referenceByVariant(variants, sources) ?? ownReference(variants, sources.suite, sources.samples)
     }
 
-    /// Each system's reference videos, where their manifests name different ones for a sample; nil if they do not.
-    private func referenceBySystem(_ systems: [PlannedSystem], _ sources: RunSources)
+    /// Each variant's reference videos, where their manifests name different ones for a sample; nil if they do not.
+    private func referenceByVariant(_ variants: [PlannedVariant], _ sources: RunSources)
         -> Reference?
     {
         let selected = Set(sources.samples.map(\.id))
         let rows = sources.finished.all.filter { selected.contains($0.sample.id) }
         guard rows.contains(where: \.hasOwnReference) else { return nil }
-        let paths = systems.map { planned -> [String] in
-            let name = planned.system.generator?.settings[System.nameSetting]
+        let paths = variants.map { planned -> [String] in
+            let name = planned.variant.generator?.settings[Variant.nameSetting]
             return rows.filter { $0.model == name }.uniqued(by: \.sample.id).compactMap(\.sample.reference)
         }
-        let videos = paths.enumerated().flatMap { system, paths in
-            paths.map { ReferenceVideo(path: $0, system: system) }
+        let videos = paths.enumerated().flatMap { variantIndex, paths in
+            paths.map { ReferenceVideo(path: $0, variantIndex: variantIndex) }
         }
         return Reference(
             source: .videos(videos),
@@ -75,15 +75,16 @@ extension PlanResolver {
     }
 
     /// The real clips that a suite renders, or that its samples name.
-    private func ownReference(_ systems: [PlannedSystem], _ suite: any Suite, _ samples: [Sample])
+    private func ownReference(_ variants: [PlannedVariant], _ suite: any Suite, _ samples: [Sample])
         -> Reference
     {
         if suite.definition.source == .procedural,
-            let position = systems.firstIndex(where: { $0.system.kind == .reference })
+            let position = variants.firstIndex(where: { $0.variant.kind == .reference })
         {
             let title = "\(CountText.text(samples.count, "real clip")) of the test set"
             return Reference(
-                source: .system(position), planned: PlannedReference(kind: .realClips, title: title, hash: "")
+                source: .variant(position),
+                planned: PlannedReference(kind: .realClips, title: title, hash: "")
             )
         }
         let videos = samples.compactMap { sample -> ReferenceVideo? in
@@ -113,8 +114,8 @@ extension PlanResolver {
 /// `PlannedReference` is what the plan keeps of them.
 package enum ReferenceSource: Sendable {
     case none
-    /// The suite's own real clips, as a system of the plan.
-    case system(Int)
+    /// The suite's own real clips, as a variant of the plan.
+    case variant(Int)
     /// Real videos by path. A separate set is used as it is; the samples' own videos are cut to their clips.
     case videos([ReferenceVideo])
     case statistics(paths: [String], [ReferenceStatistics])
@@ -131,8 +132,8 @@ package struct ReferenceVideo: Sendable, Equatable {
     package var path: String
     /// Selects its frames and converts them; nil uses the video as it is.
     package var clip: ClipSpec?
-    /// The position of the only system that is compared with it; nil for all.
-    package var system: Int?
+    /// The position of the only variant that is compared with it; nil for all.
+    package var variantIndex: Int?
     /// The sample whose own real video it is; nil in a plan without cuts.
     package var sample: String?
     /// What the user's frame options leave of it.
@@ -141,12 +142,12 @@ package struct ReferenceVideo: Sendable, Equatable {
     var stride: Double?
 
     package init(
-        path: String, clip: ClipSpec? = nil, system: Int? = nil, sample: String? = nil,
+        path: String, clip: ClipSpec? = nil, variantIndex: Int? = nil, sample: String? = nil,
         view: FrameView = FrameView()
     ) {
         self.path = path
         self.clip = clip
-        self.system = system
+        self.variantIndex = variantIndex
         self.sample = sample
         self.view = view
     }
@@ -156,7 +157,7 @@ extension RunPlan {
     /// Whether models have their own strides although they share a separate set of references, which is read only once.
     var hasStridesForSeparateSet: Bool {
         guard hashed.cuts == nil, let frames = hashed.frames else { return false }
-        return frames.systems.contains {
+        return frames.variants.contains {
             $0.referenceStride != nil && $0.referenceStride != frames.shared.referenceStride ?? 1
         }
     }

@@ -6,7 +6,7 @@ import Media
 ///
 /// The clips are stored before any model has generated, so their cut must be known when the plan is made.
 package struct RealClipColumn {
-    let system: PlannedSystem
+    let variant: PlannedVariant
     let rule: CutRules.Rule
     /// The frame options of the model, as far as they concern its references.
     private(set) var selection: FrameSelection
@@ -16,7 +16,7 @@ package struct RealClipColumn {
     ///
     /// - Parameter videosHash: changes with the content of any real video.
     /// - Throws: `RunnerError.option` if there is no such model.
-    init(_ own: CutPlanner.Result?, systems: [PlannedSystem], videosHash: String, _ planner: FramePlanner)
+    init(_ own: CutPlanner.Result?, variants: [PlannedVariant], videosHash: String, _ planner: FramePlanner)
         throws
     {
         guard let own else {
@@ -26,24 +26,24 @@ package struct RealClipColumn {
                 advice: "Remove the option.")
         }
         let videos = try planner.finishedVideos(checkedAgainst: own)
-        let hasModel = systems.contains(where: \.system.competes)
-        for (index, planned) in systems.enumerated() {
-            guard hasModel ? planned.system.competes : planned.system.isControl == true else { continue }
-            let clips = ClipTable.Variant(own.cuts, system: index, videos: videos[index] ?? [])
+        let hasModel = variants.contains(where: \.variant.competes)
+        for (index, planned) in variants.enumerated() {
+            guard hasModel ? planned.variant.competes : planned.variant.isControl == true else { continue }
+            let clips = ClipTable.VariantClips(own.cuts, variantIndex: index, videos: videos[index] ?? [])
             guard let rule = clips.completeRule else { continue }
-            guard !planned.system.competes || !own.files.keys.contains(where: clips.isOpen) else {
+            guard !planned.variant.competes || !own.files.keys.contains(where: clips.isOpen) else {
                 throw RunnerError.option(
-                    "--real-clips", expected: "a known stride for \(planned.system.withShownTitle.title)",
+                    "--real-clips", expected: "a known stride for \(planned.variant.withShownTitle.title)",
                     found: "longer real videos of another or an unknown frame rate",
                     advice: "Add --reference-stride N if one frame spans N real frames.")
             }
 
             self.rule = rule
-            system = Self.system(cutBy: rule, own, videosHash: videosHash, planner)
+            variant = Self.variant(cutBy: rule, own, videosHash: videosHash, planner)
             note =
-                "the column “real clips” has the reference clips of \(planned.system.withShownTitle.title) (\(clips.cut.formatText)), "
+                "the column “real clips” has the reference clips of \(planned.variant.withShownTitle.title) (\(clips.cut.formatText)), "
                 + "encoded like generated videos"
-            selection = planner.frames.systems[index]
+            selection = planner.frames.variants[index]
             selection.crop = nil
             selection.rate = nil
             return
@@ -54,28 +54,28 @@ package struct RealClipColumn {
     }
 
     /// The settings of such a column, without the hash of its sources.
-    package static func cut(of column: System) -> [String: String]? {
+    package static func cut(of column: Variant) -> [String: String]? {
         column.generator?.settings.filter { $0.key != "videos" }
     }
 
-    private static func system(
+    private static func variant(
         cutBy rule: CutRules.Rule, _ own: CutPlanner.Result, videosHash: String, _ planner: FramePlanner
     )
-        -> PlannedSystem
+        -> PlannedVariant
     {
         var cuts = own.cuts
         cuts.rules = [rule]
-        let clips = ClipTable.Variant(cuts, system: 0, videos: [])
+        let clips = ClipTable.VariantClips(cuts, variantIndex: 0, videos: [])
         // Motion metrics read frames by time, so the clips play at the rate of the model's videos.
         let rate = rule.format?.rate ?? planner.settings.framesPerSecond
 
-        var system = System.reference
-        system.generator?.settings = [
+        var variant = Variant.reference
+        variant.generator?.settings = [
             "cut": clips.storedID, "offset": "\(rule.offset)", "fps": "\(rate)",
             "options": planner.frames.shared.text, "videos": videosHash,
         ]
-        var planned = PlannedSystem(
-            system,
+        var planned = PlannedVariant(
+            variant,
             .reference { sample in
                 guard let path = own.files[sample.id],
                     let clip = clips.clip(of: sample.id, framesPerSecond: rate)

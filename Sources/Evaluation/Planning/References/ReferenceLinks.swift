@@ -108,7 +108,7 @@ struct ReferenceLinks {
     }
 
     /// The frames that an input image may be. A model that saves only predicted frames starts later than its image.
-    private var startFrames: [Int] { Set([0] + frames.systems.map { max(0, $0.offset ?? 0) }).sorted() }
+    private var startFrames: [Int] { Set([0] + frames.variants.map { max(0, $0.offset ?? 0) }).sorted() }
 
     /// nil without an image, and if either file cannot be read.
     private mutating func likeness(ofImageOf member: SampleRecord, to real: String) throws -> WindowMatch

@@ -22,17 +22,17 @@ public struct PairFitting: Sendable, Hashable {
 package struct VideoPlace: Hashable, Sendable {
     let sample: String
     /// Tells it from the sample's other videos; empty for all of them.
-    var video: String { system.map { "\($0) \(seed)" } ?? "" }
-    private(set) var system: String?
+    var video: String { model.map { "\($0) \(seed)" } ?? "" }
+    private(set) var model: String?
     private(set) var seed = 0
 
     init(sample: String) { self.sample = sample }
 
-    init(_ row: VideoTable.Row) { self.init(sample: row.sample.id, system: row.model, seed: row.seed) }
+    init(_ row: VideoTable.Row) { self.init(sample: row.sample.id, variantID: row.model, seed: row.seed) }
 
-    init(sample: String, system: String, seed: Int) {
+    init(sample: String, variantID: String, seed: Int) {
         self.sample = sample
-        self.system = system
+        self.model = variantID
         self.seed = seed
     }
 }
@@ -127,7 +127,7 @@ package struct VideoPairs: Sendable {
                     pair: Video(sample: $0, place: video.place, address: video.address), path: video.path)
             }
         }
-        var found = ClipQuestions(among: planner.systems)
+        var found = ClipQuestions(among: planner.variants)
         var reader = VideoHeader.Reader(planner.makeDecoder)
         try found.ask(about: videos, in: self, &reader)
         questions = found
@@ -192,11 +192,13 @@ package struct VideoPairs: Sendable {
     package func clip(of video: Video) throws -> ClipSpec {
         let sample = video.sample
         let pairing = pairing(of: video)
-        if let cuts, var own = cuts.clip(of: sample.id, system: video.address.system, step: pairing.step) {
-            let system = video.address.system
+        if let cuts,
+            var own = cuts.clip(of: sample.id, variantIndex: video.address.variantIndex, step: pairing.step)
+        {
+            let variantIndex = video.address.variantIndex
             let isCut =
-                alignment.awaitingLength.contains(system)
-                && cuts.isCutAlready(sample.id, system: system, videoLength: video.frames)
+                alignment.awaitingLength.contains(variantIndex)
+                && cuts.isCutAlready(sample.id, variantIndex: variantIndex, videoLength: video.frames)
             own.pairing = FramePairing(pairing.selection, step: isCut ? 1 : pairing.step)
             return own
         }
@@ -258,8 +260,8 @@ extension VideoPairs {
     }
 
     private func windowID(of video: PlannedFrames.Address) -> String {
-        guard let rule = cuts?.rules[video.system] else { return "" }
-        let exception = alignment.awaitingLength.contains(video.system) ? " or cut" : ""
+        guard let rule = cuts?.rules[video.variantIndex] else { return "" }
+        let exception = alignment.awaitingLength.contains(video.variantIndex) ? " or cut" : ""
         return " window \(rule.fit?.rawValue ?? "found")\(exception)"
     }
 }

@@ -18,13 +18,13 @@ package enum RunnerError: Error, Sendable, Equatable {
     /// The generator's settings do not support a sample's first frame.
     case firstFrame(sample: String, reason: String)
     case damagedPlan(run: Int64, found: String)
-    /// Videos of an imported system were changed or deleted.
-    case changedSystem(name: String, videos: [DatasetFinding])
-    /// A system was imported for a different version of the suite.
-    case otherSamples(system: String, suite: String, expected: String, found: String)
-    /// There is neither a generator nor an imported system.
-    case noSystems(suite: String)
-    /// Two systems have the same name.
+    /// Videos of an imported model were changed or deleted.
+    case changedModel(name: String, videos: [DatasetFinding])
+    /// A variant was imported for a different version of the suite.
+    case otherSamples(variantID: String, suite: String, expected: String, found: String)
+    /// There is neither a generator nor an imported model.
+    case noModels(suite: String)
+    /// Two variants have the same name.
     case sameLabel(String)
     /// An invalid plan file, with all its problems.
     case plan(file: String, problems: [PlanProblem])
@@ -45,10 +45,10 @@ extension RunnerError: UserFacingError {
 
     package var exitCode: Int32 {
         switch self {
-        case .unknown, .noSeeds, .option, .notAblatable, .firstFrame, .noSystems, .sameLabel,
+        case .unknown, .noSeeds, .option, .notAblatable, .firstFrame, .noModels, .sameLabel,
             .badShard:
             64
-        case .noSamples, .damagedPlan, .changedSystem, .otherSamples, .plan, .otherShard,
+        case .noSamples, .damagedPlan, .changedModel, .otherSamples, .plan, .otherShard,
             .unlike, .shards:
             65
         case .unwritable, .slurm: 1
@@ -92,17 +92,17 @@ extension RunnerError: UserFacingError {
             return
                 "run \(run): unreadable plan (\(found)), written by a different version of i2vbench. Run "
                 + "the plan again."
-        case .changedSystem(let name, let videos):
+        case .changedModel(let name, let videos):
             let list = videos.prefix(20).map { "  \($0.kind.rawValue): \($0.path)" }.joined(separator: "\n")
             return
                 "\(videos.count) of the videos of the model “\(name)” changed or disappeared after the "
                 + "import; import it again:\n"
                 + list
-        case .otherSamples(let system, let suite, let expected, let found):
+        case .otherSamples(let variantID, let suite, let expected, let found):
             return
-                "the model “\(system)” was imported for different samples of “\(suite)” (test set hash "
+                "the model “\(variantID)” was imported for different samples of “\(suite)” (test set hash "
                 + "\(found.prefix(12))…, here \(expected.prefix(12))…); import it again."
-        case .noSystems(let suite):
+        case .noModels(let suite):
             return
                 "nothing to score on “\(suite)”: there is no model."
         case .sameLabel(let label):

@@ -196,7 +196,7 @@ struct CustomFactory: ModelFactory {
             ![VariantSetting.weights, VariantSetting.negativePrompt].contains($0.name)
         }
         // The program rejects an option of its own entry that it does not have. Others may be meant for other models.
-        let own = options.filter { $0.origin == .system }.map(\.name)
+        let own = options.filter { $0.origin == .model }.map(\.name)
         let values = SettingValues(options.map { ($0.name, $0.values[0]) }) { $1 }.filter {
             !$0.value.isDefault
         }

@@ -13,7 +13,7 @@ struct ModelVariants {
         var row: Ablation
     }
 
-    private struct Variant {
+    private struct VariantDraft {
         var built: BuiltGenerator
         /// Without the factors that have no effect in this variant, such as τ without FrameInit.
         var choices: [Choice]
@@ -96,7 +96,7 @@ struct ModelVariants {
 
     /// The variants, and what to tell the user about settings that change nothing.
     struct Planned {
-        var systems: [PlannedSystem] = []
+        var variants: [PlannedVariant] = []
         /// Names of the given settings that no variant uses, because of its other settings.
         var unused: [String] = []
         var warnings: [String] = []
@@ -106,7 +106,7 @@ struct ModelVariants {
     func plan(
         with factory: inout some ModelFactory, defaults: (VariantSetting) -> VariantSetting.Origin
     ) throws -> Planned {
-        var variants: [Variant] = []
+        var variants: [VariantDraft] = []
         var titles: Set<String?> = []
         var warnings: [String] = []
         for combination in combinations {
@@ -127,7 +127,7 @@ struct ModelVariants {
         var planned = Planned(warnings: warnings.uniqued() + levelsWithoutEffect(in: variants, of: model))
         // An option may have switched off what a row of the ablation switches off.
         for alike in variants.grouped(by: { Place(choices: $0.choices, row: ablation(of: $0)) }) {
-            planned.systems.append(system(alike[0], of: model, defaults))
+            planned.variants.append(variant(alike[0], of: model, defaults))
             planned.warnings += alike.dropFirst().map {
                 "the row “\($0.row.label ?? "full")” of “\(model)” is left out: with its options and weights, it is the same "
                     + "as the row “\(alike[0].row.label ?? "full")”"
@@ -141,7 +141,7 @@ struct ModelVariants {
     }
 
     /// Warns of the levels of a factor that are known to give the same videos.
-    private func levelsWithoutEffect(in variants: [Variant], of model: String) -> [String] {
+    private func levelsWithoutEffect(in variants: [VariantDraft], of model: String) -> [String] {
         let inactive = variants.map(\.built.generator.abilities.inactiveSettings)
         return factors.map(\.setting.name).compactMap { name -> String? in
             func otherLevels(_ index: Int) -> Place {
@@ -178,7 +178,7 @@ struct ModelVariants {
         choice.original != nil && Self.conditional.contains(name)
     }
 
-    private func ablation(of variant: Variant) -> Ablation {
+    private func ablation(of variant: VariantDraft) -> Ablation {
         variant.built.generator.currentAblation ?? Ablation()
     }
 
@@ -194,7 +194,7 @@ struct ModelVariants {
 
     private func variant(
         of built: BuiltGenerator, _ combination: [Choice], _ values: SettingValues, row: Ablation
-    ) -> Variant {
+    ) -> VariantDraft {
         let identified = choice.bundled == nil ? [] : built.generator.identity.optionValues
         var settings = Dictionary((identified + built.values).map { ($0.name, $0.value) }) { $1 }
         for (name, value) in values where !components.contains(where: { $0.option == name }) {
@@ -217,7 +217,7 @@ struct ModelVariants {
                 settings[component.name] = Ablation.level(isOn: current.has(component))
             }
         }
-        return Variant(
+        return VariantDraft(
             built: built, choices: combination.filter { settings[$0.factor] != nil }, values: values,
             row: row,
             settings: settings)
@@ -226,20 +226,20 @@ struct ModelVariants {
 
 // Names and recorded settings.
 extension ModelVariants {
-    private func system(
-        _ variant: Variant, of model: String, _ defaults: (VariantSetting) -> VariantSetting.Origin
-    ) -> PlannedSystem {
-        var planned = PlannedSystem(variant.built.generator)
+    private func variant(
+        _ variant: VariantDraft, of model: String, _ defaults: (VariantSetting) -> VariantSetting.Origin
+    ) -> PlannedVariant {
+        var planned = PlannedVariant(variant.built.generator)
         planned.model = variant.built.networks
-        planned.system.settings = settings(of: variant, defaults)
-        planned.system.isControl = choice.bundled?.descriptor.isControl == true ? true : nil
+        planned.variant.settings = settings(of: variant, defaults)
+        planned.variant.isControl = choice.bundled?.descriptor.isControl == true ? true : nil
         if !factors.isEmpty {
-            planned.system.rename(variant.row.title(of: model + Self.suffix(variant.choices)))
-            planned.system.model = model
+            planned.variant.rename(variant.row.title(of: model + Self.suffix(variant.choices)))
+            planned.variant.model = model
         } else if let name = choice.name {
-            planned.system.rename(variant.row.title(of: name))
+            planned.variant.rename(variant.row.title(of: name))
         }
-        if rows.count > 1 { planned.system.model = model }
+        if rows.count > 1 { planned.variant.model = model }
         let negativePrompt = variant.values.first {
             Spelling($0.key) == Spelling(VariantSetting.negativePrompt)
         }
@@ -254,7 +254,7 @@ extension ModelVariants {
         return parts.isEmpty ? "" : " (\(parts.joined(separator: ", ")))"
     }
 
-    private func settings(of variant: Variant, _ defaults: (VariantSetting) -> VariantSetting.Origin)
+    private func settings(of variant: VariantDraft, _ defaults: (VariantSetting) -> VariantSetting.Origin)
         -> [VariantSetting]
     {
         // Stored toggles have the paper's three. Reports know the others by their kind, in the model's order.
@@ -282,7 +282,7 @@ extension ModelVariants {
 
     private func origin(_ name: String) -> VariantSetting.Origin? { given.first { $0.name == name }?.origin }
 
-    private func origin(of component: ModelComponent, in variant: Variant) -> VariantSetting.Origin? {
+    private func origin(of component: ModelComponent, in variant: VariantDraft) -> VariantSetting.Origin? {
         if variant.built.generator.abilities.trainedWithout.contains(component) { return .checkpoint }
         let isAblated = rows.contains { !$0.has(component) }
         return origin(component.option) ?? (isAblated ? ablationsOrigin : nil)

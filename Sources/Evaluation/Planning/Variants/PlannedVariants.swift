@@ -4,9 +4,9 @@ import Foundation
 
 /// The variants of a run: generators, finished videos, and the real clips that a test set draws.
 struct PlannedVariants {
-    var systems: [PlannedSystem]
+    var variants: [PlannedVariant]
     /// With those that the command has not selected.
-    let all: [PlannedSystem]
+    let all: [PlannedVariant]
     /// The format of generated videos; without any, the test set's.
     private(set) var settings: SuiteProtocol
     /// What was guessed about their design.
@@ -14,20 +14,20 @@ struct PlannedVariants {
 
     init(_ sources: RunSources, _ configuration: RunConfiguration) throws {
         let suite = sources.suite
-        var listed = sources.generators?.systems ?? []
+        var listed = sources.generators?.variants ?? []
         guard !(listed + sources.finished.models).isEmpty else {
-            throw RunnerError.noSystems(suite: suite.id)
+            throw RunnerError.noModels(suite: suite.id)
         }
         if suite.definition.source == .procedural {
-            listed.append(PlannedSystem(.reference, .reference { try suite.referenceFrames(of: $0) }))
+            listed.append(PlannedVariant(.reference, .reference { try suite.referenceFrames(of: $0) }))
         }
         listed += sources.finished.models
-        let ids = listed.map(\.system.id) + (sources.scoresRealClips ? [System.reference.id] : [])
+        let ids = listed.map(\.variant.id) + (sources.scoresRealClips ? [Variant.reference.id] : [])
         if let twice = ids.twins(by: \.self).first { throw RunnerError.sameLabel(twice[0]) }
 
         let design = try PlannedDesign(listed, configuration)
-        all = design.systems
-        systems = try Self.narrowed(all, to: configuration.onlySystems)
+        all = design.variants
+        variants = try Self.narrowed(all, to: configuration.onlyVariants)
         notes = design.notes.map(Note.routine)
         settings = suite.protocolSettings
         // Take the size before rows are dropped, so that choosing rows changes no comparison.
@@ -36,14 +36,15 @@ struct PlannedVariants {
         }
     }
 
-    /// The systems of these names, and the suite's real clips, which the others' sets are compared with.
+    /// The variants of these names, and the suite's real clips, which the others' sets are compared with.
     ///
-    /// - Throws: `RunnerError.unknown` with the nearest names for a system that there is not.
-    private static func narrowed(_ systems: [PlannedSystem], to names: [String]) throws -> [PlannedSystem] {
-        guard !names.isEmpty else { return systems }
-        let known = systems.map(\.system.id)
+    /// - Throws: `RunnerError.unknown` with the nearest names for a variant that there is not.
+    private static func narrowed(_ variants: [PlannedVariant], to names: [String]) throws -> [PlannedVariant]
+    {
+        guard !names.isEmpty else { return variants }
+        let known = variants.map(\.variant.id)
         // Tables print the variants of an ablation without the name of their method.
-        let short = systems.map(\.system).withShortTitles.map(\.title)
+        let short = variants.map(\.variant).withShortTitles.map(\.title)
         let wanted = try names.map { name in
             if let id = known.spelt(like: name) { return id }
             guard let title = short.spelt(like: name), let index = short.firstIndex(of: title) else {
@@ -52,6 +53,6 @@ struct PlannedVariants {
             return known[index]
         }
         let ids = Set(wanted)
-        return systems.filter { ids.contains($0.system.id) || $0.system.kind == .reference }
+        return variants.filter { ids.contains($0.variant.id) || $0.variant.kind == .reference }
     }
 }

@@ -5,13 +5,13 @@ import Generators
 ///
 /// Their weights then are no factor of their own, because they only express which components a variant has.
 struct RetrainedAblation {
-    private(set) var systems: [PlannedSystem]
+    private(set) var variants: [PlannedVariant]
     private(set) var warnings: [String] = []
 
-    init(_ planned: [PlannedSystem]) {
-        systems = planned
+    init(_ planned: [PlannedVariant]) {
+        variants = planned
         let candidates = planned.indices.filter {
-            planned[$0].weightsSetting != nil && planned[$0].system.toggles != nil
+            planned[$0].weightsSetting != nil && planned[$0].variant.toggles != nil
         }
         for ofCode in candidates.grouped(by: { planned[$0].codeTitle }) {
             let checkpoints = Set(ofCode.map { planned[$0].trainedWithout })
@@ -23,7 +23,7 @@ struct RetrainedAblation {
                 let first = planned[members[0]]
                 join(
                     members,
-                    as: groups.count == 1 ? first.codeTitle : first.system.model ?? first.system.title)
+                    as: groups.count == 1 ? first.codeTitle : first.variant.model ?? first.variant.title)
             }
             if ablations.isEmpty, groups.count > 1 { warnOfDifferences(among: groups.map { planned[$0[0]] }) }
         }
@@ -31,21 +31,21 @@ struct RetrainedAblation {
 
     /// Whether the components tell the checkpoints apart, and also the variants.
     private func isAblation(_ members: [Int]) -> Bool {
-        let variants = members.map { systems[$0] }
-        let checkpoints = variants.uniqued(by: \.weightsSetting)
-        let places = variants.uniqued { [$0.system.toggles?.removed ?? [], $0.levels] }
+        let ablated = members.map { variants[$0] }
+        let checkpoints = ablated.uniqued(by: \.weightsSetting)
+        let places = ablated.uniqued { [$0.variant.toggles?.removed ?? [], $0.levels] }
         return checkpoints.count > 1 && Set(checkpoints.map(\.trainedWithout)).count == checkpoints.count
-            && places.count == variants.count
+            && places.count == ablated.count
     }
 
     private mutating func join(_ members: [Int], as model: String) {
-        let rows = members.compactMap { systems[$0].system.toggles }
-        let varied = (systems[members[0]].abilities?.components ?? []).filter { component in
+        let rows = members.compactMap { variants[$0].variant.toggles }
+        let varied = (variants[members[0]].abilities?.components ?? []).filter { component in
             Set(rows.map { $0.has(component) }).count > 1
         }
         for index in members {
-            systems[index].system.model = model
-            systems[index].system.settings = systems[index].system.settings?.map { setting in
+            variants[index].variant.model = model
+            variants[index].variant.settings = variants[index].variant.settings?.map { setting in
                 var changed = setting
                 if setting.name == VariantSetting.weights { changed.level = nil }
                 if varied.contains(where: { $0.name == setting.name }) { changed.level = setting.value }
@@ -54,7 +54,7 @@ struct RetrainedAblation {
         }
     }
 
-    private mutating func warnOfDifferences(among variants: [PlannedSystem]) {
+    private mutating func warnOfDifferences(among variants: [PlannedVariant]) {
         let all = variants.map(\.fixedSettings)
         let names = Set(all.flatMap(\.keys)).filter { name in Set(all.map { $0[name] }).count > 1 }
         warnings.append(
@@ -63,9 +63,9 @@ struct RetrainedAblation {
     }
 }
 
-extension PlannedSystem {
+extension PlannedVariant {
     fileprivate var weightsSetting: String? {
-        system.settings?.first { $0.name == VariantSetting.weights }?.value
+        variant.settings?.first { $0.name == VariantSetting.weights }?.value
     }
 
     fileprivate var trainedWithout: [ModelComponent] { abilities?.trainedWithout ?? [] }
@@ -77,7 +77,7 @@ extension PlannedSystem {
     private var otherSettings: [VariantSetting] {
         let components = (abilities?.components ?? []).flatMap { [$0.name, $0.option] }
         let ignored = ModelVariants.frameInitSettings.union(components + [VariantSetting.weights])
-        return (system.settings ?? []).filter {
+        return (variant.settings ?? []).filter {
             $0.level != nil && ModelVariants.frameInitSettings.contains($0.name) || !ignored.contains($0.name)
         }
     }

@@ -5,7 +5,7 @@ import Generators
 /// Decides which of the values that a run was given each model gets.
 ///
 /// From weakest to strongest: the generator's default, the suite's protocol, the plan, the command line, the suite's entry in
-/// the plan, the system's entry. The more specific value wins, because that is what tells suites and systems apart.
+/// the plan, the variant's entry. The more specific value wins, because that is what tells suites and variants apart.
 package struct SettingResolver {
     private let configuration: RunConfiguration
     private let suiteSettings: [GivenSetting]
@@ -19,7 +19,7 @@ package struct SettingResolver {
     /// Everything that was given for a model, the weakest first.
     func all(for choice: ChosenGenerator) -> [GivenSetting] {
         let isCustom = choice.bundled == nil
-        // A system's own `options` replace those of the run.
+        // A variant's own `options` replace those of the run.
         let common = Self.settings(
             choice.options == nil ? configuration.generatorOptions : [:],
             weights: configuration.generatorWeights,
@@ -31,7 +31,7 @@ package struct SettingResolver {
         }
         let own = Self.settings(
             (choice.options ?? [:]).merging(choice.workerOptions) { $1 }, weights: choice.weights,
-            negativePrompt: choice.negativePrompt, origin: .system)
+            negativePrompt: choice.negativePrompt, origin: .model)
         return (suiteSettings + common + ofPrograms + configuration.settings + own + choice.settings)
             .filter { isCustom || !$0.isForCustomModels }
             .map { choice.original?.inOwnTerms($0) ?? $0 }

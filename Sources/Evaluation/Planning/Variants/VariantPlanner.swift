@@ -17,7 +17,7 @@ struct VariantPlanner {
 
         var isControl: Bool { choice.bundled?.descriptor.isControl == true }
         var title: String {
-            planned.systems.first?.system.model ?? planned.systems.first?.system.id ?? choice.id
+            planned.variants.first?.variant.model ?? planned.variants.first?.variant.id ?? choice.id
         }
 
         /// nil for a setting that it does not have.
@@ -46,7 +46,7 @@ struct VariantPlanner {
     }
 
     /// In the order of the models.
-    private(set) var systems: [PlannedSystem] = []
+    private(set) var variants: [PlannedVariant] = []
     private(set) var warnings: [String] = []
     /// Options of the command line that no video is generated with.
     private(set) var unusedOptions: [GivenSetting] = []
@@ -68,24 +68,24 @@ struct VariantPlanner {
         var models = try configuration.generators.map { try model($0, settings, resolver) }
         try requireKnownSettings(models)
         try requireComponents(in: models)
-        let variants = try models.map(variants)
+        let ofModels = try models.map(variants)
         try Limits.require(
-            variants.reduce(0) { min($0 + $1.count, .max / 2) }, atMost: Limits.variants, "variants",
+            ofModels.reduce(0) { min($0 + $1.count, .max / 2) }, atMost: Limits.variants, "variants",
             of: "the factors", advice: "Search a coarse grid first, then a fine one around its best point.")
         for index in models.indices where !models[index].isControl {
-            try plan(variants[index], of: &models[index])
+            try plan(ofModels[index], of: &models[index])
         }
         try nameRepeatedPrograms(&models)
-        let sized = models.flatMap(\.planned.systems).filter { $0.size != nil }
+        let sized = models.flatMap(\.planned.variants).filter { $0.size != nil }
         for index in models.indices where models[index].isControl {
             try planControl(&models[index], beside: sized)
         }
         try requireDifferentVariants(models)
-        collectSystems(of: models)
+        collectVariants(of: models)
         if models.contains(where: { !$0.isControl }) { warnings = suiteSettings.warnings }
         warnings += models.flatMap(\.planned.warnings).uniqued()
-        let retrained = RetrainedAblation(systems)
-        systems = retrained.systems
+        let retrained = RetrainedAblation(variants)
+        variants = retrained.variants
         warnings += retrained.warnings
         nameUnusedSettings(of: models)
     }
@@ -168,7 +168,7 @@ struct VariantPlanner {
 
     /// A program keeps the name that it gives itself. Entries of a plan that would share one are told apart by their settings.
     private func nameRepeatedPrograms(_ models: inout [Model]) throws {
-        let owners = Dictionary(grouping: models.flatMap(\.planned.systems), by: \.system.id)
+        let owners = Dictionary(grouping: models.flatMap(\.planned.variants), by: \.variant.id)
         for index in models.indices {
             let model = models[index]
             let settings = model.choice.settings.filter { !$0.isFactor }.map { setting in
@@ -177,7 +177,7 @@ struct VariantPlanner {
                 return "\(setting.name) \(text.hasPrefix("/") ? end : text)"
             }
             guard model.choice.bundled == nil, model.choice.name == nil, !settings.isEmpty,
-                model.planned.systems.contains(where: { owners[$0.system.id, default: []].count > 1 })
+                model.planned.variants.contains(where: { owners[$0.variant.id, default: []].count > 1 })
             else { continue }
             models[index].choice.name = "\(model.title) (\(settings.joined(separator: ", ")))"
             try plan(variants(of: models[index]), of: &models[index])
@@ -196,18 +196,18 @@ struct VariantPlanner {
     }
 
     /// A control has the size and length of the videos beside it, so that its scores compare with theirs.
-    private func planControl(_ model: inout Model, beside others: [PlannedSystem]) throws {
+    private func planControl(_ model: inout Model, beside others: [PlannedVariant]) throws {
         let formats = others.compactMap(\.videoFormat).uniqued()
         guard !formats.isEmpty else { return try plan(variants(of: model), of: &model) }
         var planned = ModelVariants.Planned()
         for format in formats {
             var sized = model
             let inherited = format.options.map { name, value in
-                let origin = others.first?.system.settings?.first { $0.name == name }?.origin
+                let origin = others.first?.variant.settings?.first { $0.name == name }?.origin
                 return GivenSetting(name, .init(value), origin: origin ?? .standard)
             }
             sized.winners =
-                (inherited + model.winners.filter { $0.origin == .system || $0.name == ImageFit.option })
+                (inherited + model.winners.filter { $0.origin == .model || $0.name == ImageFit.option })
                 .grouped(by: \.key)
                 .compactMap(\.last)
             if formats.count > 1 {
@@ -216,17 +216,17 @@ struct VariantPlanner {
                 sized.choice.name = "\(model.choice.name ?? model.choice.id) (\(form))"
             }
             try plan(variants(of: sized), of: &sized)
-            planned.systems += sized.planned.systems
+            planned.variants += sized.planned.variants
         }
-        planned.systems = planned.systems.uniqued(by: \.system.generator)
+        planned.variants = planned.variants.uniqued(by: \.variant.generator)
         model.planned = planned
     }
 
     /// The variants of one model share their networks with no other model.
-    private mutating func collectSystems(of models: [Model]) {
+    private mutating func collectVariants(of models: [Model]) {
         for model in models {
-            let first = (systems.compactMap(\.model).max() ?? -1) + 1
-            systems += model.planned.systems.map { planned in
+            let first = (variants.compactMap(\.model).max() ?? -1) + 1
+            variants += model.planned.variants.map { planned in
                 var planned = planned
                 planned.model = planned.model.map { first + $0 }
                 return planned
@@ -289,13 +289,13 @@ extension VariantPlanner {
         for model in models {
             // Models of a command line or a program may be the same; those of a plan, and the variants of one, may not.
             if model.choice.place == nil { names = [:] }
-            for system in model.planned.systems.map(\.system) {
-                guard let same = names.updateValue(system.id, forKey: system.generator) else { continue }
+            for variant in model.planned.variants.map(\.variant) {
+                guard let same = names.updateValue(variant.id, forKey: variant.generator) else { continue }
                 let text =
-                    "“\(system.id)” and “\(same)” are identical: same options and weights; change or remove one"
+                    "“\(variant.id)” and “\(same)” are identical: same options and weights; change or remove one"
                 guard let place = model.choice.place else {
                     throw RunnerError.option(
-                        "--vary", expected: "values that differ", found: system.id, advice: text + ".")
+                        "--vary", expected: "values that differ", found: variant.id, advice: text + ".")
                 }
                 throw RunnerError.plan(
                     file: place.file, problems: [PlanProblem(line: place.line, "models: \(text)")])
@@ -314,7 +314,7 @@ extension VariantPlanner {
             }
             let isUnused = reasons.count == alike.count
             if isUnused, setting.origin == .commandLine, !setting.isFactor { unusedOptions.append(setting) }
-            // A plan's value is meant as the default of systems that set their own, unless all do.
+            // A plan's value is meant as the default of variants that set their own, unless all do.
             let isDefault = !isUnused && !setting.isFactor && setting.origin != .commandLine
             for group in reasons.grouped(by: \.reason) {
                 if case .replaced(let origin) = group[0].reason, isDefault || origin == .commandLine {

@@ -132,8 +132,8 @@ package struct BundleWriter {
             sent.contents.formUnion(try stored.seenContents)
             // This reads the values of sets that its own report needs, so that the copy gets them.
             _ = try stored.content()
-            for (position, system) in stored.rows.enumerated() {
-                sent.videoFolders[run.id, default: [:]][position] = system.folder
+            for (position, variant) in stored.rows.enumerated() {
+                sent.videoFolders[run.id, default: [:]][position] = variant.folder
             }
 
             let home = home(of: run)
@@ -161,7 +161,7 @@ package struct BundleWriter {
         }
 
         // The command need not name these, as with `sweep .`, or with a table that lists clips.
-        let finished = stored.units.filter { stored.plan.systems[$0.system].kind == .imported }
+        let finished = stored.units.filter { stored.plan.variants[$0.variantIndex].kind == .imported }
         let files = stored.units.compactMap(\.inputs?.sourcePath) + finished.compactMap(\.file?.path)
         let unnamed = files.map(paths.path).filter { file in !inputs.contains { file.hasPrefix($0 + "/") } }
         return inputs + unnamed.map { String($0.prefix { $0 != "/" }) }.filter { !["", ".."].contains($0) }

@@ -91,8 +91,8 @@ package struct ExcerptMaker {
 
     private func chosen(_ choice: NameCatalog.Choice, _ request: ExcerptRequest) throws -> [Suite] {
         try choice.suites.flatMap { name in suites.filter { $0.name == name } }.compactMap { suite in
-            let systems = suite.report.content.systems
-            guard systems.contains(where: { choice.selection.shows($0.id) }) else {
+            let variants = suite.report.content.variants
+            guard variants.contains(where: { choice.selection.shows($0.id) }) else {
                 return nil
             }
             var styled = suite
@@ -114,7 +114,7 @@ package struct ExcerptMaker {
         if let table = results.table(named: name) { return table }
         // Means are missing only after a failure, which must not replace a paper's numbers.
         if mayBeEmpty(request), !ExcerptRegistry.tablesOfMeans.contains(name) { return .empty(named: name) }
-        let outline = ResultOutline(systems: [], metrics: [], categories: nil)
+        let outline = ResultOutline(variants: [], metrics: [], categories: nil)
         let family = name.hasPrefix("categories-") ? "categories" : name
         let known = results.tableNames.filter { $0 != name }
         guard let entry = ExcerptRegistry(outline).tables.first(where: { $0.names.contains(family) }) else {

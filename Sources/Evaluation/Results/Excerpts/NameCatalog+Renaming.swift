@@ -9,7 +9,7 @@ import StoredWork
 extension NameCatalog {
     /// Something that has a name in a table.
     private enum Named {
-        case variant(System)
+        case variant(Variant)
         case model(String)
         case factor(String)
         case level(String, factor: String)
@@ -73,7 +73,7 @@ extension NameCatalog {
             }
             throw RunnerError.unknownName(kind: "factor or level to hide", name, known)
         }
-        var shown = choice.selection.variants ?? systems.map(\.id)
+        var shown = choice.selection.variants ?? variants.map(\.id)
         for case .level(let level, let factor) in found {
             shown.removeAll { design.variant($0)?.levels[factor] == level }
         }
@@ -86,14 +86,14 @@ extension NameCatalog {
     }
 
     /// As `--baseline` reads a name, such as `cfg=7.5,steps=25`. A model that only holds those values fixed comes second.
-    func variants(describedBy text: String) -> [System] {
+    func variants(describedBy text: String) -> [Variant] {
         let assignments = text.split(separator: ",").map { part -> String in
             let words = part.drop { $0 == " " }.split(separator: "=", maxSplits: 1).map(String.init)
             guard words.count == 2, let factor = factor(named: words[0]) else { return String(part) }
             return "\(factor)=\(words[1])"
         }
         let found = PlannedDesign.variants(
-            called: assignments.joined(separator: ","), among: systems.filter(\.competes))
+            called: assignments.joined(separator: ","), among: variants.filter(\.competes))
         let swept = found.filter { design.variant($0.id)?.levels.isEmpty == false }
         return swept.isEmpty ? found : swept
     }
@@ -105,7 +105,7 @@ extension NameCatalog {
     /// A plan's `steps` may be a pipeline's `num_inference_steps`.
     private func factor(named name: String) -> String? {
         // All of ConsistI2V's components have a column, even one that is always on.
-        let components = LevelColumn.all(systems, design).filter(\.isComponent).map(\.title)
+        let components = LevelColumn.all(variants, design).filter(\.isComponent).map(\.title)
         let names = (factors.map(\.name) + components).uniqued()
         return names.spelt(like: name)
             ?? names.first { ForeignNames.translation(of: $0, among: [name]) != nil }
@@ -128,19 +128,19 @@ extension NameCatalog {
 
     /// Exact names come first, because `1` is also the first variant.
     private func things(named name: String) -> [Named] {
-        let titled = systems.withShortTitles
-        func variants(_ ids: [String?]) -> [Named] {
+        let titled = variants.withShortTitles
+        func named(_ ids: [String?]) -> [Named] {
             titled.filter { ids.contains($0.id) }.map(Named.variant)
         }
         let described = self.variants(describedBy: name).map(\.id)
-        if name.contains("="), described.count == 1 { return variants(described) }
+        if name.contains("="), described.count == 1 { return named(described) }
 
         // Components have check marks in place of levels.
         var found = levels(named: name, of: factors.filter { $0.kind != .component })
         if factors.contains(where: { $0.name == name }) { found.append(.factor(name)) }
         if suites.contains(where: { $0.name == name }) { found.append(.suite(name)) }
         if suites.contains(where: { $0.categories.contains(name) }) { found.append(.category(name)) }
-        found += variants([found.isEmpty ? variant(named: name) : titled.first { $0.title == name }?.id])
+        found += named([found.isEmpty ? variant(named: name) : titled.first { $0.title == name }?.id])
         if design.variants.contains(where: { $0.model == name && !$0.levels.isEmpty }) {
             found.append(.model(name))
         }
@@ -149,12 +149,12 @@ extension NameCatalog {
         let ids = metrics(named: name)
         if ids.count == 1 { return metrics.filter { $0.id == ids[0] }.map(Named.metric) }
         if let factor = factor(named: name) { return [.factor(factor)] }
-        return described.count == 1 ? variants(described) : []
+        return described.count == 1 ? named(described) : []
     }
 
     private func newName(of thing: Named) -> WritableKeyPath<Choice, String?> {
         switch thing {
-        case .variant(let system): \.selection.names.variants[system.id]
+        case .variant(let variant): \.selection.names.variants[variant.id]
         case .model(let name): \.selection.names.models[name]
         case .factor(let name): \.selection.names.factors[name]
         case .level(let level, let factor): \.selection.names[level: level, of: factor]
@@ -170,7 +170,7 @@ extension NameCatalog {
         for thing in things(named: name) {
             let usual: String =
                 switch thing {
-                case .variant(let system): system.renamed(by: choice.selection.names).title
+                case .variant(let variant): variant.renamed(by: choice.selection.names).title
                 case .metric(let metric): metric.title
                 case .model(let name), .factor(let name), .level(let name, _), .suite(let name),
                     .category(let name):
@@ -209,7 +209,7 @@ extension NameCatalog {
         guard
             let found = readings.first(where: { given.contains($0.name) || !things(named: $0.name).isEmpty })
         else {
-            var known = systems.withShortTitles.map(\.title) + design.variants.map(\.model) + given
+            var known = variants.withShortTitles.map(\.title) + design.variants.map(\.model) + given
             known += factors.flatMap { [$0.name] + $0.levels.map(\.name) }
             known += metrics.map(\.id) + suites.map(\.name) + suites.flatMap(\.categories)
             throw RunnerError.unknownName(

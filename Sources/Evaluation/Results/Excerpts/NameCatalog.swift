@@ -13,7 +13,7 @@ package struct NameCatalog {
         package var name: String
         /// Of the dataset, such as `ucf-101`.
         var id: String
-        var systems: [System]
+        var variants: [Variant]
         var metrics: [MetricInfo]
         var categories: [String]
         /// nil if they are not known yet.
@@ -25,7 +25,7 @@ package struct NameCatalog {
         package init(_ name: String, _ report: Report) {
             self.name = name
             id = report.content.suite.id
-            systems = report.content.systems
+            variants = report.content.variants
             categories = report.content.suite.categories.map(\.name)
             setMetrics = Set(report.content.setValues.map(\.metric))
             let failed = report.grid.caveats().filter { $0.kind == .failed }.map(\.metric)
@@ -41,13 +41,13 @@ package struct NameCatalog {
             categories = records.map(\.category).uniqued()
             name = plan.suiteName
             id = plan.suite.id
-            systems = plan.systems.inOrderOfTables
+            variants = plan.variants.inOrderOfTables
             setMetrics = Set(plan.metrics.filter { $0.describesSets == true }.map(\.id))
             metrics = plan.metrics
             for index in metrics.indices { metrics[index].frameCurve = metrics[index].declaredCurve }
             samples = knowsSamples ? plan.selection : nil
 
-            let generated = plan.systems.filter { $0.kind == .generated }
+            let generated = plan.variants.filter { $0.kind == .generated }
             planned.hasVideos = true
             planned.generatesSeveralVariants = generated.count(where: \.competes) > 1
             planned.mayStopEarly = plan.hashed.stopping != nil
@@ -65,7 +65,7 @@ package struct NameCatalog {
             var shown = metrics.filter { selection.metrics?.contains($0.id) ?? true }
             for index in shown.indices { shown[index].describesSets = setMetrics.contains(shown[index].id) }
             var outline = ResultOutline(
-                systems: systems, metrics: shown,
+                variants: variants, metrics: shown,
                 categories: categories.count { choice.categories?.contains($0) ?? true })
             outline.allMetrics = metrics
             outline.isPlain = request.style.isPlain
@@ -100,15 +100,15 @@ package struct NameCatalog {
     }
 
     let suites: [Suite]
-    let systems: [System]
+    let variants: [Variant]
     let metrics: [MetricInfo]
     let design: Design
 
     package init(_ suites: [Suite]) {
         self.suites = suites
-        systems = suites.flatMap(\.systems).uniqued(by: \.id)
+        variants = suites.flatMap(\.variants).uniqued(by: \.id)
         metrics = suites.flatMap(\.metrics).uniqued(by: \.id)
-        design = Design(systems)
+        design = Design(variants)
     }
 
     /// Variants, metrics and test sets can be selected by their usual names or by their new ones.
@@ -122,7 +122,7 @@ package struct NameCatalog {
         for quotation in request.quoted { try add(quotation, to: &choice) }
         try addLaTeX(of: request, to: &choice)
         let names = choice.selection.names
-        let titles = systems.withShortTitles.map { names.variants[$0.id] ?? $0.title }
+        let titles = variants.withShortTitles.map { names.variants[$0.id] ?? $0.title }
 
         if !request.suites.isEmpty {
             choice.suites = try ids(
@@ -136,7 +136,7 @@ package struct NameCatalog {
         let measured = request.variants.filter { !quoted.contains($0) || !variants(named: $0).isEmpty }
         if !measured.isEmpty {
             choice.selection.variants = try ids(
-                measured, kind: "variant", known: systems.withShortTitles.map(\.title),
+                measured, kind: "variant", known: variants.withShortTitles.map(\.title),
                 newNames: names.variants, variants(named:))
         }
         for name in request.hidden { try hide(name, in: &choice) }
@@ -158,7 +158,7 @@ package struct NameCatalog {
             }
         }
 
-        let shown = zip(systems, titles).filter { choice.selection.shows($0.0.id) }.map(\.1)
+        let shown = zip(variants, titles).filter { choice.selection.shows($0.0.id) }.map(\.1)
         if let repeated = shown.grouped(by: \.self).first(where: { $0.count > 1 }),
             names.variants.values.contains(repeated[0])
         {
@@ -205,7 +205,7 @@ package struct NameCatalog {
 
         let withVariants = suites.filter { suite in
             choice.suites.contains(suite.name)
-                && suite.systems.contains { choice.selection.shows($0.id) }
+                && suite.variants.contains { choice.selection.shows($0.id) }
         }
         if request.kind == .figure, withVariants.count > 1 {
             throw Self.needsOneSuite(among: withVariants.map(\.name))
@@ -232,7 +232,7 @@ package struct NameCatalog {
         var need: ExcerptRegistry.Need?
         for suite in suites where choice.suites.contains(suite.name) {
             let registry = ExcerptRegistry(suite.outline(for: request, choice, withPublished: withPublished))
-            if request.kind == .figure, suite.systems.contains(where: { choice.selection.shows($0.id) }) {
+            if request.kind == .figure, suite.variants.contains(where: { choice.selection.shows($0.id) }) {
                 charts = registry.certainCharts(of: subject)
             }
             let entries = request.kind == .table ? registry.tables : registry.figures
@@ -307,10 +307,10 @@ package struct NameCatalog {
     func suite(named name: String) -> String? { suites.map(\.name).spelt(like: name) }
 
     func variant(named name: String) -> String? {
-        if let system = systems.called(name) { return system.id }
+        if let variant = variants.called(name) { return variant.id }
         // The names of levels differ in signs that a spelling ignores, as in 1.5 and 15.
         guard !name.contains(where: \.isNumber) else { return nil }
-        return systems.withShortTitles.map(\.title).spelt(like: name).flatMap { systems.called($0)?.id }
+        return variants.withShortTitles.map(\.title).spelt(like: name).flatMap { variants.called($0)?.id }
     }
 
     /// A model stands for all its variants, and levels for all variants that have them.

@@ -88,7 +88,7 @@ extension ExperimentResults.Run {
         guard store.path == old.store.path, plan.realClips == old.plan.realClips,
             try store.haveSameSamples(id, old.id)
         else { return false }
-        let imported = plan.systems.filter { $0.kind == .imported }.map(\.id)
+        let imported = plan.variants.filter { $0.kind == .imported }.map(\.id)
         return try imported.isEmpty
             || !store.variantsWithOtherBytes(in: id, than: old.id).contains(where: imported.contains)
     }

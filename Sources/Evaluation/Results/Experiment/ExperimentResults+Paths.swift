@@ -19,8 +19,8 @@ extension ShortPaths {
             projects += plan.projectFolders(in: run.store)
             commands += [plan.command, try run.store.experiment(with: run.id)?.command ?? ""]
 
-            let settings = plan.systems.flatMap { $0.settings ?? [] }
-            usersTexts += plan.systems.map(\.title) + settings.filter(\.isPrompt).map(\.value)
+            let settings = plan.variants.flatMap { $0.settings ?? [] }
+            usersTexts += plan.variants.map(\.title) + settings.filter(\.isPrompt).map(\.value)
             values += settings.filter { !$0.isPrompt }.map(\.value)
             values += (plan.invocation.planValues ?? [])
             values.append(URL(fileURLWithPath: run.store.path).standardizedFileURL.path.parentFolder)

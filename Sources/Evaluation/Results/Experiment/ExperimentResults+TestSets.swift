@@ -83,7 +83,7 @@ extension ExperimentResults.Run {
     package var hasCustomTestSet: Bool {
         get throws {
             guard record.suite.name == "folder" else { return false }
-            return isOfSweep || plan.systems.contains { $0.kind == .generated }
+            return isOfSweep || plan.variants.contains { $0.kind == .generated }
         }
     }
 }

@@ -11,7 +11,7 @@ import Workers
 /// The plan and the inputs of a run, to tell what has changed since another one.
 package struct RunInputs {
     private struct Video: Hashable {
-        var system: String
+        var variantID: String
         var sample: String
         var number: Int
     }
@@ -39,9 +39,10 @@ package struct RunInputs {
 
     mutating func readSamplesAndVideos(of run: Int64, in store: Store) throws {
         samples = try store.samples(run: run)
-        guard plan.systems.contains(where: { $0.kind == .imported }) else { return }
-        for unit in try store.units(run: run) where plan.systems[unit.system].kind == .imported {
-            videos[Video(system: plan.systems[unit.system].id, sample: unit.sample, number: unit.seed)] =
+        guard plan.variants.contains(where: { $0.kind == .imported }) else { return }
+        for unit in try store.units(run: run) where plan.variants[unit.variantIndex].kind == .imported {
+            videos[
+                Video(variantID: plan.variants[unit.variantIndex].id, sample: unit.sample, number: unit.seed)] =
                 unit.file?.sha256
         }
     }
@@ -52,10 +53,10 @@ package struct RunInputs {
         for program in resolved.programs {
             sources[program.user] = program.code.files + program.code.decision.editedFiles
         }
-        for (system, source) in zip(plan.systems, resolved.sources) {
+        for (variant, source) in zip(plan.variants, resolved.sources) {
             guard case .files(let files) = source.producer else { continue }
             for video in files.readable(of: plan.selection) {
-                videos[Video(system: system.id, sample: video.sample, number: video.index)] = video.sha256
+                videos[Video(variantID: variant.id, sample: video.sample, number: video.index)] = video.sha256
             }
         }
     }
@@ -64,19 +65,19 @@ package struct RunInputs {
     package func restricted(to part: RunInputs, selectsVariants: Bool) -> RunInputs {
         var inputs = self
         if selectsVariants {
-            inputs.plan.systems.removeAll { !part.plan.systems.map(\.id).contains($0.id) }
+            inputs.plan.variants.removeAll { !part.plan.variants.map(\.id).contains($0.id) }
             inputs.plan.hashed.frames = part.plan.hashed.frames
             inputs.plan.hashed.ownInputsHash = part.plan.hashed.ownInputsHash
-            if part.plan.systems.allSatisfy({ $0.kind == .imported }) {
+            if part.plan.variants.allSatisfy({ $0.kind == .imported }) {
                 inputs.plan.seeds = part.plan.seeds
                 inputs.plan.encoding = part.plan.encoding
                 inputs.plan.arithmetic = part.plan.arithmetic
             } else if let own = inputs.plan.arithmeticOfSmallModels {
                 inputs.plan.arithmetic = own
-                inputs.plan.systems = inputs.plan.systems.map { system in
-                    var system = system
-                    system.arithmetic = nil
-                    return system
+                inputs.plan.variants = inputs.plan.variants.map { variant in
+                    var variant = variant
+                    variant.arithmetic = nil
+                    return variant
                 }
             }
         }
@@ -138,20 +139,20 @@ package struct RunInputs {
 // Variants.
 extension RunInputs {
     private struct Pair {
-        var old: System
-        var new: System
+        var old: Variant
+        var new: Variant
     }
 
     private func variantChanges(since old: RunInputs) -> [PlanChange] {
-        var removed = old.plan.systems
-        var added = plan.systems
+        var removed = old.plan.variants
+        var added = plan.variants
         var pairs: [Pair] = []
-        func pair(where belongTogether: (System, System) -> Bool) {
-            added = added.filter { system in
-                guard let index = removed.firstIndex(where: { belongTogether($0, system) }) else {
+        func pair(where belongTogether: (Variant, Variant) -> Bool) {
+            added = added.filter { variant in
+                guard let index = removed.firstIndex(where: { belongTogether($0, variant) }) else {
                     return true
                 }
-                pairs.append(Pair(old: removed.remove(at: index), new: system))
+                pairs.append(Pair(old: removed.remove(at: index), new: variant))
                 return false
             }
         }
@@ -296,14 +297,14 @@ extension RunInputs {
             bothDiffer(old.plan.realClips?[$0.id], plan.realClips?[$1.id])
                 || videos.isEmpty && $0.videoHash != $1.videoHash
         }
-        if changes.isEmpty, plan.systems.map(\.id) == old.plan.systems.map(\.id),
+        if changes.isEmpty, plan.variants.map(\.id) == old.plan.variants.map(\.id),
             bothDiffer(old.plan.hashed.ownInputsHash, plan.hashed.ownInputsHash)
         {
             changes.append(PlanChange(.samples, "other prompts or images for single videos"))
         }
 
         let replaced = videos.filter { bothDiffer(old.videos[$0.key], $0.value) }.keys
-        let names = Set(replaced.map { plan.systems.count > 1 ? "\($0.system)/\($0.sample)" : $0.sample })
+        let names = Set(replaced.map { plan.variants.count > 1 ? "\($0.variantID)/\($0.sample)" : $0.sample })
             .sorted()
         if !names.isEmpty {
             changes.append(PlanChange(.videos, "another video for \(PlanWarnings.listed(names))"))
@@ -317,7 +318,7 @@ extension RunInputs {
             changes.append(PlanChange(.samples, "other reference clips: \(plan.reference?.title ?? "none")"))
         }
         if changes.isEmpty, plan.hashed.imageWindows != old.plan.hashed.imageWindows,
-            plan.systems == old.plan.systems,
+            plan.variants == old.plan.variants,
             plan.metrics == old.plan.metrics
         {
             changes.append(PlanChange(.samples, "other parts of the input images"))
@@ -358,7 +359,7 @@ extension RunInputs {
             plan.hashed.stopping?.metrics.joined(separator: ","))
 
         let selections = [old, plan].map {
-            Set($0.hashed.frames?.systems ?? []).subtracting([FrameSelection()])
+            Set($0.hashed.frames?.variants ?? []).subtracting([FrameSelection()])
         }
         if selections[0] != selections[1] { changes.append(PlanChange(.settings, "other frame options")) }
         return changes

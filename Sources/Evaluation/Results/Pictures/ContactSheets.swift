@@ -22,25 +22,25 @@ struct ContactSheets {
         var pictures: [ReportContent.Picture] = []
         let samples = bySample().filter(canBeShown)
         if !samples.isEmpty {
-            let label = report.plan.systems[0].id
-            let title = report.plan.systems.count > 1 ? "Samples (\(label))" : "Samples"
+            let label = report.plan.variants[0].id
+            let title = report.plan.variants.count > 1 ? "Samples (\(label))" : "Samples"
             pictures.append(try sheet("samples", title: title, units: samples) { named($0.sample, $0) })
         }
         let grids = try zip(samplesOfGrid, 1...).compactMap(gridSheet)
         pictures += grids
-        let systems = bySystem().filter(canBeShown)
-        let titles = report.plan.systems.withShortTitles.map(\.title)
-        if !systems.isEmpty, grids.isEmpty {
+        let variants = byVariant().filter(canBeShown)
+        let titles = report.plan.variants.withShortTitles.map(\.title)
+        if !variants.isEmpty, grids.isEmpty {
             pictures.append(
                 try sheet(
-                    "systems", title: "The same samples by model", units: systems,
-                    naming: { named("\($0.sample): \(titles[$0.system])", $0) }))
+                    "systems", title: "The same samples by model", units: variants,
+                    naming: { named("\($0.sample): \(titles[$0.variantIndex])", $0) }))
         }
         return pictures
     }
 
     /// The samples whose input images the sheets need.
-    var shownSamples: [String] { (bySample() + bySystem()).map(\.sample) + samplesOfGrid }
+    var shownSamples: [String] { (bySample() + byVariant()).map(\.sample) + samplesOfGrid }
 
     /// A video may be gone by the time of a later command. The sheet then needs another name than the complete one.
     private func canBeShown(_ unit: RunUnit) -> Bool {
@@ -53,25 +53,26 @@ struct ContactSheets {
 
     /// “demo weights” or the like, if that holds for all models. The image says it, since it may be seen without the report.
     private var commonWeights: String? {
-        let labels = report.plan.systems.map(\.labelOfNamedWeights).uniqued()
+        let labels = report.plan.variants.map(\.labelOfNamedWeights).uniqued()
         return labels.count == 1 ? labels[0] : nil
     }
 
     /// A row's label. It names the weights only if the models differ in them.
     private func named(_ name: String, _ unit: RunUnit) -> String {
-        guard commonWeights == nil, let weights = report.plan.systems[unit.system].labelOfNamedWeights else {
+        guard commonWeights == nil, let weights = report.plan.variants[unit.variantIndex].labelOfNamedWeights
+        else {
             return name
         }
         return "\(name) (\(weights))"
     }
 
     var finished: [RunUnit] {
-        report.units.filter { $0.status == .finished && $0.seed == report.seed(of: $0.system) }
+        report.units.filter { $0.status == .finished && $0.seed == report.seed(of: $0.variantIndex) }
     }
 
-    /// The first samples of every category, as the first system made them.
+    /// The first samples of every category, as the first variant made them.
     private func bySample() -> [RunUnit] {
-        let units = finished.filter { $0.system == 0 }
+        let units = finished.filter { $0.variantIndex == 0 }
         let groups = Dictionary(grouping: units) { report.key($0).category }
         let each = max(1, min(ShownFrames.categoryLimit, ShownFrames.rowLimit / max(1, groups.count)))
         var taken: [String: Int] = [:]
@@ -83,9 +84,9 @@ struct ContactSheets {
             }.prefix(ShownFrames.rowLimit))
     }
 
-    /// A few samples, each as every system made it.
-    private func bySystem() -> [RunUnit] {
-        let count = report.plan.systems.count
+    /// A few samples, each as every variant made it.
+    private func byVariant() -> [RunUnit] {
+        let count = report.plan.variants.count
         guard count > 1 else { return [] }
         // Models that stop early share only the first samples of their order.
         let shared = report.plan.hashed.stopping.map { $0.order.prefix($0.sampleCounts[0]) }
@@ -148,26 +149,28 @@ extension ContactSheets {
     /// Samples that are shown for all settings.
     private static let gridSamples = 2
 
-    private func level(of name: String, _ system: System) -> String? {
-        system.factorSettings.first { $0.name == name }?.level
+    private func level(of name: String, _ variant: Variant) -> String? {
+        variant.factorSettings.first { $0.name == name }?.level
     }
 
     /// The positions of the variants that fill a grid of τ and D₀, and of the one without FrameInit. Further factors stay at their
     /// first levels.
     private var variantsOfGrid: Set<Int> {
-        let systems = report.plan.systems
+        let variants = report.plan.variants
         let axes = [VariantSetting.noiseStep, VariantSetting.stopFrequency]
-        guard let first = systems.first(where: { system in axes.allSatisfy { level(of: $0, system) != nil } })
+        guard
+            let first = variants.first(where: { variant in axes.allSatisfy { level(of: $0, variant) != nil } }
+            )
         else {
             return []
         }
-        func otherFactors(_ system: System) -> [String] {
+        func otherFactors(_ variant: Variant) -> [String] {
             let shown = axes + [Ablation.Component.frameInit.rawValue]
-            return system.factorSettings.filter { !shown.contains($0.name) }.map { "\($0.name)=\($0.value)" }
+            return variant.factorSettings.filter { !shown.contains($0.name) }.map { "\($0.name)=\($0.value)" }
         }
         return Set(
-            systems.indices.filter {
-                systems[$0].model == first.model && otherFactors(systems[$0]) == otherFactors(first)
+            variants.indices.filter {
+                variants[$0].model == first.model && otherFactors(variants[$0]) == otherFactors(first)
             })
     }
 
@@ -179,14 +182,15 @@ extension ContactSheets {
     /// A row for every number of noise steps, a column for every stop frequency, the middle and the last frame in each cell.
     private func gridSheet(_ sample: String, number: Int) throws -> ReportContent.Picture? {
         let variants = variantsOfGrid
-        let units = finished.filter { $0.sample == sample && variants.contains($0.system) }.filter(canBeShown)
+        let units = finished.filter { $0.sample == sample && variants.contains($0.variantIndex) }.filter(
+            canBeShown)
         guard let first = units.first, let length = first.file?.frames else { return nil }
         func level(of name: String, _ unit: RunUnit) -> String? {
-            self.level(of: name, report.plan.systems[unit.system])
+            self.level(of: name, report.plan.variants[unit.variantIndex])
         }
         let steps = units.map { level(of: VariantSetting.noiseStep, $0) }.uniqued()
         let stops = units.compactMap { level(of: VariantSetting.stopFrequency, $0) }.uniqued()
-        let path = try draw("grid\(number)", units, { "\($0.system)" }) {
+        let path = try draw("grid\(number)", units, { "\($0.variantIndex)" }) {
             var rows: [ContactSheet.Row] = []
             if let input = try? input(first)?.image() {
                 rows.append(.init(label: "\(sample): input image", images: [input]))
@@ -207,7 +211,7 @@ extension ContactSheets {
                 rows: rows, columnTitles: stops.flatMap { ["D₀ = \($0)", ""] })
         }
         let numbers = Self.gridFrames(length).map { "\($0)" }.joined(separator: " and ")
-        let weights = report.plan.systems[first.system].weightsLabel.map { "; \($0)" } ?? ""
+        let weights = report.plan.variants[first.variantIndex].weightsLabel.map { "; \($0)" } ?? ""
         return ReportContent.Picture(
             path: path, title: "FrameInit grid of \(sample)",
             caption:
@@ -221,6 +225,6 @@ extension ContactSheets {
     private static let blank = RGBImage(width: 1, height: 1, pixels: [255, 255, 255])
 }
 
-extension System {
+extension Variant {
     fileprivate var labelOfNamedWeights: String? { namedWeights == nil ? nil : weightsLabel }
 }

@@ -107,10 +107,10 @@ struct GalleryFiles {
             copies[report.inProject(file.path)] = try location(of: file)
         }
 
-        for system in report.plan.systems.map(\.id) {
-            for (index, video) in content.storedVideos[system, default: []].enumerated() {
+        for variantID in report.plan.variants.map(\.id) {
+            for (index, video) in content.storedVideos[variantID, default: []].enumerated() {
                 guard let copy = video.path.flatMap({ copies[$0] }) else { continue }
-                content.storedVideos[system]?[index].path = copy
+                content.storedVideos[variantID]?[index].path = copy
             }
         }
     }
@@ -174,7 +174,7 @@ extension StoredRun {
                     input: try input(sample),
                     clips: try (units[sample.id] ?? []).map {
                         let key = key($0)
-                        return .init(system: key.system, seed: key.seed, path: try path($0))
+                        return .init(variantID: key.variantID, seed: key.seed, path: try path($0))
                     })
             })
     }

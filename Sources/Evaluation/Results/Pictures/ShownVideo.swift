@@ -114,7 +114,8 @@ struct ShownInput: Sendable {
         init?(of unit: RunUnit, in run: StoredRun, size: ReferenceWindow.Size) {
             guard let cuts = run.plan.hashed.cuts,
                 let real = cuts.sources[run.ownNames[unit.sample] ?? unit.sample]?.header,
-                let fit = run.referenceClips?.models[unit.system].fit ?? cuts.rules[unit.system].fit
+                let fit = run.referenceClips?.models[unit.variantIndex].fit
+                    ?? cuts.rules[unit.variantIndex].fit
             else { return nil }
             reference = ReferenceWindow(crop: cuts.crop, fit: fit)
             realSize = real.size

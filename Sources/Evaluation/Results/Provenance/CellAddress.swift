@@ -20,9 +20,9 @@ public struct CellAddress: Sendable, Hashable {
     /// What an address refers to.
     package enum Meaning: Sendable, Hashable {
         /// A mean over videos, or the value of a set.
-        case mean(system: String, metric: String, category: String?)
-        case video(system: String, metric: String, sample: String, seed: UInt64?)
-        case total(system: String, part: VBenchTotals.Part)
+        case mean(variantID: String, metric: String, category: String?)
+        case video(variantID: String, metric: String, sample: String, seed: UInt64?)
+        case total(variantID: String, part: VBenchTotals.Part)
         case published(table: String, row: String, column: String)
     }
 
@@ -38,10 +38,10 @@ public struct CellAddress: Sendable, Hashable {
 
     /// The cells that a group of metrics stands for, such as `vbench`; this one for a single metric.
     ///
-    /// Throws: `RunnerError.unknown` for a system that the report does not have.
+    /// Throws: `RunnerError.unknown` for a variant that the report does not have.
     func cells(in content: ReportContent) throws -> [CellAddress] {
         guard let known = TableName(rawValue: table), known != .totals else { return [self] }
-        let (_, place) = try Self.first(of: cell, kind: "model", content.systemNames)
+        let (_, place) = try Self.first(of: cell, kind: "model", content.variantNames)
         let name = String(place.prefix { $0 != "/" })
         guard name == "all" || MetricRegistry.groups.contains(where: { $0.key == name }) else {
             return [self]
@@ -56,7 +56,7 @@ public struct CellAddress: Sendable, Hashable {
 
     private init(table: String, cell: String) { (self.table, self.cell) = (table, cell) }
 
-    /// Finds the number in a report. System titles may contain slashes, and a system can also be given by its number.
+    /// Finds the number in a report. Variant titles may contain slashes, and a variant can also be given by its number.
     ///
     /// Throws: `RunnerError.unknown` for a table, row, metric, category or sample that the report does not have.
     package func meaning(in content: ReportContent) throws -> Meaning {
@@ -68,28 +68,28 @@ public struct CellAddress: Sendable, Hashable {
             }
             return try Self.published(published, cell)
         }
-        let (system, afterRow) = try Self.first(of: cell, kind: "model", content.systemNames)
+        let (variantID, afterRow) = try Self.first(of: cell, kind: "model", content.variantNames)
         if name == .totals {
             guard let part = VBenchTotals.Part(rawValue: afterRow) else {
                 throw RunnerError.unknownName(
                     kind: "total", afterRow, VBenchTotals.Part.allCases.map(\.rawValue))
             }
-            return .total(system: system, part: part)
+            return .total(variantID: variantID, part: part)
         }
         let (metric, rest) = try Self.first(of: afterRow, kind: "metric", Self.metrics(content))
         switch name {
         case .categories:
             let known = content.suite.categories.map { ($0.name, $0.name) }
             let (category, _) = try Self.first(of: rest, kind: "category", known)
-            return .mean(system: system, metric: metric, category: category)
-        case .videos: return try Self.video(system, metric, rest, content)
+            return .mean(variantID: variantID, metric: metric, category: category)
+        case .videos: return try Self.video(variantID, metric, rest, content)
         default:
             guard rest.isEmpty else {
                 throw RunnerError.option(
                     "cell", expected: "SYSTEM/METRIC", found: cell,
                     advice: "Categories and single videos are in the tables “categories” and “videos”.")
             }
-            return .mean(system: system, metric: metric, category: nil)
+            return .mean(variantID: variantID, metric: metric, category: nil)
         }
     }
 
@@ -126,10 +126,11 @@ public struct CellAddress: Sendable, Hashable {
         return .published(table: table.id, row: row, column: column)
     }
 
-    private static func video(_ system: String, _ metric: String, _ rest: String, _ content: ReportContent)
+    private static func video(_ variantID: String, _ metric: String, _ rest: String, _ content: ReportContent)
         throws -> Meaning
     {
-        let own = content.scores.filter { $0.video.system == system && $0.metric == metric }.map(\.video)
+        let own = content.scores.filter { $0.video.variantID == variantID && $0.metric == metric }.map(
+            \.video)
         let (sample, seedText) = try first(of: rest, kind: "sample", own.map { ($0.sample, $0.sample) })
         let seeds = own.filter { $0.sample == sample }.map(\.seed)
         let names = seeds.compactMap { $0.map(String.init) }
@@ -140,7 +141,7 @@ public struct CellAddress: Sendable, Hashable {
         }
         // A video without a seed is number 0 of its sample, as in the database.
         if names.isEmpty, seedText == "0" {
-            return .video(system: system, metric: metric, sample: sample, seed: nil)
+            return .video(variantID: variantID, metric: metric, sample: sample, seed: nil)
         }
         guard seedText.isEmpty || !names.isEmpty else {
             throw RunnerError.option(
@@ -151,7 +152,7 @@ public struct CellAddress: Sendable, Hashable {
             throw RunnerError.unknownName(kind: "seed of \(sample)", seedText, names)
         }
         return .video(
-            system: system, metric: metric, sample: sample,
+            variantID: variantID, metric: metric, sample: sample,
             seed: seedText.isEmpty ? seeds[0] : UInt64(seedText))
     }
 }

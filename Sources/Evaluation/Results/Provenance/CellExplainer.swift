@@ -50,29 +50,30 @@ public struct CellExplainer {
         switch meaning {
         case .published(let table, let row, let column):
             return .published(try PublishedCell(table: table, row: row, column: column))
-        case .total(let system, let part):
-            return .total(TotalExplanation(part, of: system, report))
-        case .mean(let system, let metric, let category):
+        case .total(let variantID, let part):
+            return .total(TotalExplanation(part, of: variantID, report))
+        case .mean(let variantID, let metric, let category):
             let common = report.aggregates.common[metric]
-            let videos = try videos(system, metric, checksFiles) {
+            let videos = try videos(variantID, metric, checksFiles) {
                 (category == nil || $0.category == category)
                     && common?.includes($0, category: category) != false
             }
             let name =
-                category.map { "categories:\(system)/\(metric)/\($0)" } ?? "summary:\(system)/\(metric)"
+                category.map { "categories:\(variantID)/\(metric)/\($0)" } ?? "summary:\(variantID)/\(metric)"
             return .measured(
                 try explanation(
-                    system, metric, address: name, category: category,
-                    isCommon: common?.limits(system) == true,
+                    variantID, metric, address: name, category: category,
+                    isCommon: common?.limits(variantID) == true,
                     videos))
-        case .video(let system, let metric, let sample, let seed):
-            let videos = try videos(system, metric, checksFiles) { $0.sample == sample && $0.seed == seed }
+        case .video(let variantID, let metric, let sample, let seed):
+            let videos = try videos(variantID, metric, checksFiles) { $0.sample == sample && $0.seed == seed }
             let seedText = seed.map { "/\($0)" } ?? ""
             var result = try explanation(
-                system, metric, address: "videos:\(system)/\(metric)/\(sample)\(seedText)", single: true,
+                variantID, metric, address: "videos:\(variantID)/\(metric)/\(sample)\(seedText)",
+                single: true,
                 videos)
             let timeline = report.content.timelines.first {
-                $0.video.system == system && $0.video.sample == sample && $0.video.seed == seed
+                $0.video.variantID == variantID && $0.video.sample == sample && $0.video.seed == seed
             }
             if let timeline, let unit = run.units.first(where: { run.key($0) == timeline.video }) {
                 result.perFrame = try run.frameSeries(of: metric, unit)
@@ -84,14 +85,14 @@ public struct CellExplainer {
     }
 
     private func explanation(
-        _ system: String, _ metric: String, address: String, category: String? = nil,
+        _ variantID: String, _ metric: String, address: String, category: String? = nil,
         isCommon: Bool = false, single: Bool = false, _ videos: [CellExplanation.Video]
     ) throws -> CellExplanation {
         guard let column = report.content.metrics.first(where: { $0.id == metric }) else {
             preconditionFailure("an address names metrics of its report")
         }
-        let group = report.aggregates.group(system: system, metric: metric, category: category)
-        let isSet = report.content.set(system, metric) != nil
+        let group = report.aggregates.group(variantID: variantID, metric: metric, category: category)
+        let isSet = report.content.set(variantID, metric) != nil
         // In the report's order, so that the sum is the same to the last bit.
         let values = videos.sorted {
             ($0.sample, $0.category, $0.seed ?? 0) < ($1.sample, $1.category, $1.seed ?? 0)
@@ -100,8 +101,8 @@ public struct CellExplainer {
         let again =
             single
             ? nil
-            : try againOnSharedVideos(system, metric)
-                ?? self.again(system, metric, isSet: isSet && category == nil, values)
+            : try againOnSharedVideos(variantID, metric)
+                ?? self.again(variantID, metric, isSet: isSet && category == nil, values)
         func printed(_ value: Double?) -> String {
             NumberFormat.fixed(value, decimals: column.decimals, scale: column.scale)
         }
@@ -127,21 +128,21 @@ public struct CellExplainer {
             address: address, value: value, printed: printed(value), rule: rule + source,
             recomputed: again?.value,
             recomputation: again?.text, agreement: agreement, metric: try self.metric(metric),
-            generator: try generator(system, of: videos), suite: suite,
-            code: code(system, metric),
+            generator: try generator(variantID, of: videos), suite: suite,
+            code: code(variantID, metric),
             videos: videos)
     }
 
     /// nil unless a distribution metric is shown for fewer videos than the model has.
-    private func againOnSharedVideos(_ system: String, _ metric: String) throws -> (
+    private func againOnSharedVideos(_ variantID: String, _ metric: String) throws -> (
         value: Double?, text: String
     )? {
-        guard let shown = report.content.set(system, metric) else { return nil }
+        guard let shown = report.content.set(variantID, metric) else { return nil }
         let own = try run.ownContent()
-        guard own.set(system, metric)?.videos != shown.videos else { return nil }
+        guard own.set(variantID, metric)?.videos != shown.videos else { return nil }
 
         let shared = try own.sharingSets(of: [run], usesCache: false)
-        guard let value = shared.set(system, metric), value.videos == shown.videos else {
+        guard let value = shared.set(variantID, metric), value.videos == shown.videos else {
             return (nil, "not possible: the cached features were pruned")
         }
         return (
@@ -151,13 +152,14 @@ public struct CellExplainer {
 
     /// A number computed once more, with what it is made from; or why there is none.
     private func again(
-        _ system: String, _ metric: String, isSet: Bool, _ values: [Double]
+        _ variantID: String, _ metric: String, isSet: Bool, _ values: [Double]
     ) throws -> (value: Double?, text: String)? {
-        guard isSet, let row = run.plan.systems.firstIndex(where: { $0.id == system }) else {
+        guard isSet, let row = run.plan.variants.firstIndex(where: { $0.id == variantID }) else {
             return Summary(values).map { ($0.mean, "from the values of the videos") }
         }
         do {
-            let (value, source) = try SetRecomputation(run, metrics: sets).value(of: metric, system: row)
+            let (value, source) = try SetRecomputation(run, metrics: sets).value(
+                of: metric, variantIndex: row)
             return (value, source)
         } catch let obstacle as SetRecomputation.Obstacle {
             return (nil, "not possible: " + obstacle.text)
@@ -167,15 +169,15 @@ public struct CellExplainer {
 
 extension CellExplainer {
     private func videos(
-        _ system: String, _ metric: String, _ checksFiles: Bool,
+        _ variantID: String, _ metric: String, _ checksFiles: Bool,
         where takesPart: (ReportContent.VideoKey) -> Bool
     ) throws -> [CellExplanation.Video] {
         let scores = Dictionary(
-            report.content.scores.filter { $0.metric == metric && $0.video.system == system }
+            report.content.scores.filter { $0.metric == metric && $0.video.variantID == variantID }
                 .map { ($0.video, $0) }, uniquingKeysWith: { first, _ in first })
         return run.units.compactMap { unit in
             let key = run.key(unit)
-            guard key.system == system, takesPart(key) else { return nil }
+            guard key.variantID == variantID, takesPart(key) else { return nil }
             let score = scores[key]
             return CellExplanation.Video(
                 sample: key.sample, category: key.category, seed: key.seed, value: score?.value,
@@ -210,17 +212,17 @@ extension CellExplainer {
     private func generator(_ label: String, of videos: [CellExplanation.Video]) throws
         -> CellExplanation.Generator
     {
-        guard let system = run.plan.systems.first(where: { $0.id == label }),
-            let generator = system.generator
+        guard let variant = run.plan.variants.first(where: { $0.id == label }),
+            let generator = variant.generator
         else {
             preconditionFailure("an address names rows of its plan")
         }
         return CellExplanation.Generator(
-            system: label, kind: system.kind.rawValue, id: generator.id, version: generator.version,
-            hash: try system.generatorHash(arithmetic: run.plan.arithmetic),
+            variantID: label, kind: variant.kind.rawValue, id: generator.id, version: generator.version,
+            hash: try variant.generatorHash(arithmetic: run.plan.arithmetic),
             settings: generator.settings,
             weights: generator.weights.map { Self.weights(generator.id, $0) },
-            code: system.kind == .generated ? try makers(of: videos) : nil, files: try files(of: label))
+            code: variant.kind == .generated ? try makers(of: videos) : nil, files: try files(of: label))
     }
 
     /// A file is listed with each version that was declared harmless.
@@ -254,11 +256,12 @@ extension CellExplainer {
             settings: report.content.suite.protocolSettings.map { "\($0.name) \($0.value)" })
     }
 
-    private func code(_ system: String, _ metric: String) -> CellExplanation.Code {
+    private func code(_ variantID: String, _ metric: String) -> CellExplanation.Code {
         let record = run.record
-        let place = run.plan.systems.firstIndex { $0.id == system }
-        let sets = run.sets.map(\.score).filter { $0.system == place && $0.metric == metric }.map(\.engine)
-        let videos = run.units.filter { $0.system == place }.flatMap { unit in
+        let place = run.plan.variants.firstIndex { $0.id == variantID }
+        let sets = run.sets.map(\.score).filter { $0.variantIndex == place && $0.metric == metric }.map(
+            \.engine)
+        let videos = run.units.filter { $0.variantIndex == place }.flatMap { unit in
             (run.scores[unit.video] ?? []).filter { $0.metric == metric }.map(\.engine)
         }
         let engines = (sets.isEmpty ? videos : sets).compactMap(\.self)

@@ -36,9 +36,9 @@ public struct CellExplanation: Sendable, Codable, Equatable {
 
     }
 
-    /// The system that made the videos.
+    /// The variant that made the videos.
     package struct Generator: Sendable, Codable, Equatable {
-        package var system: String
+        package var variantID: String
         /// `generated`, `imported` or `reference`.
         package var kind: String
         package var id: String
@@ -53,7 +53,7 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         package var files: [WatchedFile]?
 
         private enum CodingKeys: String, CodingKey {
-            case system = "variant", kind, id, version, hash, settings, weights, code, files
+            case variantID = "variant", kind, id, version, hash, settings, weights, code, files
         }
     }
 
@@ -158,17 +158,17 @@ public struct CellExplanation: Sendable, Codable, Equatable {
 public struct TotalExplanation: Sendable, Codable, Equatable {
     /// `totals:SYSTEM/total`
     public var address: String
-    public var system: String
+    package var variantID: String
     /// nil where a dimension was not measured.
     public var value: Double?
     package var terms: [VBenchTotals.Term]
 
-    private enum CodingKeys: String, CodingKey { case address, system, value, terms }
+    private enum CodingKeys: String, CodingKey { case address, variantID = "system", value, terms }
 
-    init(_ part: VBenchTotals.Part, of system: String, _ report: Report) {
-        self.system = system
-        address = "\(CellAddress.TableName.totals.rawValue):\(system)/\(part.rawValue)"
-        terms = VBenchTotals.terms(of: part, system: system, report.aggregates)
+    init(_ part: VBenchTotals.Part, of variantID: String, _ report: Report) {
+        self.variantID = variantID
+        address = "\(CellAddress.TableName.totals.rawValue):\(variantID)/\(part.rawValue)"
+        terms = VBenchTotals.terms(of: part, variantID: variantID, report.aggregates)
         let parts = terms.compactMap(\.adds)
         value = parts.count == terms.count ? parts.reduce(0, +) : nil
     }

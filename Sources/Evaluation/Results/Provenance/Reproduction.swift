@@ -17,7 +17,7 @@ package struct Reproduction: Sendable {
     private let isOfOtherVersion: Bool
     /// Reasons why numbers may differ, such as another program version or machine.
     package private(set) var notices: [String]
-    /// The only metrics and the only system to repeat; nil for all.
+    /// The only metrics and the only variant to repeat; nil for all.
     package var metrics: [String]?
     package var row: String?
 
@@ -125,7 +125,7 @@ package struct Reproduction: Sendable {
             command.set("--suite-version", to: "\(plan.suite.id)@\(plan.suite.version)")
         }
         // The default precision of full-size models may have changed since.
-        let hasBundledModel = plan.systems.contains {
+        let hasBundledModel = plan.variants.contains {
             $0.kind == .generated && $0.generator?.id != GeneratorIdentity.customID
                 && $0.weights != nil
         }
@@ -150,8 +150,8 @@ package struct Reproduction: Sendable {
             return command
         }
         // A sweep has other names for the points of a stored grid.
-        let canSelectRow = plan.hashed.stopping == nil && !plan.systems.contains(where: \.isGridPoint)
-        if let row, canSelectRow, plan.systems.count(where: { $0.kind != .reference }) > 1 {
+        let canSelectRow = plan.hashed.stopping == nil && !plan.variants.contains(where: \.isGridPoint)
+        if let row, canSelectRow, plan.variants.count(where: { $0.kind != .reference }) > 1 {
             command.set("--row", to: row)
         }
         if let models = command.value(of: "--model"), case let found = following(models, to: home),
@@ -194,7 +194,7 @@ package struct Reproduction: Sendable {
 public struct ReproductionCheck: Sendable, Codable, Equatable {
     /// A number that was not reproduced.
     public struct Difference: Sendable, Codable, Equatable {
-        public var system: String
+        package var variantID: String
         public var metric: String
         /// nil for the value of a set.
         public var sample: String?
@@ -204,7 +204,7 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         public var found: Double?
 
         private enum CodingKeys: String, CodingKey {
-            case system = "variant", metric, sample, seed, expected, found
+            case variantID = "variant", metric, sample, seed, expected, found
         }
     }
 
@@ -237,40 +237,42 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         let after = try StoredRun(store: newStore, run: newRun)
         let unrepeated = before.plan.metrics.filter { $0.carriedFrom != nil }.map(\.id)
         let (old, new) = (try before.ownContent(), try after.ownContent())
-        func takesPart(_ metric: String, _ system: String) -> Bool {
-            (metrics?.contains(metric) ?? !unrepeated.contains(metric)) && (row ?? system) == system
+        func takesPart(_ metric: String, _ variantID: String) -> Bool {
+            (metrics?.contains(metric) ?? !unrepeated.contains(metric)) && (row ?? variantID) == variantID
         }
         // A variant may have another name by now.
         var presentNames: [String: String] = [:]
-        for system in before.plan.systems where !after.plan.systems.contains(where: { $0.id == system.id }) {
-            presentNames[system.id] = after.plan.systems.first { $0.generator == system.generator }?.id
+        for variant in before.plan.variants
+        where !after.plan.variants.contains(where: { $0.id == variant.id }) {
+            presentNames[variant.id] = after.plan.variants.first { $0.generator == variant.generator }?.id
         }
         func repeated(_ video: ReportContent.VideoKey) -> ReportContent.VideoKey {
             var key = video
-            key.system = presentNames[video.system] ?? video.system
+            key.variantID = presentNames[video.variantID] ?? video.variantID
             return key
         }
         let found = Dictionary(grouping: new.scores, by: \.video)
-        let scores = old.scores.filter { takesPart($0.metric, $0.video.system) && $0.value != nil }
-        let sets = old.setValues.filter { takesPart($0.metric, $0.system) }
+        let scores = old.scores.filter { takesPart($0.metric, $0.video.variantID) && $0.value != nil }
+        let sets = old.setValues.filter { takesPart($0.metric, $0.variantID) }
         differences =
             scores.compactMap { score in
                 let value = found[repeated(score.video)]?.first { $0.metric == score.metric }?.value
                 guard let expected = score.value, value != expected else { return nil }
                 return Difference(
-                    system: score.video.system, metric: score.metric, sample: score.video.sample,
+                    variantID: score.video.variantID, metric: score.metric, sample: score.video.sample,
                     seed: score.video.seed, expected: expected, found: value)
             }
             + sets.compactMap { set in
-                let system = presentNames[set.system] ?? set.system
-                let value = new.setValues.first { $0.system == system && $0.metric == set.metric }?.value
+                let variantID = presentNames[set.variantID] ?? set.variantID
+                let value = new.setValues.first { $0.variantID == variantID && $0.metric == set.metric }?
+                    .value
                 guard value != set.value else { return nil }
                 return Difference(
-                    system: set.system, metric: set.metric, expected: set.value, found: value)
+                    variantID: set.variantID, metric: set.metric, expected: set.value, found: value)
             }
         values = scores.count + sets.count
         let files = after.videoHashes
-        let expected = before.videoHashes.filter { (row ?? $0.key.system) == $0.key.system }
+        let expected = before.videoHashes.filter { (row ?? $0.key.variantID) == $0.key.variantID }
         videos = expected.count
         identicalVideos = expected.count { files[repeated($0.key)] == $0.value }
         let hashes = try [before, after].map { try $0.record.decodedPlan().version.key }

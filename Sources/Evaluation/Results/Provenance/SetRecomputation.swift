@@ -34,8 +34,8 @@ struct SetRecomputation {
 
     /// - Returns: the value, and what it was computed from in words.
     /// - Throws: `Obstacle`, `StoreError`, `StatisticsError`, `MetricError`.
-    func value(of id: String, system: Int) throws -> (value: Double, source: String) {
-        let inputs = try inputs(of: id, system: system)
+    func value(of id: String, variantIndex: Int) throws -> (value: Double, source: String) {
+        let inputs = try inputs(of: id, variantIndex: variantIndex)
         let result = try inputs.metric.evaluate(inputs.videos, against: inputs.reference)
         let earlierValue = inputs.hasTenSplits ? result.parts?["ten_splits"] : nil
         return (
@@ -45,13 +45,16 @@ struct SetRecomputation {
     }
 
     /// - Throws: `Obstacle`, `StoreError`.
-    func inputs(of id: String, system: Int) throws -> Inputs {
+    func inputs(of id: String, variantIndex: Int) throws -> Inputs {
         guard let metric = metrics.first(where: { $0.descriptor.id == id }),
             let planned = sets.planned(metric)
         else { throw Obstacle(text: "this version of the program computes \(id) differently") }
-        guard let stored = report.sets.first(where: { $0.score.system == system && $0.score.metric == id })
+        guard
+            let stored = report.sets.first(where: {
+                $0.score.variantIndex == variantIndex && $0.score.metric == id
+            })
         else { throw Obstacle(text: "the experiment has no value for it") }
-        let videos = sets.set(of: system, metric, without: stored.details.omittedSamples)
+        let videos = sets.set(of: variantIndex, metric, without: stored.details.omittedSamples)
         let (reference, words) = try reference(metric, stored.details)
         try requireFeatures(of: videos, metric)
         if let real = reference?.stored { try requireFeatures(of: real, metric) }
@@ -90,7 +93,7 @@ struct SetRecomputation {
         }
         switch planned.kind {
         case .realClips:
-            guard let row = report.plan.systems.firstIndex(where: { $0.kind == .reference }) else {
+            guard let row = report.plan.variants.firstIndex(where: { $0.kind == .reference }) else {
                 throw Obstacle(text: "the experiment has no real clips")
             }
             return videos(sets.set(of: row, metric).members)

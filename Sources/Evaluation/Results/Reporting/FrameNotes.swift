@@ -34,14 +34,14 @@ struct FrameNotes {
         self.report = report
         let plan = report.plan
         videos = report.units.compactMap { unit in
-            let system = plan.systems[unit.system]
-            guard let file = unit.file, system.kind != .reference, !file.traits.contains(.setOfImages) else {
+            let variant = plan.variants[unit.variantIndex]
+            guard let file = unit.file, variant.kind != .reference, !file.traits.contains(.setOfImages) else {
                 return nil
             }
-            let name = system.kind == .imported ? (file.path as NSString).lastPathComponent : unit.sample
+            let name = variant.kind == .imported ? (file.path as NSString).lastPathComponent : unit.sample
             return Video(
                 unit: unit, file: file, selection: report.frameSelection(of: unit),
-                name: (plan.systems.count > 1 ? "\(system.id)/" : "") + name)
+                name: (plan.variants.count > 1 ? "\(variant.id)/" : "") + name)
         }
         let scored = Set(report.scores.values.joined().lazy.filter { $0.status == .finished }.map(\.metric))
         metrics = (MetricRegistry.all + MetricRegistry.standIns).map(\.descriptor).filter {
@@ -63,7 +63,7 @@ struct FrameNotes {
     private func fact(_ kind: ScoreFact.Kind, of videos: [Video], in metrics: [String]? = nil, _ text: String)
         -> ScoreFact
     {
-        let variants = videos.map { plan.systems[$0.unit.system].id }.uniqued()
+        let variants = videos.map { plan.variants[$0.unit.variantIndex].id }.uniqued()
         return ScoreFact(kind, variants: variants, metrics: metrics, note: "\(Self.subject(videos)): \(text)")
     }
 
@@ -91,9 +91,9 @@ extension FrameNotes {
 
     /// The median of the known rates of each model.
     private var modelRates: [ModelRate] {
-        videos.grouped(by: \.unit.system).compactMap { group in
+        videos.grouped(by: \.unit.variantIndex).compactMap { group in
             Self.median(group.compactMap(rate(of:))).map {
-                ModelRate(model: plan.systems[group[0].unit.system].id, rate: $0)
+                ModelRate(model: plan.variants[group[0].unit.variantIndex].id, rate: $0)
             }
         }
     }
@@ -165,15 +165,15 @@ extension FrameNotes {
 
     /// An option with the value that was found, for each model: `--crop wide=64x48+24+0`.
     private func advice<Value: Hashable>(_ option: FrameOptions.Option, _ found: [Found<Value>]) -> String {
-        let commonest = found.grouped(by: \.video.unit.system).compactMap {
+        let commonest = found.grouped(by: \.video.unit.variantIndex).compactMap {
             $0.grouped(by: \.value).max { $0.count < $1.count }?.first
         }
         let isShared =
-            Set(commonest.map(\.value)).count == 1 && commonest.count == plan.systems.count
+            Set(commonest.map(\.value)).count == 1 && commonest.count == plan.variants.count
         let values =
             isShared
             ? ["\(commonest[0].value)"]
-            : commonest.map { "\(plan.systems[$0.video.unit.system].id)=\($0.value)" }
+            : commonest.map { "\(plan.variants[$0.video.unit.variantIndex].id)=\($0.value)" }
         return ShellWords([option.flag, values.joined(separator: ",")]).text
     }
 
@@ -186,9 +186,9 @@ extension FrameNotes {
 
     /// Whether one crop for each model fits all its videos.
     private func isUniform(_ found: [Found<FrameCrop.Window>]) -> Bool {
-        found.grouped(by: \.video.unit.system).allSatisfy { group in
+        found.grouped(by: \.video.unit.variantIndex).allSatisfy { group in
             Set(group.map(\.value)).count == 1
-                && group.count == videos.count { $0.unit.system == group[0].video.unit.system }
+                && group.count == videos.count { $0.unit.variantIndex == group[0].video.unit.variantIndex }
         }
     }
 
@@ -229,7 +229,7 @@ extension FrameNotes {
     private var pictures: [ScoreFact] {
         var facts = having(\.blank).grouped(by: \.value).map { found in
             let colour = found[0].value == .black ? "black" : "one plain colour"
-            let areFinished = found.allSatisfy { plan.systems[$0.video.unit.system].kind == .imported }
+            let areFinished = found.allSatisfy { plan.variants[$0.video.unit.variantIndex].kind == .imported }
             let remedy = areFinished ? "; skip such files with --exclude PATTERN" : ""
             let text =
                 "all or most frames are \(colour), as after a failed generation. "

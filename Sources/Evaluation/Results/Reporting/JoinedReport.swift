@@ -38,34 +38,34 @@ package struct JoinedReport {
         }
         var reports = runs.map(\.report)
         let matching = Self.nameSamples(of: &reports)
-        let systems = reports.indices.flatMap { run in
-            reports[run].plan.systems.indices.map { (run: run, place: $0) }
+        let variants = reports.indices.flatMap { run in
+            reports[run].plan.variants.indices.map { (run: run, place: $0) }
         }
         let rowsOfRuns = reports.map(\.rows)
-        let rows = systems.map { run, place in
-            ReportContent.RunSystem(
+        let rows = variants.map { run, place in
+            ReportContent.RunVariant(
                 rowsOfRuns[run][place], store: reports[run].place, run: reports[run].record.id,
                 experiment: reports[run].suiteCount > 1 ? reports[run].experiment?.id : nil)
         }
         let names = ReportContent.names(of: rows) { one, other in
-            reports[systems[one].run].hasSameBases(
-                systems[one].place, as: systems[other].place, of: reports[systems[other].run])
+            reports[variants[one].run].hasSameBases(
+                variants[one].place, as: variants[other].place, of: reports[variants[other].run])
         }
-        for ((run, place), name) in zip(systems, names)
-        where reports[run].plan.systems[place].id != name {
-            let system = reports[run].plan.systems[place]
+        for ((run, place), name) in zip(variants, names)
+        where reports[run].plan.variants[place].id != name {
+            let variant = reports[run].plan.variants[place]
             // The variants of one model stay together, under the model's name with the same addition.
-            reports[run].plan.systems[place].model = system.model.map {
-                name.hasPrefix(system.id) ? $0 + name.dropFirst(system.id.count) : name
+            reports[run].plan.variants[place].model = variant.model.map {
+                name.hasPrefix(variant.id) ? $0 + name.dropFirst(variant.id.count) : name
             }
-            reports[run].plan.systems[place].rename(name)
+            reports[run].plan.variants[place].rename(name)
         }
         let contents = try reports.map { try $0.ownContent(withPublished: withPublished) }
         guard var content = try ReportContent.joined(contents)?.sharingSets(of: reports) else { return nil }
         if let matching { content.add([.routine("Samples of the experiments were matched \(matching)")]) }
         // Commands take the names that a run has given itself.
-        for (source, (run, place)) in systems.enumerated() {
-            content.sources?[source].title = runs[run].report.plan.systems[place].title
+        for (source, (run, place)) in variants.enumerated() {
+            content.sources?[source].title = runs[run].report.plan.variants[place].title
             content.sources?[source].samples = reports[run].ownNames.isEmpty ? nil : reports[run].ownNames
         }
         if withPeople { content.people = try StoredRun.people(reports, in: content) }
@@ -77,7 +77,7 @@ package struct JoinedReport {
         self.content = content
     }
 
-    /// The reports of several runs, with one name for each sample that they share. Their systems are not ranked.
+    /// The reports of several runs, with one name for each sample that they share. Their variants are not ranked.
     ///
     /// - Returns: also how samples with different names were recognised; nil where there are none.
     /// - Throws: `ReportError`.
@@ -143,7 +143,7 @@ extension JoinedReport {
     /// A key for each sample of each run, equal for equal samples; nil where the runs have none in common.
     private static func keys(of runs: [StoredRun]) -> (rule: SampleMatching.Rule, keys: [[String]])? {
         // Only files that lie in folders have names that mean little.
-        guard runs.allSatisfy({ $0.plan.systems.allSatisfy { $0.kind == .imported } }) else {
+        guard runs.allSatisfy({ $0.plan.variants.allSatisfy { $0.kind == .imported } }) else {
             let names = runs.map { $0.samples.map(\.id) }
             let common = names.dropFirst().reduce(Set(names[0])) { $0.intersection($1) }
             return common.isEmpty ? nil : (.name, names)

@@ -16,13 +16,13 @@ import StoredWork
 package struct StatisticsFiles {
     /// A set whose features are not all there.
     package struct Gap: Sendable, Equatable, CustomStringConvertible {
-        package var system: String
+        package var variantID: String
         package var metric: String
         package var lacking: Int
         package var videos: Int
 
         package var description: String {
-            "no statistics of “\(system)” for \(metric): the cached features of \(lacking) of \(videos) "
+            "no statistics of “\(variantID)” for \(metric): the cached features of \(lacking) of \(videos) "
                 + "videos were pruned; use `i2vbench stats build`"
         }
     }
@@ -47,18 +47,18 @@ package struct StatisticsFiles {
     package func write(to folder: ReportFolder) throws -> (paths: [String], gaps: [Gap]) {
         var (paths, gaps): ([String], [Gap]) = ([], [])
         for metric in metrics where report.videoSets.planned(metric) != nil {
-            for (system, row) in report.plan.systems.enumerated() {
-                let set = report.videoSets.set(of: system, metric)
+            for (variantIndex, row) in report.plan.variants.enumerated() {
+                let set = report.videoSets.set(of: variantIndex, metric)
                 guard set.count > 1 else { continue }
                 let lacking = try set.lacking(metric.descriptor.features).count
                 guard lacking == 0 else {
                     gaps.append(
                         Gap(
-                            system: row.id, metric: metric.descriptor.id, lacking: lacking,
+                            variantID: row.id, metric: metric.descriptor.id, lacking: lacking,
                             videos: set.count))
                     continue
                 }
-                let path = "\(Self.folder)/\(name(system, metric))"
+                let path = "\(Self.folder)/\(name(variantIndex, metric))"
                 try folder.make(path, in: .npz) {
                     try ReferenceStatistics.write([try statistics(set, metric, row)], to: $0.path)
                 }
@@ -69,7 +69,7 @@ package struct StatisticsFiles {
     }
 
     private func statistics(
-        _ set: StoredFeatureSet, _ metric: any FrechetMetric, _ row: System
+        _ set: StoredFeatureSet, _ metric: any FrechetMetric, _ row: Variant
     ) throws
         -> ReferenceStatistics
     {
@@ -84,8 +84,8 @@ package struct StatisticsFiles {
         return statistics
     }
 
-    private func name(_ system: Int, _ metric: any FrechetMetric) -> String {
-        let label = FileSlug.text(report.plan.systems[system].id)
-        return "\(system + 1)-\(label)-\(FileSlug.text(metric.descriptor.id)).npz"
+    private func name(_ variantIndex: Int, _ metric: any FrechetMetric) -> String {
+        let label = FileSlug.text(report.plan.variants[variantIndex].id)
+        return "\(variantIndex + 1)-\(label)-\(FileSlug.text(metric.descriptor.id)).npz"
     }
 }

@@ -18,11 +18,11 @@ extension StoredRun {
     /// Gives the SQL views the values of distribution metrics that reports show.
     package func keepComparedSets() throws {
         // Sets that have all videos of the run's largest variant are compared as they are.
-        let most = units.grouped(by: \.system).map(\.count).max()
+        let most = units.grouped(by: \.variantIndex).map(\.count).max()
         let shown = try sets.contains { $0.score.count != most } ? content().setValues : []
         for (score, _) in sets {
             let value = shown.first {
-                $0.system == plan.systems[score.system].id && $0.metric == score.metric
+                $0.variantID == plan.variants[score.variantIndex].id && $0.metric == score.metric
             }?.result
             let compared = value.map { Store.ComparedSet(count: $0.videos, value: $0.value) }
             try store.keep(value?.value == score.value ? nil : compared, for: score, run: record.id)

@@ -19,7 +19,7 @@ extension StoredRun {
     }
 
     func basis(of metric: MetricInfo, _ unit: RunUnit) -> ScoreBasis {
-        let system = plan.systems[unit.system]
+        let variant = plan.variants[unit.variantIndex]
         let ownSample = ownNames[unit.sample]
         var inputs = inputs(of: unit).values
         if let borrowed = plan.inputs.earlierColumns?[metric.id]?.inputs[ownSample ?? unit.sample] {
@@ -27,12 +27,12 @@ extension StoredRun {
         }
         // Whatever a metric reads, a generated video depends on its prompt and its image.
         let read = inputs.restricted(
-            to: metric.readInputs + (system.kind == .generated ? [.prompt, .firstFrame] : []))
+            to: metric.readInputs + (variant.kind == .generated ? [.prompt, .firstFrame] : []))
         var own = unit
         own.sample = ownSample ?? unit.sample
         let selection = plan.frameSelection(of: own, for: metric)
         var basis = format(of: unit, crop: selection.crop)
-        basis.cut = cut(of: metric, system: unit.system)
+        basis.cut = cut(of: metric, variantIndex: unit.variantIndex)
         // The cut says at which pace the reference was read, whether an option has stated it or not.
         var timing = selection
         if basis.cut != nil {
@@ -53,9 +53,9 @@ extension StoredRun {
     }
 
     /// How the real videos were cut for a metric; nil if it reads none, or if that is unknown.
-    private func cut(of metric: MetricInfo, system: Int) -> ClipCut? {
+    private func cut(of metric: MetricInfo, variantIndex: Int) -> ClipCut? {
         guard metric.readsReferences else { return nil }
-        if let cut = cutsOfSystems[system] { return cut }
+        if let cut = cutsOfVariants[variantIndex] { return cut }
         // Paired metrics have always read only the frames beside a finished video, so those scores stay comparable.
         let isPairOfFinishedVideo = !isGenerating && metric.neededInputs.contains(.realClip)
         return (plan.hashed.cuts == nil || plan.hashed.cuts?.areCutAlready == true) && isPairOfFinishedVideo
@@ -65,21 +65,21 @@ extension StoredRun {
     /// Identifies the reference videos together with their cuts.
     var hashOfReferenceClips: String? {
         guard let files = plan.hashed.requestedReference?.hash else { return nil }
-        let cuts = Set(cutsOfSystems.keys.compactMap { referenceClips?.models[$0].storedID }).sorted()
+        let cuts = Set(cutsOfVariants.keys.compactMap { referenceClips?.models[$0].storedID }).sorted()
         return cuts.isEmpty ? files : SHA256.hex(of: ([files] + cuts).joined(separator: "\n").utf8)
     }
 
     /// Videos may have been scored before rate factors were recorded. A model writes all its videos alike, so one file tells.
     func readRateFactors() -> [Int: Double] {
         var factors: [Int: Double] = [:]
-        for videos in units.filter({ $0.file != nil }).grouped(by: \.system) {
+        for videos in units.filter({ $0.file != nil }).grouped(by: \.variantIndex) {
             let first = videos[0]
             guard let file = first.file, findings(of: first)?.rateFactor == nil,
-                plan.compression(ofSystem: first.system, file: file.path, rateFactor: nil)
+                plan.compression(ofVariant: first.variantIndex, file: file.path, rateFactor: nil)
                     == PixelStorage.compressed.rawValue
             else { continue }
             let path = store.absolute(file.path)
-            if (try? FileHash.of(path)) == file.sha256 { factors[first.system] = RateFactor.of(path) }
+            if (try? FileHash.of(path)) == file.sha256 { factors[first.variantIndex] = RateFactor.of(path) }
         }
         return factors
     }
@@ -93,8 +93,8 @@ extension StoredRun {
         let height = window?.height ?? file.height
         var basis = ScoreBasis([.size: "\(width)×\(height)", .length: "\(file.frames)"])
         basis.values[.compression] = plan.compression(
-            ofSystem: unit.system, file: file.path,
-            rateFactor: findings(of: unit)?.rateFactor ?? rateFactors[unit.system])
+            ofVariant: unit.variantIndex, file: file.path,
+            rateFactor: findings(of: unit)?.rateFactor ?? rateFactors[unit.variantIndex])
         basis.values[.bars] = percentOfBars(in: unit, amongPixels: width * height).map(String.init)
         if !videosWithAssumedRate.contains(unit.video) {
             basis.values[.rate] = ScoreBasis.text(ofRate: file.framesPerSecond)
@@ -106,7 +106,7 @@ extension StoredRun {
         plan.directory.map { String(path.trimmingPrefix($0 + "/")) } ?? path
     }
 
-    /// By the id of their system.
+    /// By the id of their variant.
     var storedVideos: [String: [ReportContent.StoredVideo]] {
         units.reduce(into: [:]) { videos, unit in
             guard let file = unit.file else { return }
@@ -122,7 +122,7 @@ extension StoredRun {
             video.prompt = inputs.values.prompt
             video.flaws = flaws(of: unit)
             video.panel = findings(of: unit)?.panel?.description
-            videos[plan.systems[unit.system].id, default: []].append(video)
+            videos[plan.variants[unit.variantIndex].id, default: []].append(video)
         }
     }
 
@@ -132,14 +132,16 @@ extension StoredRun {
         let found = findings(of: unit)
         if found?.panel != nil { flaws.insert(.panels) }
         if found?.repeatsFrames == true { flaws.insert(.repeats) }
-        let misnamed = plan.findings.misnamedSamples?[unit.system] ?? []
+        let misnamed = plan.findings.misnamedSamples?[unit.variantIndex] ?? []
         if misnamed.contains(ownNames[unit.sample] ?? unit.sample) { flaws.insert(.names) }
         return flaws
     }
 
-    /// For a distribution metric: the options and the references of a system's whole set. Its videos have their own formats.
-    func basis(ofSet metric: MetricInfo, system: Int) -> ScoreBasis {
-        let all = units.filter { $0.system == system && $0.file != nil }.map { self.basis(of: metric, $0) }
+    /// For a distribution metric: the options and the references of a variant's whole set. Its videos have their own formats.
+    func basis(ofSet metric: MetricInfo, variantIndex: Int) -> ScoreBasis {
+        let all = units.filter { $0.variantIndex == variantIndex && $0.file != nil }.map {
+            self.basis(of: metric, $0)
+        }
         var basis = ScoreBasis()
         for kind in [BasisDifference.Kind.frames, .crop] where !all.isEmpty {
             basis.values[kind] = Set(all.compactMap { $0.values[kind] }).sorted().joined(separator: ", ")
@@ -152,10 +154,11 @@ extension StoredRun {
     }
 
     /// Whether the metrics that two runs both have for the same videos were computed from the same frames and inputs.
-    func hasSameBases(_ system: Int, as otherSystem: Int, of other: StoredRun) -> Bool {
-        let theirs = Dictionary(grouping: other.units.filter { $0.system == otherSystem }, by: \.sample)
+    func hasSameBases(_ variantIndex: Int, as otherVariantIndex: Int, of other: StoredRun) -> Bool {
+        let theirs = Dictionary(
+            grouping: other.units.filter { $0.variantIndex == otherVariantIndex }, by: \.sample)
         let common = plan.metrics.filter { metric in other.plan.metrics.contains { $0.id == metric.id } }
-        return units.filter { $0.system == system }.allSatisfy { unit in
+        return units.filter { $0.variantIndex == variantIndex }.allSatisfy { unit in
             guard let twin = theirs[unit.sample]?.first(where: { $0.seed == unit.seed }) else { return true }
             return common.filter { hasValue($0, unit) && other.hasValue($0, twin) }.allSatisfy { metric in
                 basis(of: metric, unit).agrees(with: other.basis(of: metric, twin))
@@ -184,11 +187,11 @@ extension StoredRun {
             let earlier = row?.stopping.map { stopping in
                 let rule = renamed(stopping.rule)
                 return (row?.origins ?? []).map { origin in
-                    origin.map { SampleSequence(rule, position: $0.system, among: stopping.systems) }
+                    origin.map { SampleSequence(rule, position: $0.variantIndex, among: stopping.variantIDs) }
                 }
             }
-            for (system, sequence) in zip(plan.systems, own ?? earlier ?? []) {
-                found[.init(system: system.id, metric: metric.id)] = sequence
+            for (variant, sequence) in zip(plan.variants, own ?? earlier ?? []) {
+                found[.init(variantID: variant.id, metric: metric.id)] = sequence
             }
         }
         return found

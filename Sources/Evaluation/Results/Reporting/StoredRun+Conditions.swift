@@ -65,9 +65,9 @@ extension StoredRun {
 
     private static let toldGroups = 3
 
-    /// A video as a person finds it: `asis/01` where there are several systems.
+    /// A video as a person finds it: `asis/01` where there are several variants.
     private func named(_ unit: RunUnit) -> String {
-        plan.systems.count > 1 ? "\(plan.systems[unit.system].id)/\(unit.sample)" : unit.sample
+        plan.variants.count > 1 ? "\(plan.variants[unit.variantIndex].id)/\(unit.sample)" : unit.sample
     }
 
     private func haveSameFrames(_ one: RunUnit, _ other: RunUnit) -> Bool {
@@ -89,8 +89,8 @@ extension StoredRun {
         }
         let scoring = plan.scoringArithmetic + (plan.hashed.networkArithmetic.map { " (\($0))" } ?? "")
         if plan.arithmetic != plan.scoringArithmetic {
-            let others = plan.systems.compactMap { system in
-                system.arithmetic.map { "\(system.title) in \($0)" }
+            let others = plan.variants.compactMap { variant in
+                variant.arithmetic.map { "\(variant.title) in \($0)" }
             }
             let exceptions = others.isEmpty ? "" : " (\(others.joined(separator: ", ")))"
             found.append(
@@ -152,7 +152,9 @@ extension StoredRun {
     ///
     /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own suite.
     func published(all: Bool) -> PublishedResults? {
-        guard plan.hashed.stopping == nil, !plan.systems.contains(where: \.hasFastSampler) else { return nil }
+        guard plan.hashed.stopping == nil, !plan.variants.contains(where: \.hasFastSampler) else {
+            return nil
+        }
         guard all || plan.hashed.reportSettings?.omitsPublished != true else { return nil }
         var tables: [String] = []
         let ablation = PublishedResults.TableID.ablation
@@ -160,7 +162,7 @@ extension StoredRun {
         var isOnPapersSuite: Bool {
             PublishedResults.bundled.table(ablation)?.suites.contains(plan.suite.id) == true
         }
-        if plan.systems.count(where: { $0.paperRow != nil }) > 1, all || isOnPapersSuite {
+        if plan.variants.count(where: { $0.paperRow != nil }) > 1, all || isOnPapersSuite {
             tables.append(ablation)
         }
         if plan.suite.id == PublishedResults.TableID.vbenchSuite {
@@ -171,7 +173,7 @@ extension StoredRun {
             tables += PublishedResults.bundled.relevant(toSuite: plan.suite.id, metrics: measured)
         }
         // That table is of image-to-video generation, on the same dataset and with the same metrics.
-        if plan.systems.allSatisfy(\.isTextToVideo) {
+        if plan.variants.allSatisfy(\.isTextToVideo) {
             tables.removeAll { $0 == PublishedResults.TableID.study }
         }
         return tables.isEmpty ? nil : PublishedResults.bundled.selecting(tables)
@@ -186,14 +188,14 @@ extension StoredRun {
         "first_frame", "encode", "text", "load", "denoise", "decode", "write", "wait",
     ]
 
-    /// What the videos of every system took to make.
+    /// What the videos of every variant took to make.
     var costs: [ReportContent.Cost] {
         get throws {
             var times = WarmTimes(store)
-            return try plan.systems.enumerated().compactMap { index, system in
-                guard system.kind == .generated else { return nil }
-                let own = units.filter { $0.system == index }.map(\.video)
-                let stages = try store.stages(run: record.id, system: index).map {
+            return try plan.variants.enumerated().compactMap { index, variant in
+                guard variant.kind == .generated else { return nil }
+                let own = units.filter { $0.variantIndex == index }.map(\.video)
+                let stages = try store.stages(run: record.id, variantIndex: index).map {
                     try times.withoutWarmUp($0, of: own)
                 }
                 // It is missing if no video could be timed apart from loading the model.
@@ -206,7 +208,7 @@ extension StoredRun {
                 }
                 guard let videos = whole?.videos ?? parts.first?.videos else { return nil }
                 return ReportContent.Cost(
-                    system: system.id, videos: videos, secondsPerVideo: whole?.seconds,
+                    variantID: variant.id, videos: videos, secondsPerVideo: whole?.seconds,
                     peakMemory: whole?.peakMemory.map(Int64.init), flopsPerForward: whole?.flops,
                     profiledFlopsPerForward: whole?.profiledFlops,
                     stages: Self.sorted(parts, by: Self.order.firstIndex(of:)))
@@ -214,7 +216,7 @@ extension StoredRun {
         }
     }
 
-    /// What scoring took, over the videos of all systems: in all, then by network. Metrics share features and take next to nothing
+    /// What scoring took, over the videos of all variants: in all, then by network. Metrics share features and take next to nothing
     /// themselves.
     var scoringStages: [Timing] {
         get throws {

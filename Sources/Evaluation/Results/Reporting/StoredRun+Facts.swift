@@ -10,7 +10,7 @@ import StoredWork
 extension StoredRun {
     /// - Parameter furtherNotes: about finished videos.
     func files(furtherNotes: [String]) -> [ReportContent.Files]? {
-        let areFinished = plan.systems.allSatisfy { $0.kind == .imported }
+        let areFinished = plan.variants.allSatisfy { $0.kind == .imported }
         // What one set cannot use, another may.
         let lists: [[String]] = sets.compactMap(\.details.unreadReferences)
         let unread = lists.reduce(into: Set<String>(lists.first ?? [])) { $0.formIntersection($1) }
@@ -83,10 +83,12 @@ extension StoredRun {
 
     /// Length, size and frame rate of the videos of the first generator that has any.
     private var storedForm: [ReportContent.Setting] {
-        let generated = units.filter { $0.file != nil && plan.systems[$0.system].kind == .generated }
-        guard let system = generated.first?.system else { return [] }
-        let forms = generated.filter { $0.system == system }.compactMap(\.file).map { SuiteProtocol($0) }
-            .uniqued()
+        let generated = units.filter { $0.file != nil && plan.variants[$0.variantIndex].kind == .generated }
+        guard let variantIndex = generated.first?.variantIndex else { return [] }
+        let forms = generated.filter { $0.variantIndex == variantIndex }.compactMap(\.file).map {
+            SuiteProtocol($0)
+        }
+        .uniqued()
 
         func values(_ text: (SuiteProtocol) -> String) -> String {
             PlanWarnings.listed(forms.map(text).uniqued())
@@ -99,7 +101,7 @@ extension StoredRun {
 
     var videoForms: [String] {
         guard isGenerating else { return [] }
-        let files = units.filter { plan.systems[$0.system].kind != .reference }.compactMap(\.file)
+        let files = units.filter { plan.variants[$0.variantIndex].kind != .reference }.compactMap(\.file)
         return files.uniqued { [$0.frames, $0.width, $0.height] }.map {
             "\(CountText.text($0.frames, "frame")) of \($0.width)×\($0.height)"
         }
@@ -110,20 +112,20 @@ extension StoredRun {
         SHA256.hex(of: samples.map { "\($0.category)/\($0.id)" }.sorted().joined(separator: "\n").utf8)
     }
 
-    var isGenerating: Bool { plan.systems.contains { $0.kind == .generated } }
+    var isGenerating: Bool { plan.variants.contains { $0.kind == .generated } }
 
-    /// The systems as reports list them.
-    var rows: [System] {
-        let bySystem = Dictionary(grouping: units, by: \.system)
-        return plan.systems.enumerated().map { row($1, units: bySystem[$0] ?? []) }
+    /// The variants as reports list them.
+    var rows: [Variant] {
+        let byVariant = Dictionary(grouping: units, by: \.variantIndex)
+        return plan.variants.enumerated().map { row($1, units: byVariant[$0] ?? []) }
     }
 
     /// What its videos are made with stands under the provenance.
-    private func row(_ system: System, units: [RunUnit]) -> System {
-        var row = system
+    private func row(_ variant: Variant, units: [RunUnit]) -> Variant {
+        var row = variant
         let found = units.compactMap { unit in unit.file.map { (unit, $0) } }
         (row.generator, row.protocols) = (
-            nil, system.comparisonProtocols(found.first.map { SuiteProtocol($1) })
+            nil, variant.comparisonProtocols(found.first.map { SuiteProtocol($1) })
         )
         let files = found.map { unit, file in
             (name: "\(unit.sample) \(unit.seed) \(file.sha256)", path: store.absolute(file.path))
@@ -131,8 +133,8 @@ extension StoredRun {
         guard !files.isEmpty else { return row }
         row.contents = SHA256.hex(of: files.map(\.name).sorted().joined(separator: "\n").utf8)
         // Where a run's own videos lie says nothing about them.
-        if system.kind == .imported {
-            row.folder = system.folder ?? ShortPaths.commonFolder(of: files.map(\.path))
+        if variant.kind == .imported {
+            row.folder = variant.folder ?? ShortPaths.commonFolder(of: files.map(\.path))
         }
         return row
     }
@@ -210,7 +212,7 @@ extension StoredRun {
     }
 
     private var weights: [ReportContent.Weights] {
-        let generators = plan.systems.compactMap(\.generator).flatMap { generator in
+        let generators = plan.variants.compactMap(\.generator).flatMap { generator in
             generator.weights.map { (generator.id, $0) }
         }
         let networks = plan.metrics.flatMap { $0.components ?? [] }.map { ($0.extractor, $0.weights) }

@@ -24,8 +24,8 @@ extension StoredRun {
         notes +=
             FrameOptionEffects(plan).notes + planned.filter { $0.level == .detail }
         notes += FrameNotes(self).all + SampleGrouping(self).notes
-        if let systems = plan.findings.wrongStarts {
-            notes.append(.fact(ScoreFact(.wrongStart, variants: systems.map { plan.systems[$0].id })))
+        if let variantIndices = plan.findings.wrongStarts {
+            notes.append(.fact(ScoreFact(.wrongStart, variants: variantIndices.map { plan.variants[$0].id })))
         }
         notes += factsOfSets.map(Note.fact)
         return notes
@@ -40,25 +40,29 @@ extension StoredRun {
         return ((plan.files?.typedNotes.facts ?? []) + ofReferences).map(Note.fact)
     }
 
-    /// Ids of the systems that some videos belong to.
-    func variants(of videos: [RunUnit]) -> [String] { videos.map { plan.systems[$0.system].id }.uniqued() }
+    /// Ids of the variants that some videos belong to.
+    func variants(of videos: [RunUnit]) -> [String] {
+        videos.map { plan.variants[$0.variantIndex].id }.uniqued()
+    }
 
     /// A report of several runs may have renamed the variants since a note was made.
     private func renamed(_ note: Note) -> Note {
         guard var fact = note.fact else { return note }
         fact.variants = fact.variants.map { id in
-            plannedIDs.firstIndex(of: id).map { plan.systems[$0].id } ?? id
+            plannedIDs.firstIndex(of: id).map { plan.variants[$0].id } ?? id
         }
         return Note.fact(fact).at(note.level)
     }
 
     /// Weights that were taken for official files, but differ from them or cannot be verified.
     private var unverifiedWeights: [Note] {
-        let ofModels = plan.systems.flatMap { $0.generator?.weights ?? [] }.compactMap(\.caveat).uniqued().map
-        { caveat in
-            let users = plan.systems.filter { $0.generator?.weights.contains { $0.caveat == caveat } == true }
-            return Note.changing(nil, of: users.map(\.id), caveat)
-        }
+        let ofModels = plan.variants.flatMap { $0.generator?.weights ?? [] }.compactMap(\.caveat).uniqued()
+            .map { caveat in
+                let users = plan.variants.filter {
+                    $0.generator?.weights.contains { $0.caveat == caveat } == true
+                }
+                return Note.changing(nil, of: users.map(\.id), caveat)
+            }
         let ofMetrics = plan.metrics.flatMap { $0.components ?? [] }.compactMap(\.weights.caveat).uniqued()
             .map { caveat in
                 let users = plan.metrics.filter {
@@ -105,7 +109,7 @@ extension StoredRun {
             let isCounted =
                 matter.hasPrefix(SetValue.Caution.unusedPrefix) && (hasShortClips || plan.hashed.cuts == nil)
             if isCounted || FileTrait(words: matter).isRoutine { return .routine(text) }
-            let variants = concerned.map { plan.systems[$0.score.system].id }.uniqued()
+            let variants = concerned.map { plan.variants[$0.score.variantIndex].id }.uniqued()
             return .changing(concerned.map(\.score.metric).uniqued(), of: variants, text)
         }
     }

@@ -7,13 +7,13 @@ extension StoredRun {
     /// Names the models that have given different samples the very same video, as a script does that returns a stale file.
     var repeatedVideos: [Note] {
         let custom = units.filter {
-            $0.file != nil && plan.systems[$0.system].generator?.id == GeneratorIdentity.customID
+            $0.file != nil && plan.variants[$0.variantIndex].generator?.id == GeneratorIdentity.customID
         }
-        let repeats = custom.grouped(by: \.system).compactMap {
+        let repeats = custom.grouped(by: \.variantIndex).compactMap {
             videos -> (variant: String, samples: [String])? in
             let groups = videos.grouped(by: \.file?.sha256).map { $0.map(\.sample).uniqued() }
             let samples = groups.filter { $0.count > 1 }.flatMap(\.self).uniqued()
-            return samples.isEmpty ? nil : (plan.systems[videos[0].system].id, samples)
+            return samples.isEmpty ? nil : (plan.variants[videos[0].variantIndex].id, samples)
         }
         guard !repeats.isEmpty else { return [] }
         let variants = PlanWarnings.listed(repeats.map(\.variant))

@@ -18,16 +18,17 @@ extension StoredRun {
             else { return [] }
             func fact(_ kind: ScoreFact.Kind, note: String? = nil) -> ScoreFact {
                 ScoreFact(
-                    kind, variants: [plan.systems[score.system].id], metrics: [score.metric], note: note)
+                    kind, variants: [plan.variants[score.variantIndex].id], metrics: [score.metric],
+                    note: note)
             }
             let drawn =
-                plan.reference?.kind == .realClips ? plan.systems.firstIndex { $0.kind == .reference } : nil
+                plan.reference?.kind == .realClips ? plan.variants.firstIndex { $0.kind == .reference } : nil
             guard let real = details.reference ?? drawn.map({ videoSets.set(of: $0, metric).members }) else {
                 return []
             }
 
             let differences = SetDifference.all(
-                of: videoSets.set(of: score.system, metric).members, from: real)
+                of: videoSets.set(of: score.variantIndex, metric).members, from: real)
             var facts = differences.map { fact($0.kind, note: $0.caution.description) }
             let unused = details.unreadReferences?.count ?? 0
             if unused > 0 { facts.append(fact(.unusedReferences(videos: unused))) }

@@ -48,12 +48,12 @@ extension [ReportContent] {
         for (index, content) in enumerated() {
             // Models of two runs are compared in pairs, whether or not their own reports rank them.
             let ranked =
-                count > 1 ? content.systems.filter(\.competes).map(\.id) : content.rankedSystems.ranked
+                count > 1 ? content.variants.filter(\.competes).map(\.id) : content.rankedVariants.ranked
             for (position, value) in content.setValues.enumerated() where value.metric == id {
-                let owner = runs[index].first { $0.hasSet(id, of: value.system) }
+                let owner = runs[index].first { $0.hasSet(id, of: value.variantID) }
                 guard
                     let column = try owner?.column(
-                        of: value, metric, ranked.contains(value.system), usesCache)
+                        of: value, metric, ranked.contains(value.variantID), usesCache)
                 else { continue }
                 places.append((index, position))
                 columns.append(column)
@@ -79,8 +79,8 @@ extension [ReportContent] {
 }
 
 extension StoredRun {
-    fileprivate func hasSet(_ metric: String, of system: String) -> Bool {
-        sets.contains { $0.score.metric == metric && plan.systems[$0.score.system].id == system }
+    fileprivate func hasSet(_ metric: String, of variantID: String) -> Bool {
+        sets.contains { $0.score.metric == metric && plan.variants[$0.score.variantIndex].id == variantID }
     }
 
     /// nil for a run that stops early, and for arrays of images, which have no samples.
@@ -89,22 +89,29 @@ extension StoredRun {
     )
         throws -> SharedSets.Column?
     {
-        guard let system = plan.systems.firstIndex(where: { $0.id == value.system }) else { return nil }
+        guard let variantIndex = plan.variants.firstIndex(where: { $0.id == value.variantID }) else {
+            return nil
+        }
         // The cached features go by the run's own names of the samples.
         let source = ownNames.isEmpty ? self : try StoredRun(store: store, run: record.id, status: nil)
         let sets = source.videoSets
-        let stored = source.sets.first { $0.score.system == system && $0.score.metric == value.metric }
-        guard let stored, source.plan.hashed.stopping == nil, !sets.areImages(system) else { return nil }
+        let stored = source.sets.first {
+            $0.score.variantIndex == variantIndex && $0.score.metric == value.metric
+        }
+        guard let stored, source.plan.hashed.stopping == nil, !sets.areImages(variantIndex) else {
+            return nil
+        }
 
         let names = Dictionary(ownNames.map { ($1, $0) }) { first, _ in first }
-        let videos = sets.videos(of: system, value.metric, without: stored.details.omittedSamples).map {
+        let videos = sets.videos(of: variantIndex, value.metric, without: stored.details.omittedSamples).map {
             SharedSets.Video(sample: names[$0.sample] ?? $0.sample, seed: $0.seed)
         }
         var column = SharedSets.Column(value, isRanked: isRanked, videos: videos) {
             let inputs = try SetRecomputation(source, metrics: [metric]).inputs(
-                of: value.metric, system: system)
+                of: value.metric, variantIndex: variantIndex)
             let real = inputs.reference?.stored?.members ?? []
-            let owners = try source.samples(ofReference: real, system: system, videos: inputs.videos.members)
+            let owners = try source.samples(
+                ofReference: real, variantIndex: variantIndex, videos: inputs.videos.members)
             return SharedSets.Features(
                 videos: inputs.videos, reference: inputs.reference,
                 referenceVideos: zip(real, owners).map { ($0.content, $1.map { names[$0] ?? $0 }) })
@@ -120,13 +127,17 @@ extension StoredRun {
 
     /// The sample of each reference video. Videos that were not matched by name are matched by position, if there is one for
     /// each sample; for unrelated videos, that does no harm.
-    private func samples(ofReference real: [SetMember], system: Int, videos: [SetMember]) throws -> [String?]
+    private func samples(ofReference real: [SetMember], variantIndex: Int, videos: [SetMember]) throws
+        -> [String?]
     {
         guard plan.hashed.cuts == nil else { return real.map(\.sample) }
-        let planned = plan.inOrderOfSets(units.filter { $0.system == system }).map(\.sample).uniqued()
+        let planned = plan.inOrderOfSets(units.filter { $0.variantIndex == variantIndex }).map(\.sample)
+            .uniqued()
         let finished = videos.compactMap(\.sample).uniqued()
         // A set has matched the files with its finished samples only, so their paths are matched again.
-        let files = try store.references(run: record.id).filter { $0.system == nil || $0.system == system }
+        let files = try store.references(run: record.id).filter {
+            $0.variantIndex == nil || $0.variantIndex == variantIndex
+        }
         let candidates = [files.filter { $0.status != .failed }, files.filter { $0.status == .used }]
         let paths = candidates.first { $0.count == real.count }?.map(\.path) ?? []
         if let owners = VideoSets.owners(of: paths, among: planned) { return owners }

@@ -20,7 +20,7 @@ package struct StoredRun {
     package var suiteCount: Int
     /// The last one that has the run.
     let experiment: ExperimentRecord?
-    /// What the plan itself calls its systems; a report of several runs may rename them.
+    /// What the plan itself calls its variants; a report of several runs may rename them.
     let plannedIDs: [String]
     let machine: MachineDescription
     /// `reference`, which every score names and which is slow to derive from the paths.
@@ -43,13 +43,13 @@ package struct StoredRun {
     let pictureFindings: [String: PictureFindings]
     /// The SHA-256 of the files in which anything was looked for.
     let inspectedFiles: Set<String>
-    /// By the position of the system: the rate factor of videos whose findings have none.
+    /// By the position of the variant: the rate factor of videos whose findings have none.
     private(set) var rateFactors: [Int: Double] = [:]
 
     /// nil unless a metric that it shows has read clips of the samples' own videos.
     private(set) var referenceClips: ClipTable?
-    /// By the position of the system, for those whose real videos were cut.
-    private(set) var cutsOfSystems: [Int: ClipCut] = [:]
+    /// By the position of the variant, for those whose real videos were cut.
+    private(set) var cutsOfVariants: [Int: ClipCut] = [:]
 
     /// The only part that is read with every score. Per-frame values are read when they are needed.
     static let loadedPart = CameraMotionMetric.displacementsPart
@@ -73,7 +73,7 @@ package struct StoredRun {
         } catch {
             throw RunnerError.damagedPlan(run: run, found: error.readableDescription)
         }
-        plannedIDs = plan.systems.map(\.id)
+        plannedIDs = plan.variants.map(\.id)
         samples = try store.samples(run: run)
         samplesByID = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         units = try store.units(run: run)
@@ -118,13 +118,13 @@ package struct StoredRun {
         guard let clips = try ClipTable(plan, units: units, store: store) else { return }
         referenceClips = clips
         plan.reference?.title = clips.title
-        for (system, model) in clips.models.enumerated() where !model.isUncut {
-            cutsOfSystems[system] = model.cut
+        for (variantIndex, model) in clips.models.enumerated() where !model.isUncut {
+            cutsOfVariants[variantIndex] = model.cut
         }
     }
 
     private func hasAssumedRate(_ unit: RunUnit) -> Bool {
-        guard let file = unit.file, plan.systems[unit.system].kind == .imported,
+        guard let file = unit.file, plan.variants[unit.variantIndex].kind == .imported,
             plan.frameSelection(of: unit).rate == nil
         else { return false }
         return !MediaPath(store.absolute(file.path)).canStateFrameRate
@@ -144,11 +144,11 @@ package struct StoredRun {
         for place in units.indices { units[place].sample = shown[units[place].sample] ?? units[place].sample }
         // Like the samples that one of several folders lacks.
         units += all.filter { own[$0.id] == nil }.flatMap { sample in
-            plan.systems.enumerated().flatMap { place, system in
-                (system.seeds.isEmpty ? [0] : system.seeds).map { seed in
+            plan.variants.enumerated().flatMap { place, variant in
+                (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
                     RunUnit(
-                        absent: sample.id, system: place, seed: seed.stored,
-                        cause: .noVideo(system: system.id, number: seed.stored))
+                        absent: sample.id, variantIndex: place, seed: seed.stored,
+                        cause: .noVideo(variantID: variant.id, number: seed.stored))
                 }
             }
         }
@@ -161,14 +161,14 @@ package struct StoredRun {
         samplesByID = Dictionary(known) { first, _ in first }
     }
 
-    /// Drops the videos of all other systems, so that a comparison of two does not take longer among many.
+    /// Drops the videos of all other variants, so that a comparison of two does not take longer among many.
     ///
-    /// - Parameter names: what users call the systems. If one is unknown, nothing is dropped.
+    /// - Parameter names: what users call the variants. If one is unknown, nothing is dropped.
     package mutating func keepVideos(of names: [String]) {
-        let rows = FactorGuess(self.rows).systems.inOrderOfTables
+        let rows = FactorGuess(self.rows).variants.inOrderOfTables
         let ids = names.compactMap { rows.called($0)?.id }
         guard ids.count == names.count else { return }
-        units.removeAll { !ids.contains(plan.systems[$0.system].id) }
+        units.removeAll { !ids.contains(plan.variants[$0.variantIndex].id) }
         let videos = Set(units.map(\.video))
         scores = scores.filter { videos.contains($0.key) }
     }
@@ -198,17 +198,17 @@ package struct StoredRun {
         try Report(try content(pictures: pictures, withPublished: withPublished, withPeople: true))
     }
 
-    /// The report of some of its systems, given by their positions.
-    package func report(of systems: Set<Int>, withPublished: Bool) throws -> Report {
-        let ids = Set(systems.map { plan.systems[$0].id })
+    /// The report of some of its variants, given by their positions.
+    package func report(of variantIndices: Set<Int>, withPublished: Bool) throws -> Report {
+        let ids = Set(variantIndices.map { plan.variants[$0].id })
         var part = self
-        part.units.removeAll { !systems.contains($0.system) }
-        part.sets.removeAll { !systems.contains($0.score.system) }
-        part.setFailures.removeAll { !systems.contains($0.system) }
+        part.units.removeAll { !variantIndices.contains($0.variantIndex) }
+        part.sets.removeAll { !variantIndices.contains($0.score.variantIndex) }
+        part.setFailures.removeAll { !variantIndices.contains($0.variantIndex) }
 
         var content = try part.content(withPublished: withPublished)
-        content.systems.removeAll { !ids.contains($0.id) }
-        content.costs.removeAll { !ids.contains($0.system) }
+        content.variants.removeAll { !ids.contains($0.id) }
+        content.costs.removeAll { !ids.contains($0.variantID) }
         return try Report(content)
     }
 
@@ -231,10 +231,10 @@ package struct StoredRun {
     package func ownContent(pictures: [ReportContent.Picture] = [], withPublished: Bool = false) throws
         -> ReportContent
     {
-        let areFinished = plan.systems.allSatisfy { $0.kind == .imported }
+        let areFinished = plan.variants.allSatisfy { $0.kind == .imported }
         let twins = areFinished && plan.files != nil ? try equalVideos : []
         var content = ReportContent(
-            title: suite.title, suite: suite, systems: rows,
+            title: suite.title, suite: suite, variants: rows,
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
             setValues: setValues, setGaps: setGaps, reference: plan.hashed.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
@@ -302,7 +302,7 @@ extension StoredRun {
             } else if let score {
                 (score.status == .failed ? .failed : .skipped, score.cause)
             } else if unit.isAbsent {
-                (.skipped, .noVideo(system: plan.systems[unit.system].id, number: unit.seed))
+                (.skipped, .noVideo(variantID: plan.variants[unit.variantIndex].id, number: unit.seed))
             } else if let lack = lack(of: metric, on: unit) {
                 (.skipped, lack)
             } else if metric.carriedFrom != nil {
@@ -320,15 +320,16 @@ extension StoredRun {
 
     private var setValues: [ReportContent.SetValue] {
         sets.map { score, details in
-            let seeds = plan.systems[score.system].seeds.count
+            let seeds = plan.variants[score.variantIndex].seeds.count
             var value = details.result.withoutOutdatedEstimates(seeds: seeds)
             (value.parts, value.blocks) = (
                 value.parts?.isEmpty == true ? nil : value.parts, value.blocks ?? []
             )
             var result = ReportContent.SetValue(
-                system: plan.systems[score.system].id, metric: score.metric, value, pairing: details.pairing)
+                variantID: plan.variants[score.variantIndex].id, metric: score.metric, value,
+                pairing: details.pairing)
             if let metric = plan.metrics.first(where: { $0.id == score.metric }) {
-                result.basis = basis(ofSet: metric, system: score.system)
+                result.basis = basis(ofSet: metric, variantIndex: score.variantIndex)
             }
             return result
         }
@@ -337,7 +338,7 @@ extension StoredRun {
     private var setGaps: [ReportContent.SetGap] {
         setFailures.map {
             ReportContent.SetGap(
-                system: plan.systems[$0.system].id, metric: $0.metric, isFailure: !$0.isOmission,
+                variantID: plan.variants[$0.variantIndex].id, metric: $0.metric, isFailure: !$0.isOmission,
                 cause: $0.cause)
         }
     }
@@ -347,7 +348,7 @@ extension StoredRun {
             let key = key(unit)
             if unit.isAbsent { return [] }
             if unit.status == .failed {
-                let stage = plan.systems[unit.system].kind == .imported ? "decode" : "generate"
+                let stage = plan.variants[unit.variantIndex].kind == .imported ? "decode" : "generate"
                 return [.init(video: key, stage: stage, cause: unit.cause ?? "")]
             }
             return (scores[unit.video] ?? []).filter { $0.status == .failed }
@@ -361,8 +362,8 @@ extension StoredRun {
         }
     }
 
-    /// The first seed of a system's videos.
-    func seed(of system: Int) -> Int { plan.systems[system].seeds.first?.stored ?? 0 }
+    /// The first seed of a variant's videos.
+    func seed(of variantIndex: Int) -> Int { plan.variants[variantIndex].seeds.first?.stored ?? 0 }
 
     package func key(_ unit: RunUnit) -> ReportContent.VideoKey {
         plan.key(of: unit, category: samplesByID[unit.sample]?.category ?? "")
@@ -370,7 +371,7 @@ extension StoredRun {
 
     /// The seed or number of a video; nil for one that came finished and alone.
     func seed(_ unit: RunUnit) -> UInt64? {
-        plan.systems[unit.system].seeds.isEmpty ? nil : unit.planSeed
+        plan.variants[unit.variantIndex].seeds.isEmpty ? nil : unit.planSeed
     }
 
     /// Why a video has no value of a metric, as far as its sample tells.

@@ -23,7 +23,7 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     public var generationSeconds: Double?
     /// Seconds needed for scoring; nil where this machine lacks the device.
     public var scoringSeconds: Double?
-    /// Systems whose generation is in no estimate: programs of the user's that have made no video yet.
+    /// Variants whose generation is in no estimate: programs of the user's that have made no video yet.
     public var untimed: [String] = []
     /// Scoring time by network, slowest first.
     package var networks: [NetworkCost] = []
@@ -98,7 +98,8 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         let scoring = try ScoringEstimate(resolved, unscored: open, store: store, others: others, jobs: jobs)
         let unmade: Unmade =
             finishedRun == nil
-            ? Self.unmade(plan, known) : lacking.grouped(by: \.system).map { ($0[0].system, $0.count) }
+            ? Self.unmade(plan, known)
+            : lacking.grouped(by: \.variantIndex).map { ($0[0].variantIndex, $0.count) }
         memory += Self.memory(resolved, unmade, networks: scoring.networkMemory)
         let features = missingVideos * Self.featureBytes(resolved, frames: scoring.frames)
         disk = Self.videoBytes(resolved, unmade) + features
@@ -106,11 +107,11 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         let machine = MachineSpeed()
         let timings = try known.isEmpty ? [:] : store?.seconds(ofStage: "generate") ?? [:]
         let seconds = try unmade.map { index, count in
-            let measured = known.filter { $0.system == index }.compactMap { timings[$0.video] }
-            return try Self.generationSeconds(of: count, system: index, resolved, measured, machine)
+            let measured = known.filter { $0.variantIndex == index }.compactMap { timings[$0.video] }
+            return try Self.generationSeconds(of: count, variantIndex: index, resolved, measured, machine)
         }
         generationSeconds = seconds.compactMap(\.self).reduce(Self.loadingSeconds(resolved, unmade), +)
-        untimed = zip(unmade, seconds).filter { $1 == nil }.map { plan.systems[$0.0.system].title }
+        untimed = zip(unmade, seconds).filter { $1 == nil }.map { plan.variants[$0.0.variantIndex].title }
         networks = try scoring.networks(on: machine)
         scoringSeconds = try scoring.seconds(beside: networks, on: machine)
     }
@@ -140,12 +141,12 @@ extension PlanEstimate {
     {
         let known = Set(finished.map(VideoAddress.init))
         var units: [RunUnit] = []
-        for (index, system) in resolved.plan.systems.enumerated() where system.kind != .imported {
-            let stored = try StoredVideos(store, resolved, system: index)
+        for (index, variant) in resolved.plan.variants.enumerated() where variant.kind != .imported {
+            let stored = try StoredVideos(store, resolved, variantIndex: index)
             guard !stored.isEmpty else { continue }
             for member in resolved.members {
-                for seed in system.seeds.isEmpty ? [0] : system.seeds.map(\.stored) {
-                    var unit = RunUnit(expected: member.id, system: index, seed: seed, video: -1)
+                for seed in variant.seeds.isEmpty ? [0] : variant.seeds.map(\.stored) {
+                    var unit = RunUnit(expected: member.id, variantIndex: index, seed: seed, video: -1)
                     guard !known.contains(VideoAddress(unit)),
                         let found = stored.video(of: member, seed: seed)
                     else {
@@ -212,40 +213,42 @@ extension PlanEstimate {
         return isShortened ? denoising / 1.15 + coding / 2.3 : denoising + coding
     }
 
-    /// How many videos each system has yet to make; those that have none to make are left out.
-    private typealias Unmade = [(system: Int, count: Int)]
+    /// How many videos each variant has yet to make; those that have none to make are left out.
+    private typealias Unmade = [(variantIndex: Int, count: Int)]
 
     private static func unmade(_ plan: RunPlan, _ known: [RunUnit]) -> Unmade {
-        plan.systems.enumerated().compactMap { index, system in
-            let finished = known.count { $0.system == index && $0.status == .finished }
-            let count = plan.selection.count * max(1, system.seeds.count) - finished
-            return system.kind != .imported && count > 0 ? (index, count) : nil
+        plan.variants.enumerated().compactMap { index, variant in
+            let finished = known.count { $0.variantIndex == index && $0.status == .finished }
+            let count = plan.selection.count * max(1, variant.seeds.count) - finished
+            return variant.kind != .imported && count > 0 ? (index, count) : nil
         }
     }
 
-    /// Seconds for videos of one system; nil if nobody knows.
+    /// Seconds for videos of one variant; nil if nobody knows.
     ///
     /// - Parameter measured: the seconds of those that it has made.
     private static func generationSeconds(
-        of count: Int, system: Int, _ resolved: ResolvedPlan, _ measured: [Double], _ machine: MachineSpeed
+        of count: Int, variantIndex: Int, _ resolved: ResolvedPlan, _ measured: [Double],
+        _ machine: MachineSpeed
     ) throws -> Double? {
         guard measured.isEmpty else { return Double(count) * measured.reduce(0, +) / Double(measured.count) }
-        let writing = Double(count * pixels(of: resolved, system: system)) * writingSecondsPerPixel
-        if resolved.plan.systems[system].isControl == true { return writing }
-        guard resolved.plan.systems[system].kind == .generated else {
+        let writing =
+            Double(count * pixels(of: resolved, variantIndex: variantIndex)) * writingSecondsPerPixel
+        if resolved.plan.variants[variantIndex].isControl == true { return writing }
+        guard resolved.plan.variants[variantIndex].kind == .generated else {
             return writing + Double(count) * realClipSeconds
         }
-        let compute = Compute.current.generating(isFullSize: resolved.sources[system].isFullSize)
-        return try resolved.sources[system].cost.map {
+        let compute = Compute.current.generating(isFullSize: resolved.sources[variantIndex].isFullSize)
+        return try resolved.sources[variantIndex].cost.map {
             try machine.seconds(for: Double(count) * operations(of: $0), compute) + writing
         }
     }
 
     /// The rows of an ablation or a grid share their weights, which are loaded once.
     private static func loadingSeconds(_ resolved: ResolvedPlan, _ unmade: Unmade) -> Double {
-        let bundled = unmade.map(\.system).filter { resolved.sources[$0].cost != nil }
-        let loaded = bundled.uniqued { resolved.plan.systems[$0].generator?.weights }
-        let bytes = loaded.reduce(0) { $0 + weightBytes(resolved, system: $1) }
+        let bundled = unmade.map(\.variantIndex).filter { resolved.sources[$0].cost != nil }
+        let loaded = bundled.uniqued { resolved.plan.variants[$0].generator?.weights }
+        let bytes = loaded.reduce(0) { $0 + weightBytes(resolved, variantIndex: $1) }
         return Double(loaded.count) * tokenizerSeconds + Double(bytes) / ScoringEstimate.loadedBytesPerSecond
     }
 
@@ -255,10 +258,10 @@ extension PlanEstimate {
     private static let tokenizerSeconds = 0.2
 
     /// Of all frames of one video.
-    private static func pixels(of resolved: ResolvedPlan, system: Int) -> Int {
+    private static func pixels(of resolved: ResolvedPlan, variantIndex: Int) -> Int {
         let settings = resolved.plan.suite.settings
         let (frames, width, height) =
-            resolved.sources[system].size ?? (settings.frames, settings.width, settings.height)
+            resolved.sources[variantIndex].size ?? (settings.frames, settings.width, settings.height)
         return frames * width * height
     }
 
@@ -266,23 +269,23 @@ extension PlanEstimate {
 
     /// - Parameter networks: bytes of the metrics' networks.
     private static func memory(_ resolved: ResolvedPlan, _ unmade: Unmade, networks: Int) -> Int {
-        let generator = unmade.map { generatorMemory(resolved, system: $0.system) }.max() ?? 0
+        let generator = unmade.map { generatorMemory(resolved, variantIndex: $0.variantIndex) }.max() ?? 0
         // On a CPU, `GenerationPipeline` lets the two take turns.
         return Compute.current.device == .cpu ? max(generator, networks) : generator + networks
     }
 
     /// What a generator holds; only one is kept at a time.
-    private static func generatorMemory(_ resolved: ResolvedPlan, system: Int) -> Int {
-        guard let cost = resolved.sources[system].cost else { return 0 }
+    private static func generatorMemory(_ resolved: ResolvedPlan, variantIndex: Int) -> Int {
+        guard let cost = resolved.sources[variantIndex].cost else { return 0 }
         // The feature maps of a forward pass take about 1.5 GiB for 16 frames of 256×256.
         let bytesPerPixel = 1536
         let pixels = (cost.framesPerChunk ?? cost.frames) * cost.width * cost.height
-        return bytesPerPixel * pixels + weightBytes(resolved, system: system)
+        return bytesPerPixel * pixels + weightBytes(resolved, variantIndex: variantIndex)
     }
 
-    private static func weightBytes(_ resolved: ResolvedPlan, system: Int) -> Int {
-        guard let cost = resolved.sources[system].cost, cost.smallUtilization == nil else { return 0 }
-        guard let generator = resolved.plan.systems[system].generator else { return 0 }
+    private static func weightBytes(_ resolved: ResolvedPlan, variantIndex: Int) -> Int {
+        guard let cost = resolved.sources[variantIndex].cost, cost.smallUtilization == nil else { return 0 }
+        guard let generator = resolved.plan.variants[variantIndex].generator else { return 0 }
         let options: GeneratorOptionValues =
             generator.generatesFirstFrame ? ["first-frame": .text("generate")] : [:]
         let models = try? GeneratorRegistry.models(of: generator.id, weights: .official, options: options)
@@ -298,7 +301,7 @@ extension PlanEstimate {
             case .h264: 0.2
             case .ffv1, .pngFolder: 1.8
             }
-        let all = unmade.reduce(0) { $0 + $1.count * pixels(of: resolved, system: $1.system) }
+        let all = unmade.reduce(0) { $0 + $1.count * pixels(of: resolved, variantIndex: $1.variantIndex) }
         return Int(perPixel * Double(all))
     }
 

@@ -169,15 +169,15 @@ struct ScoringEstimate {
     /// Operations for the values of sets with their errors and curves, which are some fifty distances each. They take a
     /// product of the two sets' vectors and an eigenproblem, in 64-bit floats.
     private var setOperations: Double {
-        let systems = Double(resolved.plan.systems.count)
-        let videos = Double(resolved.plan.videoCount) / max(1, systems)
+        let variantCount = Double(resolved.plan.variants.count)
+        let videos = Double(resolved.plan.videoCount) / max(1, variantCount)
         let others = real.map { Double($0.files.count) } ?? videos
         return metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }.reduce(0) {
             let (frames, width) = $1.takesImages ? ((frames, real?.frames ?? frames), 2048.0) : ((1, 1), 400)
             let (ours, theirs) = (
                 min(videos * Double(frames.0), width), min(others * Double(frames.1), width)
             )
-            return $0 + 100 * systems * (2 * ours * theirs * width + 10 * pow(min(ours, theirs), 3))
+            return $0 + 100 * variantCount * (2 * ours * theirs * width + 10 * pow(min(ours, theirs), 3))
         }
     }
 }

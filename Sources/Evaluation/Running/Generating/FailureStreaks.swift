@@ -11,12 +11,12 @@ final class FailureStreaks {
     private struct Streak {
         var videos = 0
         var samples: Set<String> = []
-        var systems: Set<Int> = []
+        var variantIndices: Set<Int> = []
         var hasSucceeded = false
     }
 
     private struct State {
-        var ofSystems: [Int: Streak] = [:]
+        var ofVariants: [Int: Streak] = [:]
         var ofModels: [String: Streak] = [:]
         var stopped: Set<Int> = []
         /// Unlike a streak, this does not end with a success.
@@ -28,47 +28,47 @@ final class FailureStreaks {
     private static let laterVideos = 20
     private static let leastSamples = 3
 
-    /// The model of each system of the plan.
+    /// The model of each variant of the plan.
     private let models: [String]
     private let neededSamples: Int
     private let state = Mutex(State())
 
     /// - Parameter units: the videos of this process, as the store has them.
     init(_ plan: RunPlan, units: [RunUnit]) {
-        models = plan.systems.map { $0.model ?? $0.id }
+        models = plan.variants.map { $0.model ?? $0.id }
         neededSamples = min(Self.leastSamples, Set(units.map(\.sample)).count)
         for unit in units where unit.status == .finished { recordSuccess(of: unit) }
     }
 
-    func hasStopped(_ system: Int) -> Bool {
-        state.withLock { $0.stopped.contains(system) || $0.changed.contains(system) }
+    func hasStopped(_ variantIndex: Int) -> Bool {
+        state.withLock { $0.stopped.contains(variantIndex) || $0.changed.contains(variantIndex) }
     }
 
     /// Stops a variant whose script or checkpoint is no longer the planned one.
-    func recordChange(of system: Int) { state.withLock { _ = $0.changed.insert(system) } }
+    func recordChange(of variantIndex: Int) { state.withLock { _ = $0.changed.insert(variantIndex) } }
 
     func recordSuccess(of unit: RunUnit) {
         state.withLock { state in
-            state.ofSystems[unit.system] = Streak(hasSucceeded: true)
-            state.ofModels[models[unit.system]] = Streak(hasSucceeded: true)
+            state.ofVariants[unit.variantIndex] = Streak(hasSucceeded: true)
+            state.ofModels[models[unit.variantIndex]] = Streak(hasSucceeded: true)
             // The rest of a batch may succeed after its first videos have failed.
-            state.stopped.remove(unit.system)
+            state.stopped.remove(unit.variantIndex)
         }
     }
 
     /// Returns the length of the streak if this failure stops the variant, or all variants of its model.
     func recordFailure(of unit: RunUnit) -> Int? {
         state.withLock { state in
-            guard unit.status != .failed, !state.stopped.contains(unit.system) else { return nil }
-            let model = models[unit.system]
-            let own = extend(&state.ofSystems[unit.system, default: Streak()], by: unit)
+            guard unit.status != .failed, !state.stopped.contains(unit.variantIndex) else { return nil }
+            let model = models[unit.variantIndex]
+            let own = extend(&state.ofVariants[unit.variantIndex, default: Streak()], by: unit)
             let shared = extend(&state.ofModels[model, default: Streak()], by: unit)
-            if !shared.hasSucceeded, shared.systems.count > 1, isLong(shared) {
+            if !shared.hasSucceeded, shared.variantIndices.count > 1, isLong(shared) {
                 state.stopped.formUnion(models.indices.filter { models[$0] == model })
                 return shared.videos
             }
             guard isLong(own) else { return nil }
-            state.stopped.insert(unit.system)
+            state.stopped.insert(unit.variantIndex)
             return own.videos
         }
     }
@@ -76,7 +76,7 @@ final class FailureStreaks {
     private func extend(_ streak: inout Streak, by unit: RunUnit) -> Streak {
         streak.videos += 1
         streak.samples.insert(unit.sample)
-        streak.systems.insert(unit.system)
+        streak.variantIndices.insert(unit.variantIndex)
         return streak
     }
 

@@ -23,7 +23,7 @@ package final class GenerationPipeline {
     private var rounds: GenerationRounds?
 
     // The state of one call of `complete`.
-    /// The videos that are generated, by their row. Two systems may share one.
+    /// The videos that are generated, by their row. Two variants may share one.
     private var addresses: [Int64: [VideoAddress]] = [:]
     /// Videos that exist and may lack scores.
     private var unscored: Set<VideoAddress> = []
@@ -62,7 +62,7 @@ package final class GenerationPipeline {
 
     private func generateAndScore(_ units: [RunUnit]) throws {
         let feeder = feeder(for: units)
-        let hasBundledModel = units.contains { resolved.sources[$0.system].isBundledModel }
+        let hasBundledModel = units.contains { resolved.sources[$0.variantIndex].isBundledModel }
         if let feeder, !hasBundledModel, !freesGPUForScoring {
             _ = feeder.beginTurn(through: units, endsWorkers: false)
             makeRoom(forBundledModel: false)
@@ -88,7 +88,7 @@ package final class GenerationPipeline {
             GenerationRounds.order(of: units, category: category), intake, images: images, logs: logs)
     }
 
-    private func isCustom(_ unit: RunUnit) -> Bool { resolved.sources[unit.system].custom != nil }
+    private func isCustom(_ unit: RunUnit) -> Bool { resolved.sources[unit.variantIndex].custom != nil }
 
     private func category(of sample: String) -> String { run.inputs.member(sample).category }
 }
@@ -187,7 +187,7 @@ extension GenerationPipeline {
 // MARK: - In turns
 
 extension GenerationPipeline {
-    /// - Parameter body: gets the videos of each system, and whether the round is the last.
+    /// - Parameter body: gets the videos of each variant, and whether the round is the last.
     private func forEachRound(of units: [RunUnit], _ body: ([[RunUnit]], _ isLast: Bool) throws -> Void)
         throws
     {
@@ -196,8 +196,8 @@ extension GenerationPipeline {
             try self.rounds
             ?? GenerationRounds(
                 [], category: category,
-                referenceSystem: resolved.plan.systems.firstIndex { $0.kind == .reference },
-                batch: maker.batchSize(of: first.system))
+                referenceVariantIndex: resolved.plan.variants.firstIndex { $0.kind == .reference },
+                batch: maker.batchSize(of: first.variantIndex))
         defer { self.rounds = rounds }
         rounds.restart(with: units, category: category)
         while let round = rounds.next() {
@@ -207,7 +207,7 @@ extension GenerationPipeline {
         }
     }
 
-    /// Generates round by round, and scores each system's share of a round right away.
+    /// Generates round by round, and scores each variant's share of a round right away.
     private func takeTurns(_ units: [RunUnit], feeder: WorkerFeeder?) throws {
         guard !units.isEmpty else { return }
         try scoreStored()
@@ -229,7 +229,7 @@ extension GenerationPipeline {
     }
 
     private func makeInThisProcess(_ units: [RunUnit], waits: Bool) throws {
-        if units.contains(where: { resolved.sources[$0.system].isBundledModel }) {
+        if units.contains(where: { resolved.sources[$0.variantIndex].isBundledModel }) {
             makeRoom(forBundledModel: true)
         }
         held += try maker.make(units, waits: waits)

@@ -1,7 +1,7 @@
 import Store
 
-/// Cuts the missing videos of a run into rounds. A round has every system's video of a few samples and is scored before the next
-/// one begins, so that an interrupted run can already compare its systems.
+/// Cuts the missing videos of a run into rounds. A round has every variant's video of a few samples and is scored before the next
+/// one begins, so that an interrupted run can already compare its variants.
 ///
 /// Between rounds, generators and networks are loaded again. So rounds start small and double, until they take minutes and
 /// doubling saves no more time. Results do not depend on the rounds.
@@ -9,13 +9,13 @@ package struct GenerationRounds {
     /// The videos of one sample and seed, in the order in which they are made.
     private var remaining: ArraySlice<[RunUnit]> = []
     /// The suite's own clips come first in a round, because the others are compared with them.
-    private let referenceSystem: Int?
+    private let referenceVariantIndex: Int?
     /// How many samples and seeds the next round has.
     package private(set) var size: Int
     private var isGrowing = true
     private var previousSecondsPerVideo: Double?
 
-    /// Rounds grow at least until one system's share takes this long, and never beyond the second.
+    /// Rounds grow at least until one variant's share takes this long, and never beyond the second.
     private static let shortSeconds = 300.0
     private static let longSeconds = 1800.0
     private static let mostParts = 16
@@ -23,8 +23,9 @@ package struct GenerationRounds {
     /// - Parameters:
     ///   - category: of a sample, by its id. Categories take turns, so that early numbers speak of all of them.
     ///   - batch: videos that the generator makes together.
-    package init(_ missing: [RunUnit], category: (String) -> String, referenceSystem: Int?, batch: Int) {
-        self.referenceSystem = referenceSystem
+    package init(_ missing: [RunUnit], category: (String) -> String, referenceVariantIndex: Int?, batch: Int)
+    {
+        self.referenceVariantIndex = referenceVariantIndex
         size = max(1, batch)
         restart(with: missing, category: category)
     }
@@ -53,16 +54,18 @@ package struct GenerationRounds {
 
     package var isFinished: Bool { remaining.isEmpty }
 
-    /// The videos of the next round, one list for each system.
+    /// The videos of the next round, one list for each variant.
     package mutating func next() -> [[RunUnit]]? {
         guard !remaining.isEmpty else { return nil }
         let units = remaining.prefix(size).joined()
         remaining = remaining.dropFirst(size)
-        func rank(_ block: [RunUnit]) -> Int { block[0].system == referenceSystem ? -1 : block[0].system }
-        return Array(units).grouped(by: \.system).sorted { rank($0) < rank($1) }
+        func rank(_ block: [RunUnit]) -> Int {
+            block[0].variantIndex == referenceVariantIndex ? -1 : block[0].variantIndex
+        }
+        return Array(units).grouped(by: \.variantIndex).sorted { rank($0) < rank($1) }
     }
 
-    /// The videos that are generated and then scored together: those of one system, or of several if there are very many.
+    /// The videos that are generated and then scored together: those of one variant, or of several if there are very many.
     /// Each part reads the state of the whole run, so their number must not grow with it.
     static func parts(of round: [[RunUnit]]) -> [[RunUnit]] {
         let size = max(1, (round.count + mostParts - 1) / mostParts)
@@ -71,11 +74,11 @@ package struct GenerationRounds {
 
     /// Sets the size of the next round by the time that this one took.
     package mutating func finish(_ round: [[RunUnit]], seconds: Double) {
-        let secondsPerSystem = seconds / Double(round.count)
+        let secondsPerVariant = seconds / Double(round.count)
         let secondsPerVideo = seconds / Double(round.joined().count)
         let hasSavedTime = previousSecondsPerVideo.map { secondsPerVideo < 0.9 * $0 } ?? true
         previousSecondsPerVideo = secondsPerVideo
-        if secondsPerSystem >= Self.shortSeconds, secondsPerSystem >= Self.longSeconds || !hasSavedTime {
+        if secondsPerVariant >= Self.shortSeconds, secondsPerVariant >= Self.longSeconds || !hasSavedTime {
             isGrowing = false
         }
         if isGrowing { size = min(2 * size, Limits.videos) }
@@ -84,12 +87,12 @@ package struct GenerationRounds {
 
 /// A video of a run, whatever row the store has for it.
 package struct VideoAddress: Hashable {
-    var system: Int
+    var variantIndex: Int
     var sample: String
     var seed: Int
 
     package init(_ unit: RunUnit) {
-        system = unit.system
+        variantIndex = unit.variantIndex
         sample = unit.sample
         seed = unit.seed
     }

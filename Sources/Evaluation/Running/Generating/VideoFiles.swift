@@ -26,9 +26,9 @@ package struct VideoFiles {
     /// The path follows from the video's key, never from what a store already holds, so shards agree on it.
     func path(of unit: RunUnit) throws -> String {
         let plan = resolved.plan
-        let system = plan.systems[unit.system]
-        let hash = try system.generatorHash(arithmetic: plan.arithmetic)
-        let name = VideoFolder.name(of: run.assignment.folderNames[hash] ?? system.id)
+        let variant = plan.variants[unit.variantIndex]
+        let hash = try variant.generatorHash(arithmetic: plan.arithmetic)
+        let name = VideoFolder.name(of: run.assignment.folderNames[hash] ?? variant.id)
         let folder = try VideoFolder(
             "\(videoRoot)/\(name)-\(hash.prefix(8))", fileExtension: resolved.encoding.fileExtension)
         let sample = run.member(unit)
@@ -43,7 +43,7 @@ package struct VideoFiles {
     }
 
     private func comment(_ unit: RunUnit) -> String? {
-        resolved.plan.systems[unit.system].weightsLabel.map { "Made with \($0)." }
+        resolved.plan.variants[unit.variantIndex].weightsLabel.map { "Made with \($0)." }
     }
 
     /// Where a video is written: at its path, or beside it where a file lies that the store does not know. That may be the
@@ -155,7 +155,7 @@ package struct VideoFiles {
         writing: Double,
         peakMemory: Int?
     ) throws {
-        let cost = resolved.sources[unit.system].cost
+        let cost = resolved.sources[unit.variantIndex].cost
         let ownStages = video.seconds.filter { $0.key != GenerationTimes.loadingStage }
         var timings = ownStages.sorted { $0.key < $1.key }.map { name, seconds in
             let stage = cost?.stages[name]
@@ -178,7 +178,7 @@ package struct VideoFiles {
             Timing(stage: "generate.write", seconds: writing),
         ]
         try store.finish(video: unit.video, file: file, timings: timings, origin: run.origin)
-        let isReal = resolved.plan.systems[unit.system].kind == .reference
+        let isReal = resolved.plan.variants[unit.variantIndex].kind == .reference
         share.count { work in
             work.generated += 1
             if isReal { work.realClips += 1 }
@@ -189,7 +189,7 @@ package struct VideoFiles {
     /// because an earlier one may have been killed after its last video.
     package func completeCustomVideos() throws {
         guard !resolved.customModels.isEmpty else { return }
-        let units = try run.units().filter { resolved.sources[$0.system].custom != nil }
+        let units = try run.units().filter { resolved.sources[$0.variantIndex].custom != nil }
         try separateLoadingFromFirstVideos(among: units)
         try removeStoredDeliveries(of: units)
     }
@@ -214,7 +214,7 @@ package struct VideoFiles {
     private func separateLoadingFromFirstVideos(among units: [RunUnit]) throws {
         let generating = try store.seconds(ofStage: "generate")
         let loading = try store.seconds(ofStage: "generate.load")
-        for variant in units.grouped(by: \.system) {
+        for variant in units.grouped(by: \.variantIndex) {
             let measured = variant.compactMap { generating[$0.video] }
             guard !measured.isEmpty else { continue }
             let mean = measured.reduce(0, +) / Double(measured.count)

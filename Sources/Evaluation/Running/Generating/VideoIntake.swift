@@ -39,7 +39,7 @@ package final class VideoIntake {
             return false
         }
         let misread = try run.units().uniqued(by: \.video).filter { unit in
-            sources[unit.system].custom?.floats.hasMisread(unit.file?.traits ?? []) == true
+            sources[unit.variantIndex].custom?.floats.hasMisread(unit.file?.traits ?? []) == true
         }
         let reason = "its floats were read as 0…1, but other videos of the model have values in −1…1"
         for unit in misread {
@@ -50,11 +50,11 @@ package final class VideoIntake {
         return !misread.isEmpty
     }
 
-    func hasStopped(_ system: Int) -> Bool { streaks.hasStopped(system) }
+    func hasStopped(_ variantIndex: Int) -> Bool { streaks.hasStopped(variantIndex) }
 
     /// Whether a video that this process has claimed is still to be generated. If not, it counts as settled.
     func needs(_ unit: RunUnit) throws -> Bool {
-        let isNeeded = try !hasStopped(unit.system) && run.store.lacksFile(of: unit)
+        let isNeeded = try !hasStopped(unit.variantIndex) && run.store.lacksFile(of: unit)
         if !isNeeded { settle(unit) }
         return isNeeded
     }
@@ -108,8 +108,8 @@ package final class VideoIntake {
     /// Records that a generator has given no video. One that fails again and again is not given further videos.
     func generatorFailed(on unit: RunUnit, _ error: any Error) throws {
         if let error = error as? WorkerError, error.endsWorker {
-            streaks.recordChange(of: unit.system)
-            if let code = run.resolved.sources[unit.system].custom?.code, code.hasResults {
+            streaks.recordChange(of: unit.variantIndex)
+            if let code = run.resolved.sources[unit.variantIndex].custom?.code, code.hasResults {
                 try run.store.save(code)
             }
             share.tellOnce(Note("stopped: \(error)"))
@@ -133,9 +133,9 @@ package final class VideoIntake {
 
     private func countFailure(of unit: RunUnit) throws {
         guard let count = streaks.recordFailure(of: unit),
-            try missing().contains(where: { $0.status == .planned && hasStopped($0.system) })
+            try missing().contains(where: { $0.status == .planned && hasStopped($0.variantIndex) })
         else { return }
-        let title = run.resolved.plan.systems[unit.system].withShownTitle.title
+        let title = run.resolved.plan.variants[unit.variantIndex].withShownTitle.title
         share.tell {
             $0.note(
                 "stopped: \(count) videos of \(title) failed in a row, so its other videos are not tried. "

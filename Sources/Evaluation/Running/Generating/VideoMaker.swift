@@ -29,9 +29,11 @@ final class VideoMaker {
         loaded = LoadedGenerator(intake.run.resolved)
     }
 
-    /// How many videos the generator of a system makes together.
-    func batchSize(of system: Int) throws -> Int {
-        min(try loaded.generator(of: system)?.videosAtOnce ?? 1, loaded.largestBatches[system] ?? .max)
+    /// How many videos the generator of a variant makes together.
+    func batchSize(of variantIndex: Int) throws -> Int {
+        min(
+            try loaded.generator(of: variantIndex)?.videosAtOnce ?? 1,
+            loaded.largestBatches[variantIndex] ?? .max)
     }
 
     /// Makes those of `wanted` that are still missing. Returns the ones that other processes hold, unless it waits for them.
@@ -45,13 +47,16 @@ final class VideoMaker {
             waits: waits,
             together: { [self] left in
                 try intake.check()
-                guard let system = left.first?.system, !intake.hasStopped(system) else { return 1 }
-                return min(try batchSize(of: system), left.prefix { $0.system == system }.count)
+                guard let variantIndex = left.first?.variantIndex, !intake.hasStopped(variantIndex) else {
+                    return 1
+                }
+                return min(
+                    try batchSize(of: variantIndex), left.prefix { $0.variantIndex == variantIndex }.count)
             },
             remaining: { [intake] in try intake.needs($0) ? () : nil },
             attempt: { [self] open in
                 do {
-                    try make(open.map(\.unit), with: loaded.generator(of: open[0].unit.system))
+                    try make(open.map(\.unit), with: loaded.generator(of: open[0].unit.variantIndex))
                 } catch {
                     // The claims are about to end, and those videos that exist have to be in the store by then.
                     intake.queue.waitForEarlierJobs()
@@ -63,11 +68,11 @@ final class VideoMaker {
     /// Frees the memory of the generator. The next video loads it again.
     func rest() { loaded.rest() }
 
-    /// Makes videos of one system.
+    /// Makes videos of one variant.
     ///
     /// - Parameter generator: nil for the suite's own real clips.
     private func make(_ units: [RunUnit], with generator: (any VideoGenerator)?) throws {
-        let isModel = resolved.sources[units[0].system].isBundledModel
+        let isModel = resolved.sources[units[0].variantIndex].isBundledModel
         intake.queue.waitForRoom(backlog: units.count)
         ProcessMemory.resetPeak()
         var wanted: [(unit: RunUnit, path: String, request: GenerationRequest)] = []
@@ -114,7 +119,9 @@ final class VideoMaker {
             share.tell { $0.report(progress) }
         }
         // The first step of a large model takes a minute on a CPU, and Ctrl-C may come before its end.
-        if let model = generator as? any BundledGenerator, resolved.sources[units[0].system].isBundledModel {
+        if let model = generator as? any BundledGenerator,
+            resolved.sources[units[0].variantIndex].isBundledModel
+        {
             report(0, model.progressSteps)
         }
 
@@ -125,7 +132,7 @@ final class VideoMaker {
         context.batchFailed = { [loaded] error in
             // The next batch of this size would not fit either, and each attempt prepares the network twice.
             if error.isOutOfDeviceMemory {
-                loaded.largestBatches[units[0].system] = max(1, units.count / 2)
+                loaded.largestBatches[units[0].variantIndex] = max(1, units.count / 2)
             }
         }
         return context
@@ -141,7 +148,7 @@ final class VideoMaker {
 
     private func realClip(of unit: RunUnit) throws -> GeneratedVideo {
         let begin = share.uptime()
-        let source = resolved.sources[unit.system]
+        let source = resolved.sources[unit.variantIndex]
         let sample = run.member(unit).sample
         let file = sample.reference ?? sample.video
         guard case .reference(let clip) = source.producer,
@@ -161,7 +168,7 @@ final class VideoMaker {
         return GenerationRequest(
             firstFrame: try decoder.firstFrame(of: member.sample, in: resolved.suite, hash: member.imageHash),
             prompt: member.prompt ?? "",
-            negativePrompt: resolved.sources[unit.system].negativePrompt,
+            negativePrompt: resolved.sources[unit.variantIndex].negativePrompt,
             seed: SampleSeed.derive(planSeed: unit.planSeed, sampleID: unit.sample))
     }
 }
@@ -169,24 +176,24 @@ final class VideoMaker {
 /// The one generator that is in memory. Its variants take turns without loading it again.
 private final class LoadedGenerator {
     private let resolved: ResolvedPlan
-    private var current: (system: Int, generator: any VideoGenerator)?
-    /// By system, where a larger batch has not fitted into the device's memory.
+    private var current: (variantIndex: Int, generator: any VideoGenerator)?
+    /// By variant, where a larger batch has not fitted into the device's memory.
     var largestBatches: [Int: Int] = [:]
 
     init(_ resolved: ResolvedPlan) { self.resolved = resolved }
 
-    /// The generator of a system; nil where its videos are not generated. Loading concerns all samples: an error here
+    /// The generator of a variant; nil where its videos are not generated. Loading concerns all samples: an error here
     /// ends the run.
-    func generator(of system: Int) throws -> (any VideoGenerator)? {
-        if let current, current.system == system { return current.generator }
-        guard case .generator(let load) = resolved.sources[system].producer else { return nil }
+    func generator(of variantIndex: Int) throws -> (any VideoGenerator)? {
+        if let current, current.variantIndex == variantIndex { return current.generator }
+        guard case .generator(let load) = resolved.sources[variantIndex].producer else { return nil }
         // A control has no networks, so it need not displace those of a model.
-        guard resolved.sources[system].isBundledModel else { return try load() }
-        let model = resolved.sources[system].model
-        let loadedModel = current.flatMap { resolved.sources[$0.system].model }
+        guard resolved.sources[variantIndex].isBundledModel else { return try load() }
+        let model = resolved.sources[variantIndex].model
+        let loadedModel = current.flatMap { resolved.sources[$0.variantIndex].model }
         if model == nil || model != loadedModel { rest() }
         let generator = try load()
-        current = (system, generator)
+        current = (variantIndex, generator)
         return generator
     }
 

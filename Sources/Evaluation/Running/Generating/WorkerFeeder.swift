@@ -14,7 +14,7 @@ final class WorkerFeeder {
     private let intake: VideoIntake
     private let images: InputImages
     private let logs: String
-    /// By system.
+    /// By variant.
     private let generators: [Int: ExternalGenerator]
     private let pool: WorkerPool
     private let workers: Int
@@ -28,9 +28,9 @@ final class WorkerFeeder {
     /// - Parameter order: the videos of each sample and seed.
     init?(_ order: [[RunUnit]], _ intake: VideoIntake, images: InputImages, logs: String) {
         let sources = intake.run.resolved.sources
-        let order = order.map { $0.filter { sources[$0.system].custom != nil } }
+        let order = order.map { $0.filter { sources[$0.variantIndex].custom != nil } }
         var generators: [Int: ExternalGenerator] = [:]
-        for unit in order.joined() { generators[unit.system] = sources[unit.system].custom }
+        for unit in order.joined() { generators[unit.variantIndex] = sources[unit.variantIndex].custom }
         // All custom models of a run have the same processes.
         guard let any = generators.values.first else { return nil }
         self.intake = intake
@@ -40,8 +40,8 @@ final class WorkerFeeder {
         pool = any.pool
         workers = any.processes.count
         schedule = Mutex(
-            WorkerSchedule(order) { [generators] system in
-                let generator = generators[system] ?? any
+            WorkerSchedule(order) { [generators] variantIndex in
+                let generator = generators[variantIndex] ?? any
                 return (generator.model, generator.batchSize)
             })
     }
@@ -74,7 +74,7 @@ final class WorkerFeeder {
             try intake.check()
             let usage = pool.usage(of: slot)
             guard let units = schedule.withLock({ $0.next(for: slot, usage: usage) }),
-                let generator = generators[units[0].system]
+                let generator = generators[units[0].variantIndex]
             else { return }
             let model = generator.model
             try generate(units, with: generator, in: slot)
@@ -144,7 +144,7 @@ final class WorkerFeeder {
             let order = ExternalGenerator.Order(
                 sample: unit.sample, image: try images.png(of: unit),
                 prompt: run.member(unit).sample.prompt ?? "",
-                negativePrompt: run.resolved.sources[unit.system].negativePrompt,
+                negativePrompt: run.resolved.sources[unit.variantIndex].negativePrompt,
                 seed: SampleSeed.derive(planSeed: unit.planSeed, sampleID: unit.sample), destination: folder)
             return Job(unit: unit, path: path, order: order)
         } catch {

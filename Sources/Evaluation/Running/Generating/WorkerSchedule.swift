@@ -13,8 +13,8 @@ package struct WorkerSchedule<Model: Hashable> {
         var unit: RunUnit
     }
 
-    private struct Variant {
-        var system: Int
+    private struct VariantQueue {
+        var variantIndex: Int
         var videos: ArraySlice<Video> = []
         var batch: Int
 
@@ -24,7 +24,7 @@ package struct WorkerSchedule<Model: Hashable> {
     /// The videos that one loaded model can generate.
     private struct Queue {
         var model: Model
-        var variants: [Variant] = []
+        var variants: [VariantQueue] = []
         var workers: Set<Int> = []
         /// As one of its workers last reported.
         var usage: WorkerPool.Usage?
@@ -36,8 +36,8 @@ package struct WorkerSchedule<Model: Hashable> {
 
     private var queues: [Queue] = []
     private var positions: [Int64: Int] = [:]
-    /// The system that each busy worker was last given.
-    private var lastSystems: [Int: Int] = [:]
+    /// The variant that each busy worker was last given.
+    private var lastVariants: [Int: Int] = [:]
     /// Workers pause once all videos before this position are handed out.
     private var end = Int.max
     private var endsWorkers = false
@@ -48,33 +48,38 @@ package struct WorkerSchedule<Model: Hashable> {
 
     /// - Parameters:
     ///   - order: the videos of each sample and seed.
-    ///   - variant: of a system, what its worker has loaded, and how many requests it takes together.
+    ///   - variant: of a variant, what its worker has loaded, and how many requests it takes together.
     package init(_ order: [[RunUnit]], variant: (Int) -> (model: Model, batch: Int)) {
         let videos = order.enumerated().flatMap { position, units in
             units.map { Video(position: position, unit: $0) }
         }
         for video in videos { positions[video.unit.video] = video.position }
-        let systems = videos.grouped(by: \.unit.system).sorted { $0[0].unit.system < $1[0].unit.system }
-        let variants = systems.map { videos in
-            let system = videos[0].unit.system
-            return Variant(system: system, videos: videos[...], batch: variant(system).batch)
+        let allVariants = videos.grouped(by: \.unit.variantIndex).sorted {
+            $0[0].unit.variantIndex < $1[0].unit.variantIndex
+        }
+        let variants = allVariants.map { videos in
+            let variantIndex = videos[0].unit.variantIndex
+            return VariantQueue(
+                variantIndex: variantIndex, videos: videos[...], batch: variant(variantIndex).batch)
         }
         divide(variants) { variant($0).model }
     }
 
     /// Divides the remaining videos anew, after a worker has shown that some variants cannot share a process.
     ///
-    /// - Parameter model: of a system.
+    /// - Parameter model: of a variant.
     package mutating func regroup(model: (Int) -> Model) {
         divide(queues.flatMap(\.variants), model: model)
-        for (worker, system) in lastSystems {
-            guard let index = queues.firstIndex(where: { $0.model == model(system) }) else { continue }
+        for (worker, variantIndex) in lastVariants {
+            guard let index = queues.firstIndex(where: { $0.model == model(variantIndex) }) else { continue }
             queues[index].workers.insert(worker)
         }
     }
 
-    private mutating func divide(_ variants: [Variant], model: (Int) -> Model) {
-        queues = variants.grouped { model($0.system) }.map { Queue(model: model($0[0].system), variants: $0) }
+    private mutating func divide(_ variants: [VariantQueue], model: (Int) -> Model) {
+        queues = variants.grouped { model($0.variantIndex) }.map {
+            Queue(model: model($0[0].variantIndex), variants: $0)
+        }
     }
 
     /// Begins a turn of the workers.
@@ -101,7 +106,7 @@ package struct WorkerSchedule<Model: Hashable> {
         if let current, usage.secondsPerVideo != nil { queues[current].usage = usage }
         let chosen = choose(after: current, usage)
         if let current { queues[current].workers.remove(worker) }
-        lastSystems[worker] = nil
+        lastVariants[worker] = nil
         guard let chosen else { return nil }
         queues[chosen].workers.insert(worker)
 
@@ -111,7 +116,7 @@ package struct WorkerSchedule<Model: Hashable> {
         }
         let variant = queues[chosen].variants[index]
         let batch = variant.videos.prefix(variant.batch)
-        lastSystems[worker] = variant.system
+        lastVariants[worker] = variant.variantIndex
         queues[chosen].variants[index].videos = variant.videos.dropFirst(batch.count)
         return batch.map(\.unit)
     }

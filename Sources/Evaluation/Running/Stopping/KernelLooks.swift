@@ -8,7 +8,7 @@ import Statistics
 import Store
 import StoredWork
 
-/// The kernel distance of a system at the planned tests of a stopping rule. The run and its stored values both use this, so the
+/// The kernel distance of a variant at the planned tests of a stopping rule. The run and its stored values both use this, so the
 /// report finds the verdicts that the run stopped on.
 struct KernelLooks {
     private let rule: StoppingRule
@@ -23,25 +23,26 @@ struct KernelLooks {
         self.references = references
     }
 
-    /// At every test up to the one at which the system has stopped.
-    func all(of system: Int, _ metric: UnpairedKernelMetric) throws -> [SequentialKernelTest.Look] {
-        let taken = Set(sets.units.filter { $0.system == system }.map(\.sample))
+    /// At every test up to the one at which the variant has stopped.
+    func all(of variantIndex: Int, _ metric: UnpairedKernelMetric) throws -> [SequentialKernelTest.Look] {
+        let taken = Set(sets.units.filter { $0.variantIndex == variantIndex }.map(\.sample))
         let end = (rule.order.lastIndex(where: taken.contains) ?? -1) + 1
         return try rule.kernelSampleCounts.filter { $0 <= end }.compactMap {
-            try look(of: system, metric, after: $0)
+            try look(of: variantIndex, metric, after: $0)
         }
     }
 
     /// On the first `count` samples of the order; nil if too few of them have a video.
-    func look(of system: Int, _ metric: UnpairedKernelMetric, after count: Int) throws -> SequentialKernelTest
+    func look(of variantIndex: Int, _ metric: UnpairedKernelMetric, after count: Int) throws
+        -> SequentialKernelTest
         .Look?
     {
         let samples = Array(rule.order.prefix(count))
         let isTaken = { [taken = Set(samples)] (member: SetMember) in
             member.sample.map(taken.contains) == true
         }
-        let all = sets.set(of: system, metric)
-        let real = referenceMembers(for: system, metric)
+        let all = sets.set(of: variantIndex, metric)
+        let real = referenceMembers(for: variantIndex, metric)
         let partners = real.filter(isTaken)
         var members = all.members.filter(isTaken)
         if resolved.plan.hashed.cuts != nil {
@@ -60,11 +61,11 @@ struct KernelLooks {
     }
 
     /// The reference videos of the whole test set, each with its sample if it has one.
-    private func referenceMembers(for system: Int, _ metric: UnpairedKernelMetric) -> [SetMember] {
-        if case .system(let real) = resolved.reference { return sets.set(of: real, metric).members }
+    private func referenceMembers(for variantIndex: Int, _ metric: UnpairedKernelMetric) -> [SetMember] {
+        if case .variant(let real) = resolved.reference { return sets.set(of: real, metric).members }
         let ids = resolved.members.map(\.id)
         let samples = resolved.plan.suite.areUserFiles ? ids.sorted(by: NaturalOrder.precedes) : ids
-        var members = references.members(for: metric.descriptor, system: system, samples: samples)
+        var members = references.members(for: metric.descriptor, variantIndex: variantIndex, samples: samples)
         // As in a complete run, equally many videos without names are matched by position.
         if members.count == samples.count, members.allSatisfy({ $0.sample == nil }) {
             for index in members.indices { members[index].sample = samples[index] }

@@ -27,7 +27,7 @@ package struct StoppingProgress {
     /// The number of samples of the coming test.
     private var count = 0
     private var previousCount = 0
-    /// By system: the number of samples with which it has stopped.
+    /// By variant: the number of samples with which it has stopped.
     private var ends: [Int: Int] = [:]
 
     package init(_ rule: StoppingRule, of plan: RunPlan) {
@@ -35,7 +35,7 @@ package struct StoppingProgress {
         self.rule = rule
         positions = Dictionary(zip(rule.order, 0...)) { first, _ in first }
         laterCounts = rule.sampleCounts[...]
-        let ids = plan.systems.map(\.id)
+        let ids = plan.variants.map(\.id)
         open = plan.metrics.filter { rule.metrics.contains($0.id) }.flatMap { metric in
             rule.pairs.compactMap { pair in
                 guard let variant = ids.firstIndex(of: pair.variant),
@@ -54,10 +54,10 @@ package struct StoppingProgress {
         return true
     }
 
-    /// Whether a video belongs to the run so far. Systems without comparisons, such as the reference videos, go on as long
+    /// Whether a video belongs to the run so far. Variants without comparisons, such as the reference videos, go on as long
     /// as any other.
     package func includes(_ unit: RunUnit) -> Bool {
-        positions[unit.sample].map { $0 < ends[unit.system] ?? count } ?? false
+        positions[unit.sample].map { $0 < ends[unit.variantIndex] ?? count } ?? false
     }
 
     /// Whether the coming test is the first that needs a video. One that has failed is not asked for again.
@@ -65,7 +65,7 @@ package struct StoppingProgress {
         includes(unit) && positions[unit.sample] ?? 0 >= previousCount
     }
 
-    /// Tests the open comparisons. Returns a message for each system that stops.
+    /// Tests the open comparisons. Returns a message for each variant that stops.
     ///
     /// - Parameters:
     ///   - content: what a report of the run would have now.
@@ -79,23 +79,25 @@ package struct StoppingProgress {
         let metrics = run.resolved.metrics.compactMap { $0 as? UnpairedKernelMetric }
         for metric in metrics where rule.kernelSampleCounts.contains(count) {
             let id = metric.descriptor.id
-            let systems = Set(open.filter { $0.metric.id == id }.flatMap { [$0.variant, $0.baseline] })
-            guard !systems.isEmpty else { continue }
+            let variantIndices = Set(
+                open.filter { $0.metric.id == id }.flatMap { [$0.variant, $0.baseline] })
+            guard !variantIndices.isEmpty else { continue }
             let source = try KernelLooks(rule, run.resolved, run.videoSets(interruption), references())
-            for system in systems.sorted() {
+            for variantIndex in variantIndices.sorted() {
                 do {
-                    looks[id, default: [:]][system] = try source.look(of: system, metric, after: count)
+                    looks[id, default: [:]][variantIndex] = try source.look(
+                        of: variantIndex, metric, after: count)
                 } catch  where !error.endsRun {
                     messages.append(
                         .warning(
-                            "\(plan.systems[system].withShownTitle.title) was not tested in \(id) after \(count) samples: \(Reason(error))"
+                            "\(plan.variants[variantIndex].withShownTitle.title) was not tested in \(id) after \(count) samples: \(Reason(error))"
                         )
                     )
                 }
             }
         }
         let counts = Dictionary(
-            uniqueKeysWithValues: plan.systems.indices.map { (plan.systems[$0].id, ends[$0] ?? count) })
+            uniqueKeysWithValues: plan.variants.indices.map { (plan.variants[$0].id, ends[$0] ?? count) })
         let test = StoppingTest(content) { [positions] variant, sample in
             positions[sample] ?? .max < counts[variant] ?? 0
         }
@@ -110,15 +112,15 @@ package struct StoppingProgress {
             return test.isDecided(question.pair, in: id, by: look, against: other)
         }
         let stopped = before.subtracting(waiting).sorted()
-        for system in stopped { ends[system] = count }
+        for variantIndex in stopped { ends[variantIndex] = count }
         return messages
             + stopped.map {
                 Note(
-                    "\(plan.systems[$0].withShownTitle.title): decided after \(count) of \(CountText.text(rule.order.count, "sample"))"
+                    "\(plan.variants[$0].withShownTitle.title): decided after \(count) of \(CountText.text(rule.order.count, "sample"))"
                 )
             }
     }
 
-    /// The systems with an open comparison.
+    /// The variants with an open comparison.
     private var waiting: Set<Int> { Set(open.flatMap { [$0.variant, $0.baseline] }) }
 }

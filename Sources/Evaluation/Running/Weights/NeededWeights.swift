@@ -357,7 +357,7 @@ package struct NeededWeights: Sendable {
 extension OfficialFile {
     /// The published files that metrics need, each once.
     ///
-    /// - Parameter list: ids with commas; one may stand for all its systems, `all` for every metric.
+    /// - Parameter list: ids with commas; one may stand for all its variants, `all` for every metric.
     /// - Throws: `RunnerError.unknown` with the nearest names.
     package static func files(forMetrics list: String) throws -> [OfficialFile] {
         var networks: [String] = []

@@ -66,9 +66,9 @@ package struct EarlierWork {
         }
         // Samples that differ only in what generators do not read have other rows, but the same videos.
         let inputs = PlannedInputs(resolved)
-        for units in wanted.filter({ found[VideoAddress($0)] == nil }).grouped(by: \.system)
-        where resolved.plan.systems[units[0].system].kind != .imported {
-            let stored = try StoredVideos(store, resolved, system: units[0].system)
+        for units in wanted.filter({ found[VideoAddress($0)] == nil }).grouped(by: \.variantIndex)
+        where resolved.plan.variants[units[0].variantIndex].kind != .imported {
+            let stored = try StoredVideos(store, resolved, variantIndex: units[0].variantIndex)
             for unit in units {
                 guard let row = stored.video(of: inputs.member(unit.sample), seed: unit.seed) else {
                     continue

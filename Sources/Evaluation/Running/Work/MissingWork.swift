@@ -43,11 +43,12 @@ package struct MissingWork {
         let inputs = PlannedInputs(resolved)
         let metrics = resolved.metrics.map(resolved.planned).filter { $0.describesSets != true }
         let columns = Set(metrics.map(\.column))
-        for units in work.wanted.grouped(by: \.system) where plan.systems[units[0].system].kind == .generated
-        {
-            let generator = try plan.systems[units[0].system].generatorHash(arithmetic: plan.arithmetic)
+        for units in work.wanted.grouped(by: \.variantIndex)
+        where plan.variants[units[0].variantIndex].kind == .generated {
+            let generator = try plan.variants[units[0].variantIndex].generatorHash(
+                arithmetic: plan.arithmetic)
             let recorded = try store?.videos(generatedBy: generator) ?? [:]
-            let intact = try store.map { try StoredVideos($0, resolved, system: units[0].system) }
+            let intact = try store.map { try StoredVideos($0, resolved, variantIndex: units[0].variantIndex) }
             let settled = try store?.settledMetrics(videos: recorded.values.joined().map(\.video)) ?? [:]
             for unit in units {
                 let sample = inputs.member(unit.sample)
@@ -93,7 +94,7 @@ package struct MissingWork {
 
         let foreign = try programsWithOtherFiles(in: neighbour)
         candidates = candidates.filter { key, _ in
-            needs[key].map { !foreign.contains(resolved.plan.systems[$0.unit.system].id) } ?? false
+            needs[key].map { !foreign.contains(resolved.plan.variants[$0.unit.variantIndex].id) } ?? false
         }
         let foreignScores = resolved.plan.metrics.filter { foreign.contains($0.id) }.map(\.column)
         let settled = try neighbour.settledMetrics(videos: candidates.values.map(\.video))
@@ -170,7 +171,9 @@ extension PlannedVideos.Shared {
         for offer in offers where offer.isNewVideo && !known.contains(VideoAddress(offer.video.unit)) {
             let unit = offer.video.unit
             let number = Int64(-1 - units.count)
-            units.append(RunUnit(expected: unit.sample, system: unit.system, seed: unit.seed, video: number))
+            units.append(
+                RunUnit(
+                    expected: unit.sample, variantIndex: unit.variantIndex, seed: unit.seed, video: number))
             scores[number] = offer.scores
         }
     }

@@ -87,12 +87,13 @@ package final class RecordedRun {
     func member(_ unit: RunUnit) -> SampleRecord { inputs.member(unit.sample) }
 
     /// Whether a video came finished.
-    func isImported(_ unit: RunUnit) -> Bool { resolved.plan.systems[unit.system].kind == .imported }
+    func isImported(_ unit: RunUnit) -> Bool { resolved.plan.variants[unit.variantIndex].kind == .imported }
 
     func describe(_ unit: RunUnit) -> String {
-        let system = resolved.plan.systems[unit.system]
-        let seed = system.kind == .generated ? ", seed \(unit.planSeed)" : ""
-        return unit.sample + (resolved.plan.systems.count > 1 ? " (\(system.shown(system.id))\(seed))" : "")
+        let variant = resolved.plan.variants[unit.variantIndex]
+        let seed = variant.kind == .generated ? ", seed \(unit.planSeed)" : ""
+        return unit.sample
+            + (resolved.plan.variants.count > 1 ? " (\(variant.shown(variant.id))\(seed))" : "")
     }
 
     /// Whether there is another file where a made video should be. One that is gone has not changed; others' videos are told apart by
@@ -110,9 +111,11 @@ package final class RecordedRun {
 
     /// Counts what is there and what is not.
     ///
-    /// - Parameter ofAllSystems: whether those count that the command has not selected.
-    package func outcome(after work: RunOutcome.Work, ofAllSystems: Bool = false) throws -> RunOutcome {
-        let units = try units().expected.filter { ofAllSystems || assignment.selects(system: $0.system) }
+    /// - Parameter ofAllVariants: whether those count that the command has not selected.
+    package func outcome(after work: RunOutcome.Work, ofAllVariants: Bool = false) throws -> RunOutcome {
+        let units = try units().expected.filter {
+            ofAllVariants || assignment.selects(variantIndex: $0.variantIndex)
+        }
         var outcome = RunOutcome(run: id, planHash: try resolved.plan.hash)
         outcome.videos = units.count
         outcome.finishedVideos = units.count { $0.status == .finished }
@@ -133,7 +136,7 @@ package final class RecordedRun {
         outcome.failedScores = scores[.failed] ?? 0
         outcome.skippedScores = outcome.scores - outcome.finishedScores - open.reduce(0, +)
         outcome.failedSets = try store.setFailures(run: id).count {
-            !$0.isOmission && (ofAllSystems || assignment.selects(system: $0.system))
+            !$0.isOmission && (ofAllVariants || assignment.selects(variantIndex: $0.variantIndex))
         }
         outcome.unopenedFiles = [resolved.plan.files, resolved.plan.reference?.counts]
             .reduce(0) { $0 + ($1?.unopened ?? 0) }

@@ -24,8 +24,8 @@ package struct ReferenceFeatures {
         /// Why it lacks features.
         var failures: [FeatureKey: Reason] = [:]
         var traits: [FileTrait] = []
-        /// See `ReferenceVideo.system`.
-        var system: Int?
+        /// See `ReferenceVideo.variantIndex`.
+        var variantIndex: Int?
         var sample: String?
 
         /// A video that ends before its clip has no member, although it can be read.
@@ -67,7 +67,7 @@ package struct ReferenceFeatures {
         func finish(_ job: Job, _ found: Video) {
             var video = found
             video.hash = job.hash
-            video.system = job.reference.system
+            video.variantIndex = job.reference.variantIndex
             video.sample = job.reference.sample
             video.member?.sample = job.reference.sample
             pipeline.reader.cache.store.release(video: job.claim)
@@ -135,10 +135,10 @@ extension ReferenceFeatures {
         }.uniqued(by: \.path)
     }
 
-    /// Those that a system is compared with.
-    func of(system: Int) -> ReferenceFeatures {
+    /// Those that a variant is compared with.
+    func of(variantIndex: Int) -> ReferenceFeatures {
         var own = self
-        own.videos.removeAll { $0.system != nil && $0.system != system }
+        own.videos.removeAll { $0.variantIndex != nil && $0.variantIndex != variantIndex }
         return own
     }
 
@@ -147,7 +147,7 @@ extension ReferenceFeatures {
         videos.map { video in
             let reason = video.failures.keys.min().flatMap { video.failures[$0] }
             return ReferenceRecord(
-                path: store.recorded(video.path), sha256: video.hash, system: video.system,
+                path: store.recorded(video.path), sha256: video.hash, variantIndex: video.variantIndex,
                 status: reason == nil ? .used : video.isReadable ? .unsuitable : .failed,
                 reason: reason?.unnamed.description)
         }
@@ -162,12 +162,14 @@ extension ReferenceFeatures {
     /// Those with the features that a metric reads.
     ///
     /// - Parameters:
-    ///   - system: the position of the system that is compared with them.
+    ///   - variantIndex: the position of the variant that is compared with them.
     ///   - samples: those of its videos, in their order. Error estimates pair two sets by position. Where the names of the
     ///     files give other pairs, each member gets its sample.
-    func members(for metric: MetricDescriptor, system: Int? = nil, samples: [String] = []) -> [SetMember] {
+    func members(for metric: MetricDescriptor, variantIndex: Int? = nil, samples: [String] = [])
+        -> [SetMember]
+    {
         let used = videos.filter { video in
-            (video.system == nil || video.system == system)
+            (video.variantIndex == nil || video.variantIndex == variantIndex)
                 && metric.frameFeatures.allSatisfy { video.failures[$0] == nil }
                 && video.member.map { metric.takesImages || $0.metadata.areImages != true } == true
         }
@@ -192,7 +194,7 @@ extension ReferenceFeatures {
         let unused = FailureGroup.all(
             of: failures(of: metric).map {
                 .init(
-                    video: .init(sample: $0.path, category: "", system: "reference"), stage: "decode",
+                    video: .init(sample: $0.path, category: "", variantID: "reference"), stage: "decode",
                     cause: $0.reason)
             })
         let lines =

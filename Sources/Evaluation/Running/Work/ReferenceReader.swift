@@ -99,7 +99,7 @@ package final class ReferenceReader {
 
             let path = try run.resolved.path(of: unit, in: run.store)
             let view = try findings.completed(plan.view(of: unit), sha256: file.sha256)
-            let first = cuts.firstFrame(of: unit.sample, system: unit.system)
+            let first = cuts.firstFrame(of: unit.sample, variantIndex: unit.variantIndex)
             // A real video that cannot be read fails with its reason when its clip is cut.
             let fits = try? decoder.decode(real, content: FileHash.of(real)) {
                 try view.match(of: path, to: real, at: first, crop: cuts.crop)?.fits ?? []

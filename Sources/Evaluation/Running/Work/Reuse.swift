@@ -49,7 +49,7 @@ struct Reuse {
 
     /// Where a video that came finished is now, if it was read somewhere else.
     private func newPath(of unit: RunUnit) -> String? {
-        guard resolved.plan.systems[unit.system].kind == .imported, let file = unit.file,
+        guard resolved.plan.variants[unit.variantIndex].kind == .imported, let file = unit.file,
             resolved.content(of: unit) == file.sha256, let path = try? resolved.path(of: unit, in: store)
         else { return nil }
         let recorded = store.recorded(path)
@@ -58,12 +58,12 @@ struct Reuse {
 
     private func generatedBefore(_ units: [RunUnit]) throws -> [(unit: RunUnit, found: Store.GeneratedFile)] {
         let wanted = units.filter { unit in
-            resolved.plan.systems[unit.system].kind != .imported
+            resolved.plan.variants[unit.variantIndex].kind != .imported
                 && unit.file.map { (try? FileHash.of(store.absolute($0.path))) != $0.sha256 } ?? true
         }
-        // Two systems of one run may share a row.
-        return try wanted.uniqued(by: \.video).grouped(by: \.system).flatMap { units in
-            let stored = try StoredVideos(store, resolved, system: units[0].system)
+        // Two variants of one run may share a row.
+        return try wanted.uniqued(by: \.video).grouped(by: \.variantIndex).flatMap { units in
+            let stored = try StoredVideos(store, resolved, variantIndex: units[0].variantIndex)
             return units.compactMap { unit in
                 stored.video(of: inputs.member(unit.sample), seed: unit.seed).map { (unit: unit, found: $0) }
             }

@@ -43,7 +43,7 @@ package struct SetEvaluation {
     /// SHA-256 of videos whose features a set needs and the store has no longer. With them, the evaluation is to be repeated.
     package private(set) var pruned: Set<String> = []
 
-    /// Evaluates every metric for every system; no reference is compared with itself.
+    /// Evaluates every metric for every variant; no reference is compared with itself.
     ///
     /// - Parameters:
     ///   - earlier: an evaluation of this run that was not saved.
@@ -58,19 +58,19 @@ package struct SetEvaluation {
         unsaved = earlier?.unsaved ?? [:]
         sets = try run.videoSets(interruption)
         let metrics = resolved.metrics.compactMap { $0 as? any SetMetric }
-        observer.begin(.sets, total: metrics.count * resolved.plan.systems.count, done: 0)
+        observer.begin(.sets, total: metrics.count * resolved.plan.variants.count, done: 0)
         defer { observer.end(.sets) }
         for metric in metrics {
-            for system in resolved.plan.systems.indices {
-                if case .system(system) = resolved.reference, metric.isCompared { continue }
+            for variantIndex in resolved.plan.variants.indices {
+                if case .variant(variantIndex) = resolved.reference, metric.isCompared { continue }
                 try interruption.check()
                 do {
-                    let found = try value(of: metric, system: system)
+                    let found = try value(of: metric, variantIndex: variantIndex)
                     values.append(found)
                 } catch  where !error.endsRun {
                     failures.append(
                         SetFailure(
-                            system: system, metric: metric.descriptor.id,
+                            variantIndex: variantIndex, metric: metric.descriptor.id,
                             isOmission: error.leavesOut, cause: Reason(error)))
                 }
                 observer.advance(.sets, done: values.count + failures.count)
@@ -78,15 +78,15 @@ package struct SetEvaluation {
         }
     }
 
-    private mutating func value(of metric: any SetMetric, system: Int) throws -> SetScore {
+    private mutating func value(of metric: any SetMetric, variantIndex: Int) throws -> SetScore {
         let descriptor = metric.descriptor
-        let all = sets.set(of: system, metric)
-        let reference = reference(of: metric, for: system, all)
+        let all = sets.set(of: variantIndex, metric)
+        let reference = reference(of: metric, for: variantIndex, all)
         let real = reference?.stored
-        try requireVideos(all, of: system, real, metric)
+        try requireVideos(all, of: variantIndex, real, metric)
         let omitted = samplesWithoutClip(in: all, real)
-        let videos = sets.set(of: system, metric, without: omitted)
-        let references = references.of(system: system)
+        let videos = sets.set(of: variantIndex, metric, without: omitted)
+        let references = references.of(variantIndex: variantIndex)
         let referenceHash = sets.hash(of: real)
         let key = sets.key(resolved.planned(metric), metric, videos: videos, reference: real).digest
         let known = try unsaved[key] ?? stored(descriptor.id, key: key)
@@ -94,7 +94,7 @@ package struct SetEvaluation {
         unsaved[key] = NamedValue(value: value, name: videos.name)
         if let rule = resolved.plan.hashed.stopping, let metric = metric as? UnpairedKernelMetric {
             let looks = KernelLooks(rule, resolved, sets, references)
-            value.looks = isFinal ? try looks.all(of: system, metric) : nil
+            value.looks = isFinal ? try looks.all(of: variantIndex, metric) : nil
         } else {
             value.looks = nil
         }
@@ -111,7 +111,7 @@ package struct SetEvaluation {
         }
         value.cautions += reading
         try descriptor.check(value.value, of: videos.name)
-        let places = sets.videos(of: system, descriptor.id, without: omitted).map {
+        let places = sets.videos(of: variantIndex, descriptor.id, without: omitted).map {
             "\($0.sample) \($0.seed)"
         }
         let isOfNoRow = if case .videos = resolved.reference { true } else { false }
@@ -125,7 +125,7 @@ package struct SetEvaluation {
         details.reading = reading.map(\.description)
         details.cautions = value.cautions.map { [$0.subject, $0.matter] }
         let score = SetScore(
-            system: system, metric: descriptor.id, count: max(1, value.videos),
+            variantIndex: variantIndex, metric: descriptor.id, count: max(1, value.videos),
             referenceCount: value.referenceVideos, value: value.value, standardError: value.standardError,
             biasCorrected: value.biasCorrected, details: try CanonicalJSON.text(details),
             engine: run.origin.engine)
@@ -149,7 +149,7 @@ package struct SetEvaluation {
         let details = try CanonicalJSON.value(SetDetails.self, found.json)
         var value = details.result
         value.cautions.removeLast(details.reading?.count ?? 0)
-        return NamedValue(value: value, name: found.system)
+        return NamedValue(value: value, name: found.variantID)
     }
 
     private mutating func computed(
@@ -179,26 +179,26 @@ package struct SetEvaluation {
         return switch resolved.reference {
         case .none: nil
         case .statistics(_, let statistics): .statistics(statistics)
-        case .system(let system): .videos(sets.reference(sets.set(of: system, metric).members))
+        case .variant(let variantIndex): .videos(sets.reference(sets.set(of: variantIndex, metric).members))
         case .videos:
             .videos(
                 sets.reference(
                     references.members(
-                        for: metric.descriptor, system: compared,
+                        for: metric.descriptor, variantIndex: compared,
                         samples: videos.members.compactMap(\.sample).uniqued())))
         }
     }
 
     /// - Throws: `MetricError` with the reason where either set has no videos for the metric.
     private func requireVideos(
-        _ videos: StoredFeatureSet, of system: Int, _ real: StoredFeatureSet?, _ metric: any SetMetric
+        _ videos: StoredFeatureSet, of variantIndex: Int, _ real: StoredFeatureSet?, _ metric: any SetMetric
     ) throws {
         let descriptor = metric.descriptor
         func leftOut(_ reason: Reason) -> MetricError { .leftOut(metric: descriptor.id, reason: reason) }
-        if videos.members.isEmpty, let question = sets.openQuestion(of: system, descriptor.id) {
+        if videos.members.isEmpty, let question = sets.openQuestion(of: variantIndex, descriptor.id) {
             throw question
         }
-        if !descriptor.takesImages, videos.members.isEmpty, sets.areImages(system) {
+        if !descriptor.takesImages, videos.members.isEmpty, sets.areImages(variantIndex) {
             throw leftOut(.plain(.setOfImages))
         }
         if let real, real.members.isEmpty {
@@ -209,7 +209,7 @@ package struct SetEvaluation {
                 throw MetricError.noReference(reason: failure.reason.description)
             }
         }
-        if let reason = sets.omission(of: system, resolved.planned(metric)) { throw leftOut(reason) }
+        if let reason = sets.omission(of: variantIndex, resolved.planned(metric)) { throw leftOut(reason) }
     }
 
 }

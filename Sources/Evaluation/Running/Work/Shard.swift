@@ -4,7 +4,7 @@ import StoredWork
 
 /// One of several equal parts of a plan's videos. It depends on the plan alone.
 ///
-/// Videos are dealt out by sample and seed in the plan's order, so a part has every system's video of a sample and
+/// Videos are dealt out by sample and seed in the plan's order, so a part has every variant's video of a sample and
 /// looks at its input image once.
 public struct Shard: Sendable, Hashable {
     /// Position, starting at 1.
@@ -111,12 +111,12 @@ package struct ShardDivision {
     package mutating func add(_ plan: RunPlan, samples: [SampleRecord]) -> Suite {
         var videos: [RunUnit] = []
         var ranks: [Place: Int] = [:]
-        for (position, system) in plan.systems.enumerated() {
-            let seeds = (system.seeds.isEmpty ? [0] : system.seeds).map { Int(truncatingIfNeeded: $0) }
+        for (position, variant) in plan.variants.enumerated() {
+            let seeds = (variant.seeds.isEmpty ? [0] : variant.seeds).map { Int(truncatingIfNeeded: $0) }
                 .sorted()
             for sample in samples {
                 for seed in seeds {
-                    var video = RunUnit(expected: sample.id, system: position, seed: seed, video: -1)
+                    var video = RunUnit(expected: sample.id, variantIndex: position, seed: seed, video: -1)
                     video.status = .planned
                     videos.append(video)
                     let place = Place(sample: sample.id, seed: seed)

@@ -23,23 +23,23 @@ struct StoredVideos {
     private let encoding: String
     private let sources: [Source]
 
-    /// The videos of one system of a plan.
-    init(_ store: Store, _ resolved: ResolvedPlan, system: Int) throws {
+    /// The videos of one variant of a plan.
+    init(_ store: Store, _ resolved: ResolvedPlan, variantIndex: Int) throws {
         func source(_ hash: String, earliest: Double? = nil) throws -> Source {
             Source(generator: hash, videos: try store.videos(generatedBy: hash), earliest: earliest)
         }
         let plan = resolved.plan
-        let hash = try plan.systems[system].generatorHash(arithmetic: plan.arithmetic)
+        let hash = try plan.variants[variantIndex].generatorHash(arithmetic: plan.arithmetic)
         var sources = [try source(hash)]
-        if let files = resolved.sources[system].custom?.optionFiles,
-            let generator = plan.systems[system].generator
+        if let files = resolved.sources[variantIndex].custom?.optionFiles,
+            let generator = plan.variants[variantIndex].generator
         {
-            let arithmetic = plan.systems[system].arithmetic ?? plan.arithmetic
+            let arithmetic = plan.variants[variantIndex].arithmetic ?? plan.arithmetic
             let earlier = try files.earlierHash(of: generator, arithmetic: arithmetic)
             if earlier != hash { sources.append(try source(earlier, earliest: files.earliestValidVideo)) }
         }
-        if plan.systems[system].kind == .reference {
-            sources = try Self.realClips(like: system, of: plan, in: store)
+        if plan.variants[variantIndex].kind == .reference {
+            sources = try Self.realClips(like: variantIndex, of: plan, in: store)
         }
         self.store = store
         self.sources = sources
@@ -47,12 +47,14 @@ struct StoredVideos {
     }
 
     /// The identity of the column of real clips covers the whole test set, but each clip depends only on its own source.
-    private static func realClips(like system: Int, of plan: RunPlan, in store: Store) throws -> [Source] {
+    private static func realClips(like variantIndex: Int, of plan: RunPlan, in store: Store) throws
+        -> [Source]
+    {
         guard let cuts = plan.hashed.cuts else { return [] }
-        let cut = RealClipColumn.cut(of: plan.systems[system])
+        let cut = RealClipColumn.cut(of: plan.variants[variantIndex])
         return try store.runs().compactMap { run in
             guard let earlier = try? run.decodedPlan(), let real = earlier.hashed.cuts?.sources,
-                let column = earlier.systems.first(where: {
+                let column = earlier.variants.first(where: {
                     $0.kind == .reference && RealClipColumn.cut(of: $0) == cut
                 })
             else { return nil }

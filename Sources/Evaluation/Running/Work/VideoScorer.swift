@@ -49,7 +49,7 @@ package struct VideoScorer {
         let reopened = try withheld.update(with: all, of: run, pipeline)
         let settled = try store.completedMetrics(run: run.id, videos: units.map(\.video))
         let unscored = units.filter { missing(of: $0, settled, pruned) != nil }
-        let open = unscored.filter { isWanted($0) || reopened.contains($0.system) }
+        let open = unscored.filter { isWanted($0) || reopened.contains($0.variantIndex) }
         guard !open.isEmpty else { return [] }
         let total = all.count { $0.file != nil || $0.status == .planned || run.isImported($0) }
         let steps = VideoPipeline.Steps(
@@ -134,7 +134,7 @@ package struct VideoScorer {
             }
             try store.finish(scoring: unit.video, ScoredVideo(scores: scores), origin: run.origin)
         }
-        // The tables say how many videos a system lacks.
+        // The tables say how many videos a variant lacks.
         if !reason.isAbsence { share.tell { $0.report(.failure(of: run.describe(unit), reason)) } }
     }
 

@@ -5,7 +5,7 @@ import StoredWork
 /// Follows the `ClipQuestions` of a run while its custom models generate, and says which scores have to wait for an answer.
 final class WithheldScores {
     private var questions = ClipQuestions()
-    /// By the position of the system.
+    /// By the position of the variant.
     private var reasons: [Int: Reason] = [:]
 
     /// Asks with the videos that the run has now, and withdraws the values that are in question: a custom model's first videos
@@ -19,15 +19,19 @@ final class WithheldScores {
         questions = try resolved.clipQuestions(with: units, decoder: pipeline.reader.decoder) {
             try resolved.path(of: $0, in: run.store)
         }
-        let systems = resolved.plan.systems.indices
-        for system in systems { reasons[system] = questions.reason(ofSystem: system) }
+        let variantIndices = resolved.plan.variants.indices
+        for variantIndex in variantIndices {
+            reasons[variantIndex] = questions.reason(ofVariant: variantIndex)
+        }
 
-        let changed = Set(systems.filter { reasons[$0] != before[$0] })
+        let changed = Set(variantIndices.filter { reasons[$0] != before[$0] })
         for metric in resolved.plan.metrics {
-            let videos = units.filter { changed.contains($0.system) && questions.withholds(metric, of: $0) }
+            let videos = units.filter {
+                changed.contains($0.variantIndex) && questions.withholds(metric, of: $0)
+            }
             try run.store.withdraw(metric.id, ofVideos: videos.map(\.video), from: run.id)
         }
-        let custom = systems.filter { resolved.sources[$0].custom != nil }
+        let custom = variantIndices.filter { resolved.sources[$0].custom != nil }
         if custom.allSatisfy({ Self.hasEnoughVideos($0, among: units) }) {
             announce(resolved, pipeline.share)
         }
@@ -35,8 +39,8 @@ final class WithheldScores {
     }
 
     /// The first videos may suggest another option than all of them do.
-    private static func hasEnoughVideos(_ system: Int, among units: [RunUnit]) -> Bool {
-        let own = units.filter { $0.system == system }
+    private static func hasEnoughVideos(_ variantIndex: Int, among units: [RunUnit]) -> Bool {
+        let own = units.filter { $0.variantIndex == variantIndex }
         return own.count { $0.file != nil } >= ClipQuestions.inspectedVideos
             || !own.contains { $0.status == .planned }
     }
@@ -52,6 +56,6 @@ final class WithheldScores {
 
     /// nil if the metric can be computed.
     func reason(for metric: MetricInfo, of unit: RunUnit) -> Reason? {
-        questions.withholds(metric, of: unit) ? reasons[unit.system] : nil
+        questions.withholds(metric, of: unit) ? reasons[unit.variantIndex] : nil
     }
 }

@@ -110,7 +110,7 @@ extension FolderScan {
     /// Gives samples the prompts in files of their own names: `NAME.txt`, or a record such as `NAME.json`.
     mutating func addCaptions(_ folders: [FileTree.Folder], to members: [Int]) throws {
         let texts = folders.flatMap { folder in folder.files.map { folder.path + $0 } }.filter(Caption.isText)
-        // Cameras and old systems write endings in capitals.
+        // Cameras and old models write endings in capitals.
         let files = Dictionary(texts.map { ("\($0.withoutEnding).\($0.fileEnding)", $0) }) { first, _ in first
         }
         for index in members {
@@ -317,7 +317,7 @@ extension Manifest {
 }
 
 extension [String] {
-    /// The file of one of some names and endings, those that come first before others; systems and people differ in capitals.
+    /// The file of one of some names and endings, those that come first before others; models and people differ in capitals.
     fileprivate func first(named names: [String], _ endings: [String]) -> String? {
         let own = Dictionary(map { ($0.lowercased(), $0) }) { first, _ in first }
         return names.lazy.flatMap { name in endings.lazy.compactMap { own["\(name).\($0)"] } }.first

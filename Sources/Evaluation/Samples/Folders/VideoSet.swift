@@ -9,9 +9,9 @@ package struct VideoSet: Sendable {
     /// One for each video, unless they are read by sample.
     package internal(set) var samples: [Sample] = []
     package internal(set) var counts = FileCounts(noun: "video")
-    /// The videos of each system, once they are read by sample.
-    package internal(set) var systems: [ImportedSystem] = []
-    /// Whether there is one system without a name, whose videos are samples of their own.
+    /// The videos of each model, once they are read by sample.
+    package internal(set) var importedModels: [ImportedModel] = []
+    /// Whether there is one model without a name, whose videos are samples of their own.
     package internal(set) var isPlain = false
     package internal(set) var table = VideoTable([])
     /// With VBench's list of prompts: the dimensions that are computed on each category.
@@ -32,15 +32,15 @@ package struct VideoSet: Sendable {
 
     init() {}
 
-    /// What `score` is given. Several folders are several systems. Files, a single folder, and folders that are each the frames of
-    /// one video are one system's; several of its videos may be of one sample, made from other seeds.
+    /// What `score` is given. Several folders are several models. Files, a single folder, and folders that are each the frames of
+    /// one video are one model's; several of its videos may be of one sample, made from other seeds.
     ///
     /// - Parameters:
     ///   - words: as `paths`, `NAME=FOLDER`, or a ``FieldPattern``.
     ///   - categories: those that the user asks for. A folder such as `seed_1` among them is a category, not a seed.
-    /// - Throws: `SuiteError` as for `paths`, and for two systems of one name.
+    /// - Throws: `SuiteError` as for `paths`, and for two models of one name.
     package init(
-        systems words: [String], prompts: String? = nil, images: String? = nil,
+        models words: [String], prompts: String? = nil, images: String? = nil,
         categories: [String] = [], by choice: SampleMatching.Choice? = nil,
         options: InputOptions = InputOptions()
     ) throws {
@@ -48,14 +48,14 @@ package struct VideoSet: Sendable {
         options.takesWholeRows = true
         let given = InputSamples(prompts: prompts, images: images, by: choice, options: options)
         var folders =
-            try SystemFolder.named(words, given: given)
-            ?? SystemFolder.listed(VideoSet(words, for: .videos, given: given), words)
+            try ModelVideoFolder.named(words, given: given)
+            ?? ModelVideoFolder.listed(VideoSet(words, for: .videos, given: given), words)
         if categories.contains(where: SeededName.isSeed) {
             for index in folders.indices { folders[index].takeSeedsAsCategories() }
         }
         self.given = given
         gather(folders)
-        // Images may be called like the videos of one system alone.
+        // Images may be called like the videos of one model alone.
         if folders.allSatisfy({ $0.given.unmatchedImages != nil }) {
             unmatchedImages = folders[0].given.unmatchedImages
         }
@@ -118,7 +118,7 @@ package struct VideoSet: Sendable {
     }
 
     /// The videos of one variant. It has none if `options` exclude all that a pattern names.
-    init(_ variant: VariantFolders.Variant, given: InputSamples) throws {
+    init(_ variant: VariantFolders.VariantFolder, given: InputSamples) throws {
         guard variant.parts.contains(where: { !$0.fields.isEmpty }) || variant.parts.count > 1 else {
             try self.init(variant.parts.map(\.path), for: .videos, given: given)
             return
@@ -131,10 +131,10 @@ package struct VideoSet: Sendable {
         try addInputs(above: first.root.isEmpty ? first.path : first.root)
     }
 
-    /// The videos of some samples, system by system.
-    package func videos(of samples: [Sample]) -> [ImportedSystem.Video] {
+    /// The videos of some samples, model by model.
+    package func videos(of samples: [Sample]) -> [ImportedModel.Video] {
         let chosen = Set(samples.map(\.id))
-        return systems.flatMap(\.videos).filter { chosen.contains($0.sample) }
+        return importedModels.flatMap(\.videos).filter { chosen.contains($0.sample) }
     }
 
     /// What stands for no images at all, not even those beside the videos.
@@ -145,7 +145,7 @@ package struct VideoSet: Sendable {
         func namesakes() -> [[Int]] { samples.indices.twins { samples[$0].id } }
         for index in namesakes().joined() { samples[index].id = (samples[index].video ?? "").withoutEnding }
         for index in namesakes().joined() { samples[index].id = samples[index].video ?? "" }
-        // Accents are written in two ways, and after a copy from another system both may be there.
+        // Accents are written in two ways, and after a copy from another model both may be there.
         for group in namesakes()
         where Set(group.map { Array((samples[$0].video ?? "").utf8) }).count == group.count {
             for (number, index) in group.enumerated().dropFirst() { samples[index].id += " (\(number + 1))" }
@@ -262,7 +262,7 @@ extension VideoSet {
             guard var row = rowsByVideo[given.video?.standardizedPath]?.first else { continue }
             row.id = given.id
             row.video = given.video
-            row.system = nil
+            row.model = nil
             row.row.settings = []
             row.prompt = row.prompt ?? given.prompt
             if row.image == nil {

@@ -84,7 +84,7 @@ extension SampleMatching.Use {
         case .prompts: "prompt"
         case .images, .beside: "image"
         case .clips: "reference video"
-        case .systems, .import, .joined: "video"
+        case .models, .import, .joined: "video"
         }
     }
 }
@@ -130,7 +130,7 @@ extension SampleMatching.Failure {
                 : (shown.dropLast(2) + [shown.suffix(2).joined(separator: " and ")]).joined(separator: ", ")
             let advice =
                 switch use {
-                case .systems, .joined: "give the videos of one sample the same name in every folder"
+                case .models, .joined: "give the videos of one sample the same name in every folder"
                 case .prompts: "use the names of the \(owner)s in the file"
                 case .import: "name the videos after the ids of their samples, or list them in a manifest"
                 case .clips where Set(others.map { FileName($0).leaf }).count == 1:
@@ -146,7 +146,7 @@ extension SampleMatching.Failure {
                 + "add --match name or --match order"
         case .nothing(let names):
             let called = names.map { "\(short($0)), …" }
-            guard use != .systems, use != .joined, names.count == 2 else {
+            guard use != .models, use != .joined, names.count == 2 else {
                 return "\(place): no names in common, such as \(called.joined(separator: " and "))"
             }
             let advice =

@@ -13,7 +13,7 @@ extension Matcher {
         }
         // Two models may share their seeds while a third has others.
         let hasLonelyModel =
-            use == .systems && lists.contains { list in !list.contains { found.partners.has($0) } }
+            use == .models && lists.contains { list in !list.contains { found.partners.has($0) } }
         if hasLonelyModel || found.rule == nil && use == .joined, let columns = sameSamples() {
             return result(.samples, columns, [])
         }
@@ -25,7 +25,7 @@ extension Matcher {
         }
         let lonely = lists.filter { list in !list.contains { found.partners.has($0) } }
         guard lonely.isEmpty || use == .beside else { throw .nothing(lonely.map(example)) }
-        if use == .systems {
+        if use == .models {
             if found.rule == .name || found.rule == .words {
                 found.columns = withSeeds(found) ?? found.columns
             }
@@ -302,7 +302,7 @@ extension Matcher {
         guard Set(lists.map(\.count)).count == 1 else { return nil }
         let hasLines = items.contains { $0.name.path == nil }
         let counted = hasLines ? lists.lazy.compactMap(counted).first : nil
-        guard counted != nil || (use == .systems || use == .prompts && hasLines) && areCounted()
+        guard counted != nil || (use == .models || use == .prompts && hasLines) && areCounted()
         else { return nil }
         var (columns, vocabulary) = (Columns(count: items.count), vocabulary)
         for list in lists {

@@ -20,7 +20,7 @@ extension Matcher {
         var columns = found.columns
         var units = rest.map { names in sorted(names.map { [$0] }) }
         var seeds: [Int: Word] = [:]
-        if Set(units.map(\.count)).count > 1, lists.count == 2, use != .systems, use != .joined {
+        if Set(units.map(\.count)).count > 1, lists.count == 2, use != .models, use != .joined {
             // The videos come first, except for an import.
             let videos = use == .import ? 1 : 0
             let places = SampleMatching.places(inOneFolder: rest[videos].map { items[$0].name.text })

@@ -40,7 +40,7 @@ struct ModelSamples {
         (try? VideoSet(references: references))?.samples.map { FileName($0.id).leaf } ?? [])
 
     /// - Parameter references: what `--reference` names.
-    init(_ models: [SystemFolder], references: [String]) {
+    init(_ models: [ModelVideoFolder], references: [String]) {
         self.references = references
         let readings = readings(of: models)
         for (number, model) in models.enumerated() {
@@ -59,7 +59,7 @@ struct ModelSamples {
     }
 
     /// Seeds are guessed for all models or for none.
-    private mutating func readings(of models: [SystemFolder]) -> [SeedReading] {
+    private mutating func readings(of models: [ModelVideoFolder]) -> [SeedReading] {
         var readings = models.map { SeedReading($0) }
         let families = zip(models, readings).flatMap { model, reading in
             reading.guessedFamilies.map { family in family.map { model.videos[$0] } }
@@ -73,7 +73,7 @@ struct ModelSamples {
         return readings
     }
 
-    private static func videos(of model: SystemFolder, number: Int, _ reading: SeedReading) -> [Video] {
+    private static func videos(of model: ModelVideoFolder, number: Int, _ reading: SeedReading) -> [Video] {
         let ignoresSeeds = model.hasIncidentalSeeds
         return model.videos.enumerated().map { index, found in
             // Where the name is the prompt, it is compared as a name.

@@ -26,13 +26,13 @@ struct SampleAssignment {
     let seedNote: String?
     /// Whether every model has samples in common with another.
     private var isShared = true
-    private let models: [SystemFolder]
+    private let models: [ModelVideoFolder]
     private let videos: [ModelSamples.Video]
     private let choice: SampleMatching.Choice?
 
     /// - Parameter references: what `--reference` names.
-    init(_ models: [SystemFolder], by choice: SampleMatching.Choice?, references: [String]) {
-        func assign(_ some: [SystemFolder]) -> SampleAssignment {
+    init(_ models: [ModelVideoFolder], by choice: SampleMatching.Choice?, references: [String]) {
+        func assign(_ some: [ModelVideoFolder]) -> SampleAssignment {
             SampleAssignment(together: some, by: choice, references: references)
         }
         self = assign(models)
@@ -64,7 +64,8 @@ struct SampleAssignment {
                 + "column “sample” in a copy of videos.csv, and score that table")
     }
 
-    private init(together models: [SystemFolder], by choice: SampleMatching.Choice?, references: [String]) {
+    private init(together models: [ModelVideoFolder], by choice: SampleMatching.Choice?, references: [String])
+    {
         let gathered = ModelSamples(models, references: references)
         self.models = models
         self.choice = choice
@@ -85,7 +86,9 @@ struct SampleAssignment {
 
     /// The models in groups that have samples in common. Those that fit the others best come first, so that a model with odd names
     /// joins a group only if the group stays paired.
-    private static func groups(of models: [SystemFolder], _ assign: ([SystemFolder]) -> SampleAssignment)
+    private static func groups(
+        of models: [ModelVideoFolder], _ assign: ([ModelVideoFolder]) -> SampleAssignment
+    )
         -> [[Int]]
     {
         let byName = models.indices.sorted { models[$0].name < models[$1].name }
@@ -93,7 +96,7 @@ struct SampleAssignment {
         let rules = SampleMatching.Rule.allCases
         let distances = models.indices.map { model in
             byName.prefix(mostComparedModels).filter { $0 != model }.map { other in
-                let rule = try? SampleMatching([names[model], names[other]], for: .systems).rule
+                let rule = try? SampleMatching([names[model], names[other]], for: .models).rule
                 return rule.flatMap(rules.firstIndex) ?? rules.count
             }.min() ?? 0
         }
@@ -114,10 +117,10 @@ struct SampleAssignment {
         var text: String?
         do {
             matching = try SampleMatching(
-                videos.grouped(by: \.model).map { $0.map(\.name) }, for: .systems, by: choice)
+                videos.grouped(by: \.model).map { $0.map(\.name) }, for: .models, by: choice)
             text = matching.flatMap(note).map { "\(subject): \($0)" }
         } catch {
-            text = "\(error.text(subject, .systems)). The models are listed without paired tests"
+            text = "\(error.text(subject, .models)). The models are listed without paired tests"
         }
 
         let named = matching.map { placement($0.places, by: $0) }

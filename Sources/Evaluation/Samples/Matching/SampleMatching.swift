@@ -23,7 +23,7 @@ public struct SampleMatching: Sendable {
         case prompts, images
         /// Pictures that lie among the videos.
         case beside
-        case clips, systems
+        case clips, models = "systems"
         /// Samples of a suite, and videos.
         case `import`
         /// Samples of several runs.

@@ -293,7 +293,7 @@ extension SeedReading {
 }
 
 extension SeedReading {
-    init(_ model: SystemFolder) {
+    init(_ model: ModelVideoFolder) {
         self.init(
             model.videos.map { $0.matchingNames[0].text },
             mayGuess: model.given.options.guessesSeeds && !model.areSeedsCategories
@@ -302,7 +302,7 @@ extension SeedReading {
     }
 
     /// - Parameter areSeeds: whether a test set has shown that the groups are samples.
-    func note(on model: SystemFolder, areSeeds: Bool = false) -> String? {
+    func note(on model: ModelVideoFolder, areSeeds: Bool = false) -> String? {
         guard let guess else { return nil }
         let names = "names such as \(model.videos[guess.example].id)"
         return areSeeds || guess.areSeeds

@@ -53,7 +53,7 @@ package struct VideoMatch: Sendable {
         self.samples = samples
         let rule = choice.flatMap { Rule(rawValue: $0.rawValue) } ?? .automatic
         let given = InputSamples(by: choice, options: patterns)
-        for model in try SystemFolder.named(words, given: given, isAlwaysModel: true) ?? [] {
+        for model in try ModelVideoFolder.named(words, given: given, isAlwaysModel: true) ?? [] {
             excluded += model.given.excluded
             // How prompts were found beside the videos does not matter, because the test set has its own.
             let counts = model.given.counts
@@ -73,7 +73,7 @@ package struct VideoMatch: Sendable {
     /// Videos that need not exist.
     init(names: [String], in file: String, of samples: [Sample]) {
         self.samples = samples
-        var model = SystemFolder(name: file, given: VideoSet())
+        var model = ModelVideoFolder(name: file, given: VideoSet())
         model.given.samples = names.map { Sample(id: $0, category: Manifest.defaultCategory, video: $0) }
         add(model, by: .automatic)
     }
@@ -85,7 +85,7 @@ package struct VideoMatch: Sendable {
         patterns: InputOptions = InputOptions()
     ) throws {
         self.samples = samples
-        var model = SystemFolder(name: name, given: VideoSet(), path: path)
+        var model = ModelVideoFolder(name: name, given: VideoSet(), path: path)
         model.given.samples = try videos(at: path, of: name, by: rule)
         for note in patterns.unusedPatterns(among: model.videos) { files.note(.routine(note)) }
         let excluded = model.videos.filter { !patterns.selects($0.video ?? $0.id, below: path) }
@@ -143,7 +143,7 @@ package struct VideoMatch: Sendable {
         }
         var all = VideoSet()
         all.samples = manifest.samples
-        let models = SystemFolder.listed(all, [file])
+        let models = ModelVideoFolder.listed(all, [file])
         guard let chosen = models.first(where: { models.count == 1 || $0.name == name }) else {
             throw SuiteError.definition(
                 file: file,
@@ -159,7 +159,7 @@ package struct VideoMatch: Sendable {
 // MARK: - The match
 
 extension VideoMatch {
-    private mutating func add(_ model: SystemFolder, by rule: Rule) {
+    private mutating func add(_ model: ModelVideoFolder, by rule: Rule) {
         var rows = model.rows
         let source = model.path ?? model.name
         if let ids = statedSamples(of: model.videos) {

@@ -37,7 +37,7 @@ package enum ColumnRole: String, Sendable, CaseIterable {
         case .style: ["appearance_style", "style"]
         case .action: ["human_action", "action"]
         case .negativePrompt: ManifestColumns.negativePrompt
-        case .model: ManifestColumns.system
+        case .model: ManifestColumns.model
         case .dimensions: ManifestColumns.dimensions
         case .group, .scene, .motion, .seed: [rawValue]
         }

@@ -206,7 +206,7 @@ package struct Manifest: Sendable {
         }
         sample.id = try record.text(ManifestColumns.id)?.text ?? anyFile.fileName.withoutEnding
         do {
-            sample.system = try record.text(ManifestColumns.system)?.text
+            sample.model = try record.text(ManifestColumns.model)?.text
             try record.describe(&sample)
         } catch  where !isComplete && !sample.hasAllFiles {
             return sample

@@ -13,7 +13,7 @@ package enum ManifestColumns {
     static let image = ["image", "first_frame", "first_image", "input", "input_image", "image_path"]
     static let video = ["video", "video_path", "file", "path", "filename", "file_name"]
     static let reference = ["reference", "reference_video", "ground_truth"]
-    static let system = ["system", "model", "method"]
+    static let model = ["system", "model", "method"]
     static let objects = ["objects", "object"]
     static let scene = ["scene"]
     static let group = ["group"]

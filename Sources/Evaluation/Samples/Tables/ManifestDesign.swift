@@ -14,7 +14,7 @@ struct ManifestDesign {
         table = ColumnTable(records, header: nil, file: records[0].file)
 
         // A column `id` may name the videos instead of their samples, unless an id is repeated.
-        let repeatsIDs = !videos.twins { [$0.system, $0.id] }.isEmpty
+        let repeatsIDs = !videos.twins { [$0.model, $0.id] }.isEmpty
         let sampleColumns = ManifestColumns.sample + (repeatsIDs ? ManifestColumns.id : [])
         let seedColumns = seedColumns
         for (index, record) in records.enumerated() {
@@ -55,7 +55,7 @@ struct ManifestDesign {
         rows.twins { [videos[$0].variant, videos[$0].row.seed?.description] }.isEmpty
     }
 
-    private static let ownColumns = ManifestColumns.known.union(ManifestColumns.system)
+    private static let ownColumns = ManifestColumns.known.union(ManifestColumns.model)
         .union(
             ManifestColumns.dimensions + ManifestColumns.group + ["seed", "index", ManifestColumns.origin])
 
@@ -88,7 +88,7 @@ struct ManifestDesign {
 
     /// A model has most samples at each level of a factor. That is not so for a job id or a measurement.
     private func isFactor(_ column: ColumnTable.Column) -> Bool {
-        videos.indices.grouped { videos[$0].system }.contains { rows in
+        videos.indices.grouped { videos[$0].model }.contains { rows in
             let levels = Set(rows.map { column.cells[$0] }).count
             let samples = Set(rows.map(sampleKey)).count
             let filled = Set(rows.map { sampleKey($0) + [column.cells[$0]] }).count
@@ -102,7 +102,7 @@ struct ManifestDesign {
     /// Without a column of samples, the rows with equal inputs are one sample if seeds or factors tell them apart.
     private mutating func joinEqualInputs() {
         let samples = videos.indices.grouped(by: sampleKey)
-        let areRepeated = samples.contains { rows in !rows.twins { videos[$0].system }.isEmpty }
+        let areRepeated = samples.contains { rows in !rows.twins { videos[$0].model }.isEmpty }
         guard samples.count > 1, areRepeated, samples.allSatisfy(areToldApart),
             videos.allSatisfy({ $0.row.sample == nil })
         else { return }
@@ -149,7 +149,7 @@ extension VideoRow {
 
 extension Sample {
     /// The name of its model with the levels of its factors, according to a manifest.
-    var variant: String? { row.settings.isEmpty ? system : VariantFolders.name(of: system, row.settings) }
+    var variant: String? { row.settings.isEmpty ? model : VariantFolders.name(of: model, row.settings) }
 
     /// The sample in its manifest, unless a pattern or the folders around several manifests have renamed the video.
     var statedSample: String? { id == row.sample || id == row.seededName ? row.sample : nil }

@@ -52,7 +52,7 @@ package struct Ratings: Sendable {
             guard rating.value != nil else {
                 throw wrong(rating, expected: "a number such as 4.5", found: text)
             }
-            rating.model = try record.text(ManifestColumns.system)?.text
+            rating.model = try record.text(ManifestColumns.model)?.text
             rating.judge = try record.text(Self.judge).map { judges.first(of: $0.text) }
             rating.index = try record.text(Self.index).map { index in
                 guard let number = Double(index.text).flatMap(Int.init(exactly:)), number >= 0 else {
@@ -94,7 +94,7 @@ package struct Ratings: Sendable {
 
     /// The headers of the columns that may be metrics. A few cells of text in one of them are mistakes.
     private static func columnsWithNumbers(in records: [ManifestRecord]) -> [String] {
-        let others = Set(video + judge + ManifestColumns.system + index)
+        let others = Set(video + judge + ManifestColumns.model + index)
         let fields = records.flatMap(\.fields).filter { !$0.name.isEmpty && !others.contains($0.column) }
         return fields.grouped(by: \.column).compactMap { cells in
             let texts = cells.compactMap { cell -> String? in

@@ -5,7 +5,7 @@ import Foundation
 package struct ScoreTable: Sendable {
     package struct Entry: Sendable, Hashable {
         /// What the table says, else the model of the video, its folder, or the table's name.
-        package var system: String
+        package var variantID: String
         package var sample: String
         /// Number of the video among those of its sample, starting at 0.
         package var index: Int
@@ -73,7 +73,7 @@ package struct ScoreTable: Sendable {
                 continue
             }
             var entry = Entry(
-                system: rating.model ?? video.model, sample: video.sample, index: video.index,
+                variantID: rating.model ?? video.model, sample: video.sample, index: video.index,
                 metric: rating.metric,
                 judge: rating.judge, value: 0)
             if let other = lines.updateValue(rating.line, forKey: entry) {
@@ -82,7 +82,7 @@ package struct ScoreTable: Sendable {
                     found: "another one on line \(other); name the judges in a column “judge”")
             }
             entry.value = value
-            let own = bySample[entry.sample]?.first { $0.model == entry.system && $0.index == entry.index }
+            let own = bySample[entry.sample]?.first { $0.model == entry.variantID && $0.index == entry.index }
             entry.file = PathKind(at: video.file) == nil ? own?.file : video.file
             entries.append(entry)
         }

@@ -95,7 +95,7 @@ extension VideoTable {
     }
 }
 
-extension ImportedSystem {
+extension ImportedModel {
     /// Its videos of some samples.
     package func rows(of samples: [Sample]) -> [VideoTable.Row] {
         let bySample = Dictionary(grouping: videos, by: \.sample)

@@ -54,14 +54,14 @@ package struct VideoTable: Sendable {
     package init(_ rows: [Row]) { self.rows = rows }
 
     /// The videos of each model that have a sample. A file that cannot be read fails by itself, when it is scored.
-    package var systems: [ImportedSystem] {
+    package var importedModels: [ImportedModel] {
         rows.grouped(by: \.model).map { own in
             let videos = own.filter(\.hasSample).map { row in
-                ImportedSystem.Video(
+                ImportedModel.Video(
                     sample: row.sample.id, index: row.seed, file: row.video,
                     sha256: (try? FileHash.of(row.video)) ?? "")
             }
-            return ImportedSystem(name: own[0].model, suite: "", suiteHash: "", videos: videos)
+            return ImportedModel(name: own[0].model, suite: "", suiteHash: "", videos: videos)
         }
     }
 
@@ -119,7 +119,7 @@ extension VideoTable {
         add("video") { relative($0.video) }
         add("model") { row in
             let isUnnamed =
-                row.label?.model == System.unnamed || variants.count == 1 && row.model == System.unnamed
+                row.label?.model == Variant.unnamed || variants.count == 1 && row.model == Variant.unnamed
             return isUnnamed ? nil : row.label?.model ?? row.model
         }
         for factor in variants.flatMap({ $0.label?.settings ?? [] }).map(\.name).uniqued()

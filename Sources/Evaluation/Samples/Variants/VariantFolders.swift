@@ -25,7 +25,7 @@ struct VariantFolders {
         var seed: Int? { fields[FieldPattern.seed].flatMap(SeededName.number) }
     }
 
-    struct Variant {
+    struct VariantFolder {
         var name: String
         var label = VariantLabel()
         var parts: [Part]
@@ -35,7 +35,7 @@ struct VariantFolders {
         var foundName: String?
     }
 
-    private(set) var variants: [Variant] = []
+    private(set) var variants: [VariantFolder] = []
     /// Of the files that patterns have looked through, with notes on what was guessed.
     private(set) var counts = FileCounts(noun: "video")
     /// Whether the user has given a name or a pattern.
@@ -69,7 +69,7 @@ struct VariantFolders {
                 let needsName = arguments.count > 1 || isAlwaysModel && found.pattern.factors.isEmpty
                 try add(found, named: argument.name, needsName: needsName)
             } else if let name = argument.name {
-                variants.append(Variant(name: name, parts: try Self.parts(of: argument.path)))
+                variants.append(VariantFolder(name: name, parts: try Self.parts(of: argument.path)))
             } else {
                 variants += guessed.filter { $0.parts[0].path == argument.path }
             }
@@ -108,7 +108,7 @@ struct VariantFolders {
     /// `cfg 7.5, steps 25`, or `ours (cfg 7.5)`.
     static func name(of model: String?, _ levels: [VariantSetting]) -> String {
         let text = levels.map { "\($0.name) \($0.value)" }.joined(separator: ", ")
-        guard let model else { return text.isEmpty ? System.unnamed : text }
+        guard let model else { return text.isEmpty ? Variant.unnamed : text }
         return text.isEmpty ? model : "\(model) (\(text))"
     }
 }
@@ -206,10 +206,10 @@ extension VariantFolders {
                     video: $0.video, root: pattern.root)
             }
             let label = VariantLabel(
-                model: settings.isEmpty ? nil : model ?? System.unnamed, settings: settings)
+                model: settings.isEmpty ? nil : model ?? Variant.unnamed, settings: settings)
             let foundName = Self.modelFields.lazy.compactMap { values[$0] }.first
             variants.append(
-                Variant(
+                VariantFolder(
                     name: Self.name(of: model, settings), label: label, parts: parts, foundName: foundName))
         }
     }
@@ -238,14 +238,14 @@ extension VariantFolders {
     /// Ground truth beside the models' videos would win their comparison. It is known by its name, or from `--reference`.
     private mutating func leaveOutGroundTruth(references given: Set<String>) {
         let hasOthers = variants.count > 2
-        func isGiven(_ variant: Variant) -> Bool {
+        func isGiven(_ variant: VariantFolder) -> Bool {
             !given.isEmpty
                 && variant.parts.allSatisfy {
                     given.contains($0.path.standardizedPath)
                         || given.contains($0.path.standardizedPath.parentFolder)
                 }
         }
-        func isReal(_ variant: Variant) -> Bool {
+        func isReal(_ variant: VariantFolder) -> Bool {
             guard let name = variant.foundName.map(Self.letters) else { return false }
             if Self.groundTruthNames.contains(name) { return true }
             if FieldPattern(variant.source) != nil {
@@ -323,7 +323,7 @@ extension VariantFolders {
     }
 
     /// The variants of folders that the user has not named.
-    private mutating func guess(_ paths: [String]) throws -> [Variant] {
+    private mutating func guess(_ paths: [String]) throws -> [VariantFolder] {
         if let twice = paths.twins(by: \.standardizedPath).first {
             throw SuiteError.unmatched("\(twice[0]) is given twice; give each folder only once")
         }
@@ -331,7 +331,7 @@ extension VariantFolders {
         let ofJobs = Set(jobs.flatMap(\.parts).map(\.path))
         let others = paths.filter { !ofJobs.contains($0) }
         let folders = zip(Self.names(of: others), others).map {
-            Variant(name: $0, parts: [Part(path: $1)], foundName: $0)
+            VariantFolder(name: $0, parts: [Part(path: $1)], foundName: $0)
         }
         return jobs + joiningSeeds(folders)
     }
@@ -344,7 +344,7 @@ extension VariantFolders {
         return parts.map { $0.suffix(enough ?? longest).joined(separator: "-") }
     }
 
-    private mutating func joiningSeeds(_ folders: [Variant]) -> [Variant] {
+    private mutating func joiningSeeds(_ folders: [VariantFolder]) -> [VariantFolder] {
         let seeded = folders.map { SeededFolder($0.name).flatMap { $0.stem.isEmpty ? nil : $0 } }
         let groups = folders.indices.grouped { seeded[$0]?.stem ?? folders[$0].name }
         let areJoinable = groups.allSatisfy { group in
@@ -362,12 +362,12 @@ extension VariantFolders {
             let parts = group.map {
                 Part(path: folders[$0].parts[0].path, fields: [FieldPattern.seed: seeded[$0]?.seed ?? ""])
             }
-            return Variant(name: stem, parts: parts)
+            return VariantFolder(name: stem, parts: parts)
         }
     }
 
     /// Empty unless several folders are jobs of a multirun, each with other overrides.
-    private mutating func hydraVariants(among paths: [String]) -> [Variant] {
+    private mutating func hydraVariants(among paths: [String]) -> [VariantFolder] {
         let files = paths.map(HydraOverrides.file)
         let folders = zip(paths, files).filter { $1 != nil }.map(\.0)
         guard folders.count > 1, Set(files.compactMap(\.self)).count == folders.count else { return [] }
@@ -397,8 +397,9 @@ extension VariantFolders {
                 let seed = hasSeeds ? jobs[job].seed : nil
                 return Part(path: folders[job], fields: seed.map { [FieldPattern.seed: "\($0)"] } ?? [:])
             }
-            let label = VariantLabel(model: System.unnamed, settings: settings)
-            return Variant(name: Self.name(of: nil, varied.map { settings[$0] }), label: label, parts: parts)
+            let label = VariantLabel(model: Variant.unnamed, settings: settings)
+            return VariantFolder(
+                name: Self.name(of: nil, varied.map { settings[$0] }), label: label, parts: parts)
         }
     }
 }

@@ -82,7 +82,7 @@ package struct VaryingNames {
         guard (try? FieldPattern(pattern)?.requireSeparators()) != nil else { return nil }
 
         let name = rows[0].pathWithFields == nil ? rows[0].model : rows[0].label?.model ?? rows[0].model
-        argument = name == System.unnamed || pattern.contains("{model}") ? pattern : "\(name)=\(pattern)"
+        argument = name == Variant.unnamed || pattern.contains("{model}") ? pattern : "\(name)=\(pattern)"
     }
 
     /// The parts of the paths, aligned from both ends of each name. What lies between, such as a prompt, is one part.

@@ -41,7 +41,7 @@ package struct VideoArgument {
     package static func isManifest(_ path: String) -> Bool {
         guard PathKind(at: path) == .file, ManifestText.isTable(path) else { return false }
         guard ["json", "yaml", "yml"].contains(path.fileEnding) else { return true }
-        guard !ImportedSystem.isStored(in: path) else { return false }
+        guard !ImportedModel.isStored(in: path) else { return false }
         let first = try? ManifestDocument(file: path).records().first
         return first?.field(ManifestColumns.video) != nil
     }

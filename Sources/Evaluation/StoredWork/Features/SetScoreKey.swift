@@ -4,7 +4,7 @@ import Store
 
 /// Everything that the value of a distribution metric is computed from: the counterpart of `ScoreKey` for a set of videos.
 ///
-/// Names of systems and samples, categories and paths are no part of it.
+/// Names of variants and samples, categories and paths are no part of it.
 package struct SetScoreKey: Hashable {
     struct Video: Hashable {
         /// SHA-256 of the frames that were read.

@@ -14,10 +14,10 @@ package struct StoredFindings {
 
     /// nil for a video whose first frame is not checked against its real video.
     package static func key(ofFits unit: RunUnit, in plan: RunPlan) -> String? {
-        guard let cuts = plan.hashed.cuts, cuts.rules[unit.system].checksWindow, let file = unit.file,
+        guard let cuts = plan.hashed.cuts, cuts.rules[unit.variantIndex].checksWindow, let file = unit.file,
             let real = cuts.sources[unit.sample]
         else { return nil }
-        let first = cuts.firstFrame(of: unit.sample, system: unit.system)
+        let first = cuts.firstFrame(of: unit.sample, variantIndex: unit.variantIndex)
         return
             "fits \(plan.view(of: unit).content(file.sha256)) \(real.content) \(first) \(cuts.crop?.description ?? "whole")"
     }

@@ -9,7 +9,7 @@ import Store
 /// The sets of videos that a run's metrics of sets compare, with their features in the store.
 package struct VideoSets {
     let plan: RunPlan
-    /// Of the run, by system, then in the order of samples and seeds.
+    /// Of the run, by variant, then in the order of samples and seeds.
     package let units: [RunUnit]
     let scores: [Int64: [ScoreRecord]]
     private let samples: [String: SampleRecord]
@@ -27,22 +27,23 @@ package struct VideoSets {
         cache = FeatureCache(store, plan)
     }
 
-    /// The videos of a system that add to the value of a metric: those that have a file and its features.
+    /// The videos of a variant that add to the value of a metric: those that have a file and its features.
     ///
     /// - Parameter omitted: samples to leave out.
-    package func videos(of system: Int, _ metric: String, without omitted: [String]? = nil) -> [RunUnit] {
+    package func videos(of variantIndex: Int, _ metric: String, without omitted: [String]? = nil) -> [RunUnit]
+    {
         let omitted = Set(omitted ?? [])
         // The score that a metric of sets has for a video says that its features are there.
         let found = units.filter { unit in
-            unit.system == system && unit.file != nil && !omitted.contains(unit.sample)
+            unit.variantIndex == variantIndex && unit.file != nil && !omitted.contains(unit.sample)
                 && scores[unit.video]?.contains { $0.metric == metric && $0.status == .finished } == true
         }
         return plan.inOrderOfSets(found)
     }
 
-    /// Why no video of a system adds to the value, where all are left out: none of them has a prompt, for example.
-    package func omission(of system: Int, _ metric: MetricInfo) -> Reason? {
-        let reasons = units.filter { $0.system == system && $0.file != nil }.map { unit in
+    /// Why no video of a variant adds to the value, where all are left out: none of them has a prompt, for example.
+    package func omission(of variantIndex: Int, _ metric: MetricInfo) -> Reason? {
+        let reasons = units.filter { $0.variantIndex == variantIndex && $0.file != nil }.map { unit in
             if let score = scores[unit.video]?.first(where: { $0.metric == metric.id }) {
                 return score.status == .skipped ? score.cause : nil
             }
@@ -51,26 +52,27 @@ package struct VideoSets {
         return reasons.contains(nil) ? nil : reasons.first ?? nil
     }
 
-    /// What the user has to answer before a system's videos join the set; nil if none waits for that.
-    package func openQuestion(of system: Int, _ metric: String) -> Reason? {
-        for unit in units where unit.system == system {
+    /// What the user has to answer before a variant's videos join the set; nil if none waits for that.
+    package func openQuestion(of variantIndex: Int, _ metric: String) -> Reason? {
+        for unit in units where unit.variantIndex == variantIndex {
             let cause = scores[unit.video]?.first { $0.metric == metric }?.cause
             if case .openQuestion? = cause { return cause }
         }
         return nil
     }
 
-    /// Whether the files of a system are sets of images.
-    package func areImages(_ system: Int) -> Bool {
+    /// Whether the files of a variant are sets of images.
+    package func areImages(_ variantIndex: Int) -> Bool {
         units.contains { unit in
-            unit.system == system && unit.file.map { VideoMetadata($0).areImages == true } ?? false
+            unit.variantIndex == variantIndex
+                && unit.file.map { VideoMetadata($0).areImages == true } ?? false
         }
     }
 
-    package func set(of system: Int, _ metric: any SetMetric, without omitted: [String]? = nil)
+    package func set(of variantIndex: Int, _ metric: any SetMetric, without omitted: [String]? = nil)
         -> StoredFeatureSet
     {
-        let members = videos(of: system, metric.descriptor.id, without: omitted).compactMap {
+        let members = videos(of: variantIndex, metric.descriptor.id, without: omitted).compactMap {
             unit -> SetMember? in
             let prompt = unit.inputs.map(\.values.prompt) ?? samples[unit.sample]?.prompt
             guard let file = unit.file else { return nil }
@@ -83,7 +85,7 @@ package struct VideoSets {
                 prompt: prompt, sample: unit.sample)
         }
         return StoredFeatureSet(
-            name: plan.systems[system].id, members: members, cache: cache, interruption: interruption)
+            name: plan.variants[variantIndex].id, members: members, cache: cache, interruption: interruption)
     }
 
     /// A set of real videos.
@@ -117,7 +119,7 @@ package struct VideoSets {
 }
 
 extension RunPlan {
-    /// The videos of one system in the order of the plan. The user's own files have none: they are in the natural order of their
+    /// The videos of one variant in the order of the plan. The user's own files have none: they are in the natural order of their
     /// names, so that protocols that shuffle (Inception Score) give the same value when a manifest's lines change places.
     package func inOrderOfSets(_ units: [RunUnit]) -> [RunUnit] {
         guard suite.areUserFiles || hashed.isDatasetLikeFolder else { return units }

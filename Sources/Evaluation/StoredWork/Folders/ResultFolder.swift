@@ -53,9 +53,9 @@ public struct ResultFolder: Sendable {
             zip(common, path).prefix { $0 == $1 }.map(\.0)[...]
         }
         // Several models are called after themselves.
-        let systems = videos.map(Self.system)
-        let names = Set(systems.compactMap(\.self)).sorted().joined(separator: "-")
-        guard videos.count < 2 || systems.contains(nil) || names.count > Self.longestName else {
+        let modelNames = videos.map(Self.modelName)
+        let names = Set(modelNames.compactMap(\.self)).sorted().joined(separator: "-")
+        guard videos.count < 2 || modelNames.contains(nil) || names.count > Self.longestName else {
             name = names
             return
         }
@@ -71,7 +71,7 @@ public struct ResultFolder: Sendable {
     private static let longestName = 60
 
     /// The name of a folder, or of `NAME=FOLDER`; nil for other videos.
-    private static func system(_ path: String) -> String? {
+    private static func modelName(_ path: String) -> String? {
         switch PathKind(at: path) {
         case .folder: URL(fileURLWithPath: path).standardizedFileURL.lastPathComponent
         case .file: nil
@@ -109,7 +109,7 @@ public struct ResultFolder: Sendable {
         return numbered.sorted().map { "\(Self.root)/\($0)" }
     }
 
-    /// The stores of the other default folders that have scored some of the same inputs: adding a system changes the folder's name.
+    /// The stores of the other default folders that have scored some of the same inputs: adding a variant changes the folder's name.
     package var relatedStores: [String] {
         guard isScoring else { return [] }
         let own = path

@@ -91,7 +91,7 @@ package struct StoredResults: PlanningHost {
         return try correction.writeCorrection(into: makeFolder())
     }
 
-    package func copy(of video: ImportedSystem.Video, following rule: ComparisonProtocol) throws -> String? {
+    package func copy(of video: ImportedModel.Video, following rule: ComparisonProtocol) throws -> String? {
         guard access != .dryRun else { return nil }
         let file = "\(try makeFolder())/converted/\(rule.id)/\(video.sha256.prefix(32)).mkv".standardizedPath
         guard PathKind(at: file) == nil else { return file }

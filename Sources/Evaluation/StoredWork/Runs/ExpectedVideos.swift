@@ -5,33 +5,37 @@ import Statistics
 import Store
 
 extension [RunUnit] {
-    /// Without the others' samples where systems have none in common: they stand side by side, and none lacks any.
+    /// Without the others' samples where variants have none in common: they stand side by side, and none lacks any.
     package var expected: [RunUnit] {
         let finished = filter { $0.status == .finished }
-        let samples = Dictionary(grouping: finished, by: \.sample).mapValues { Set($0.map(\.system)).count }
-        let areApart = Set(finished.map(\.system)).count > 1 && samples.values.allSatisfy { $0 == 1 }
+        let samples = Dictionary(grouping: finished, by: \.sample).mapValues {
+            Set($0.map(\.variantIndex)).count
+        }
+        let areApart = Set(finished.map(\.variantIndex)).count > 1 && samples.values.allSatisfy { $0 == 1 }
         if areApart { return filter { !$0.isAbsent } }
         let few = samplesWithFewerSeeds
         return withinBlocks.filter { few[$0.sample]?.contains($0.seed) ?? true }
     }
 
-    /// If blocks of systems share no sample, as for one method on two base models, a system lacks only the samples of its own block.
+    /// If blocks of variants share no sample, as for one method on two base models, a variant lacks only the samples of its own block.
     private var withinBlocks: [RunUnit] {
         guard contains(where: \.isAbsent) else { return self }
         let present = filter { !$0.isAbsent }
         let labellings = present.grouped(by: \.sample).map { units in
-            Dictionary(units.map { ("\($0.system)", $0.sample) }) { first, _ in first }
+            Dictionary(units.map { ("\($0.variantIndex)", $0.sample) }) { first, _ in first }
         }
         let shared = RelatedSamples.groups(labellings)
-        // A system without partners is a block of its own.
-        func block(of unit: RunUnit) -> String { shared["\(unit.system)"] ?? "only \(unit.system)" }
+        // A variant without partners is a block of its own.
+        func block(of unit: RunUnit) -> String {
+            shared["\(unit.variantIndex)"] ?? "only \(unit.variantIndex)"
+        }
         guard Set(present.map(block)).count > 1 else { return self }
 
         let blockOfSample = Dictionary(present.map { ($0.sample, block(of: $0)) }) { first, _ in first }
         return filter { !$0.isAbsent || blockOfSample[$0.sample] == block(of: $0) }
     }
 
-    /// The seeds of the samples that have at most half of all seeds, in all systems together. VBench asks for 25 videos of some
+    /// The seeds of the samples that have at most half of all seeds, in all variants together. VBench asks for 25 videos of some
     /// prompts and 5 of the others, and those are not missing 20.
     package var samplesWithFewerSeeds: [String: Set<Int>] {
         guard contains(where: \.isAbsent) else { return [:] }
@@ -44,9 +48,9 @@ extension [RunUnit] {
 extension RunPlan {
     /// What reports call a video.
     package func key(of unit: RunUnit, category: String) -> ReportContent.VideoKey {
-        let system = systems[unit.system]
+        let variant = variants[unit.variantIndex]
         return ReportContent.VideoKey(
-            sample: unit.sample, category: category, system: system.id,
-            seed: system.seeds.isEmpty ? nil : unit.planSeed)
+            sample: unit.sample, category: category, variantID: variant.id,
+            seed: variant.seeds.isEmpty ? nil : unit.planSeed)
     }
 }

@@ -97,7 +97,7 @@ extension ResolvedPlan {
         guard device != .cpu || plan.arithmetic.hasPrefix(Precision.int16.rawValue) else { return [] }
         func networks(of plan: RunPlan) -> [NetworkWeights] { plan.metrics.flatMap { $0.components ?? [] } }
         let ofMetrics = networks(of: plan)
-        let ofModels = sources.filter(\.isBundledModel).flatMap { $0.system.generator?.weights ?? [] }
+        let ofModels = sources.filter(\.isBundledModel).flatMap { $0.variant.generator?.weights ?? [] }
         return try store.runs().filter { !$0.deviceChecks.isEmpty }.flatMap { run in
             // A plan's hash for a metric's network may cover more than its weights, so plans are compared.
             let shared = networks(of: try run.decodedPlan()).filter(ofMetrics.contains).map(\.extractor)

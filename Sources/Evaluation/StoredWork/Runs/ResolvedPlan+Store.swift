@@ -21,14 +21,14 @@ extension ResolvedPlan {
                 title: plan.suite.title, frames: plan.suite.settings.frames,
                 width: plan.suite.settings.width, height: plan.suite.settings.height,
                 framesPerSecond: plan.suite.settings.framesPerSecond),
-            samples: members, systems: plan.systems, encoding: plan.encoding,
+            samples: members, variants: plan.variants, encoding: plan.encoding,
             arithmetic: plan.arithmetic, metrics: plan.metrics,
             codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))
     }
 
     /// Where the file of a video is. Throws: `Reason.noVideo`.
     package func path(of unit: RunUnit, in store: Store) throws -> String {
-        guard case .files(let videos) = sources[unit.system].producer else {
+        guard case .files(let videos) = sources[unit.variantIndex].producer else {
             return unit.file.map { store.absolute($0.path) } ?? ""
         }
         return try videos.path(sample: unit.sample, number: unit.seed)
@@ -38,7 +38,7 @@ extension ResolvedPlan {
     ///
     /// - Parameter spareFolders: other folders of the same results, from which a deleted video is restored.
     package func hasLost(_ unit: RunUnit, in store: Store?, spareFolders: [String]) throws -> Bool {
-        guard plan.systems[unit.system].kind != .imported, let file = unit.file,
+        guard plan.variants[unit.variantIndex].kind != .imported, let file = unit.file,
             try store?.lacksFile(of: unit) == true
         else { return false }
         return !spareFolders.contains { (try? FileHash.of("\($0)/\(file.path)")) == file.sha256 }
@@ -61,7 +61,7 @@ extension RunPlan {
             let columns = metrics.filter { $0.unavailable == nil }.map(\.column)
             return try ExperimentRequest.Version(
                 key: SHA256.hex(of: ([portable.hash] + columns).joined(separator: "\n").utf8), planHash: hash,
-                columns: columns, generators: systems.map { try $0.generatorHash(arithmetic: arithmetic) },
+                columns: columns, generators: variants.map { try $0.generatorHash(arithmetic: arithmetic) },
                 plan: CanonicalJSON.text(self))
         }
     }

@@ -11,7 +11,9 @@ package struct OverwrittenVideos {
     package init(among units: [RunUnit], of plan: RunPlan, in store: Store?) throws {
         self.plan = plan
         self.units = try units.filter { unit in
-            guard plan.systems[unit.system].kind != .imported, let file = unit.file else { return false }
+            guard plan.variants[unit.variantIndex].kind != .imported, let file = unit.file else {
+                return false
+            }
             return try store?.isOverwritten(file) == true
         }
     }
@@ -25,7 +27,7 @@ package struct OverwrittenVideos {
     package func warning(consequence: String) -> String? {
         guard !units.isEmpty else { return nil }
         let names = units.map { unit in
-            "\(unit.sample) (\(plan.systems[unit.system].id), seed \(unit.planSeed), \(unit.file?.path ?? ""))"
+            "\(unit.sample) (\(plan.variants[unit.variantIndex].id), seed \(unit.planSeed), \(unit.file?.path ?? ""))"
         }
         let count = CountText.text(units.count, "video was", "videos were")
         return "\(count) overwritten with another video and \(consequence): \(names.joined(separator: ", "))"

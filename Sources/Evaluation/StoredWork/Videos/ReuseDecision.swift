@@ -19,7 +19,7 @@ package struct ReuseDecision {
         }
     }
 
-    private struct Variant {
+    private struct VariantWork {
         var program: ResolvedPlan.Program
         /// Numbers of the command's videos; 0 for a metric.
         var stored = 0
@@ -31,7 +31,7 @@ package struct ReuseDecision {
         var changes: [String] { code.decision.editedFiles.map(\.path) + code.decision.otherChanges }
     }
 
-    private var variants: [Variant] = []
+    private var variants: [VariantWork] = []
     private let keepsVideos: Bool
     /// Videos that the command generates in int16 by default, although they are stored in fp32.
     private var storedInFloat32 = 0
@@ -58,12 +58,12 @@ package struct ReuseDecision {
 
     private static func variant(_ program: ResolvedPlan.Program, of work: Work, _ stores: [Store])
         throws
-        -> Variant
+        -> VariantWork
     {
-        var variant = Variant(program: program)
+        var variant = VariantWork(program: program)
         let plan = work.plan.plan
-        guard let system = plan.systems.first(where: { $0.id == program.user }) else { return variant }
-        for video in try videos(of: system, in: plan.arithmetic, work, stores) {
+        guard let planned = plan.variants.first(where: { $0.id == program.user }) else { return variant }
+        for video in try videos(of: planned, in: plan.arithmetic, work, stores) {
             if !video.isStored { variant.lacksVideos = true }
             guard video.isInShard else { continue }
             if video.isStored { variant.stored += 1 } else { variant.missing += 1 }
@@ -74,21 +74,21 @@ package struct ReuseDecision {
     private static func countStoredOnlyInFloat32(_ work: Work, _ stores: [Store]) throws -> Int {
         let plan = work.plan.plan
         var count = 0
-        for system in plan.systems where system.kind == .generated && system.arithmetic == nil {
-            let wanted = try videos(of: system, in: plan.arithmetic, work, stores)
-            let inFloat32 = try videos(of: system, in: Precision.float32.rawValue, work, stores)
+        for variant in plan.variants where variant.kind == .generated && variant.arithmetic == nil {
+            let wanted = try videos(of: variant, in: plan.arithmetic, work, stores)
+            let inFloat32 = try videos(of: variant, in: Precision.float32.rawValue, work, stores)
             count += zip(wanted, inFloat32).count { $0.isInShard && !$0.isStored && $1.isStored }
         }
         return count
     }
 
     /// One for each sample and seed of the whole plan.
-    private static func videos(of system: System, in arithmetic: String, _ work: Work, _ stores: [Store])
+    private static func videos(of variant: Variant, in arithmetic: String, _ work: Work, _ stores: [Store])
         throws
         -> [(isStored: Bool, isInShard: Bool)]
     {
         let plan = work.plan.plan
-        let generator = try system.generatorHash(arithmetic: arithmetic)
+        let generator = try variant.generatorHash(arithmetic: arithmetic)
         var stored: Set<GenerationKey> = []
         for store in stores {
             for (key, videos) in try store.videos(generatedBy: generator)
@@ -97,10 +97,11 @@ package struct ReuseDecision {
             }
         }
         let ofShard = work.shard.map { videos in
-            Dictionary(grouping: videos.filter { plan.systems[$0.system].id == system.id }, by: \.sample)
+            Dictionary(
+                grouping: videos.filter { plan.variants[$0.variantIndex].id == variant.id }, by: \.sample)
         }
         return work.plan.members.flatMap { sample in
-            system.seeds.map(\.stored).map { seed in
+            variant.seeds.map(\.stored).map { seed in
                 let key = GenerationKey(
                     generator: generator, sample: sample, seed: seed, encoding: plan.encoding)
                 let isInShard = ofShard?[sample.id, default: []].map(\.seed).contains(seed) ?? true
@@ -134,7 +135,7 @@ package struct ReuseDecision {
         return warnings
     }
 
-    private func warning(for alike: [Variant]) -> String {
+    private func warning(for alike: [VariantWork]) -> String {
         let first = alike[0]
         let program = first.program
         let edit = Self.sentence(on: first.code.decision)

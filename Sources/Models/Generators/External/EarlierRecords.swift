@@ -75,7 +75,7 @@ extension OptionFiles {
     package func earlierHash(of generator: GeneratorIdentity, arithmetic: String) throws -> String {
         var earlier = generator
         earlier.settings.merge(paths) { $1 }
-        return SHA256.hex(of: try System.identity(of: earlier, arithmetic: arithmetic).utf8)
+        return SHA256.hex(of: try Variant.identity(of: earlier, arithmetic: arithmetic).utf8)
     }
 
     /// Videos under that hash were made with the present files if they were written after this, in seconds since 1970. nil if the

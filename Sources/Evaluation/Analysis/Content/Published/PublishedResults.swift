@@ -123,7 +123,7 @@ package struct PublishedTable: Sendable, Codable, Equatable {
 
     }
 
-    /// One model or system.
+    /// One model or variant.
     package struct Row: Sendable, Codable, Equatable {
         package var name: String
         /// Values by column id; empty cells are omitted.

@@ -1,11 +1,11 @@
 import Files
 import Foundation
 
-/// The videos of one system.
-struct SystemFolder {
+/// The videos of one model.
+struct ModelVideoFolder {
     /// What tables call it.
     var name: String
-    /// Whether anybody gave it a name. A system without one is left out where every sample has one video.
+    /// Whether anybody gave it a name. A model without one is left out where every sample has one video.
     var isNamed = false
     var given: VideoSet
     var label = VariantLabel()
@@ -42,14 +42,14 @@ struct SystemFolder {
     }
 }
 
-// Several systems.
-extension SystemFolder {
-    /// The systems of several folders, of `NAME=FOLDER` and of patterns; nil for other words, which name videos
+// Several models.
+extension ModelVideoFolder {
+    /// The models of several folders, of `NAME=FOLDER` and of patterns; nil for other words, which name videos
     /// together.
     ///
     /// - Parameter isAlwaysModel: whether a single folder or a manifest is a model, too.
     static func named(_ words: [String], given: InputSamples, isAlwaysModel: Bool = false) throws
-        -> [SystemFolder]?
+        -> [ModelVideoFolder]?
     {
         guard let found = try VariantFolders(words, options: given.options, isAlwaysModel: isAlwaysModel)
         else { return nil }
@@ -75,14 +75,14 @@ extension SystemFolder {
     }
 
     /// - Parameter sets: the videos of each variant.
-    private static func models(of found: VariantFolders, _ sets: [VideoSet]) throws -> [SystemFolder] {
-        let models = zip(found.variants, sets).flatMap { variant, set -> [SystemFolder] in
-            var model = SystemFolder(
-                name: variant.name, isNamed: variant.name != System.unnamed || sets.count > 1, given: set,
+    private static func models(of found: VariantFolders, _ sets: [VideoSet]) throws -> [ModelVideoFolder] {
+        let models = zip(found.variants, sets).flatMap { variant, set -> [ModelVideoFolder] in
+            var model = ModelVideoFolder(
+                name: variant.name, isNamed: variant.name != Variant.unnamed || sets.count > 1, given: set,
                 label: variant.label, pattern: FieldPattern(variant.source))
             if variant.parts.count == 1 { model.path = variant.parts[0].path }
             if variant.foundName != nil, ManifestText.isTable(variant.source) {
-                model.name = set.samples.first?.system ?? variant.name.withoutEnding
+                model.name = set.samples.first?.model ?? variant.name.withoutEnding
             }
             return model.pattern == nil ? model.variants : [model]
         }
@@ -91,9 +91,9 @@ extension SystemFolder {
             folder: "the models", id: twins[0].name, files: found.variants.map(\.source))
     }
 
-    /// The systems that a manifest names for its videos, else one of all.
-    static func listed(_ videos: VideoSet, _ words: [String]) -> [SystemFolder] {
-        var models = SystemFolder(name: System.unnamed, given: videos).variants
+    /// The models that a manifest names for its videos, else one of all.
+    static func listed(_ videos: VideoSet, _ words: [String]) -> [ModelVideoFolder] {
+        var models = ModelVideoFolder(name: Variant.unnamed, given: videos).variants
         if models.count == 1, words.count > 1, words.allSatisfy(ManifestText.isTable) {
             models[0].given.counts.note(
                 .routine(
@@ -104,12 +104,12 @@ extension SystemFolder {
     }
 
     /// Divides the videos by the models and factors of their manifest.
-    var variants: [SystemFolder] {
+    var variants: [ModelVideoFolder] {
         let groups = videos.grouped(by: \.variant)
         guard groups.count > 1 else { return [self] }
         return groups.enumerated().map { position, group in
             let settings = group[0].row.settings
-            let model = group[0].system ?? (isNamed ? name : nil)
+            let model = group[0].model ?? (isNamed ? name : nil)
             let prefix = group[0].variant.map { $0 + "/" } ?? ""
             var own = position == 0 ? given : VideoSet()
             own.unmatchedImages = given.unmatchedImages
@@ -117,11 +117,11 @@ extension SystemFolder {
             own.samples = group
             for index in group.indices { own.samples[index].id.trimPrefix(prefix) }
             guard !settings.isEmpty else {
-                return SystemFolder(name: model ?? "unnamed", isNamed: true, given: own)
+                return ModelVideoFolder(name: model ?? "unnamed", isNamed: true, given: own)
             }
-            return SystemFolder(
+            return ModelVideoFolder(
                 name: VariantFolders.name(of: model, settings), isNamed: true, given: own,
-                label: VariantLabel(model: model ?? System.unnamed, settings: settings))
+                label: VariantLabel(model: model ?? Variant.unnamed, settings: settings))
         }
     }
 
@@ -133,8 +133,8 @@ extension SystemFolder {
 
 // The samples of all videos together.
 extension VideoSet {
-    /// Videos by sample. Where samples that several systems share cannot be told, every video is a sample of its own.
-    mutating func gather(_ folders: [SystemFolder]) {
+    /// Videos by sample. Where samples that several models share cannot be told, every video is a sample of its own.
+    mutating func gather(_ folders: [ModelVideoFolder]) {
         for folder in folders { counts.add(folder.given.counts) }
         counts.describeMatches()
 
@@ -160,6 +160,6 @@ extension VideoSet {
         samples.settleArrayRanges(of: \.reference)
         table.settleArrayRanges()
         table = table.completed(by: samples)
-        systems = table.systems
+        importedModels = table.importedModels
     }
 }

@@ -1,6 +1,6 @@
 // ConsistI2V's variants are stored with `toggles` or a `gridPoint`. In this module, only this file reads the two fields.
-// It converts them to settings without storing those in the system, because `report.json` would then list them.
-extension System {
+// It converts them to settings without storing those in the variant, because `report.json` would then list them.
+extension Variant {
     /// The settings that may be factors. Those without a level are factors only if they vary within a model.
     package var factorSettings: [VariantSetting] {
         var grid: [VariantSetting] = []
@@ -67,7 +67,7 @@ extension System {
     }
 }
 
-extension [System] {
+extension [Variant] {
     package var variesPaperRows: Bool { Set(compactMap(\.paperRow)).count > 1 }
 
     /// The components that tables show. As in the paper, ConsistI2V's three are shown if any of them varies.

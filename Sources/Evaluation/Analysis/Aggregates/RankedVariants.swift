@@ -1,43 +1,43 @@
 import Statistics
 
-/// Which systems are ranked with each other. Different protocols are never mixed, and
-/// a system that lacks more than a tenth of the samples takes none away from the others.
-public struct RankedSystems: Sendable, Codable, Equatable {
-    /// A system that is not ranked.
+/// Which variants are ranked with each other. Different protocols are never mixed, and
+/// a variant that lacks more than a tenth of the samples takes none away from the others.
+public struct RankedVariants: Sendable, Codable, Equatable {
+    /// A variant that is not ranked.
     public struct Apart: Sendable, Codable, Equatable {
-        package var system: String
+        package var variantID: String
         package var reason: String
         /// Whether it only lacks samples.
         package private(set) var isShort = false
 
-        init(system: String, reason: String, isShort: Bool) {
-            (self.system, self.reason, self.isShort) = (system, reason, isShort)
+        init(variantID: String, reason: String, isShort: Bool) {
+            (self.variantID, self.reason, self.isShort) = (variantID, reason, isShort)
         }
 
-        private enum CodingKeys: String, CodingKey { case system = "variant", reason }
+        private enum CodingKeys: String, CodingKey { case variantID = "variant", reason }
     }
 
-    /// Ids of the ranked systems; empty if no two are comparable, one if all others lack samples.
+    /// Ids of the ranked variants; empty if no two are comparable, one if all others lack samples.
     public var ranked: [String]
-    /// The systems that are not ranked.
+    /// The variants that are not ranked.
     public var apart: [Apart]
-    /// Ids of the systems whose videos are used for correlations.
+    /// Ids of the variants whose videos are used for correlations.
     public var pooled: [String]
-    /// Ids of the systems that share samples, if several such blocks have no sample in common. Systems are then compared within
+    /// Ids of the variants that share samples, if several such blocks have no sample in common. Variants are then compared within
     /// their block, and none is ranked.
     package private(set) var blocks: [[String]]?
 
     private enum CodingKeys: String, CodingKey { case ranked, apart, pooled, blocks }
 
     package init(_ content: ReportContent) {
-        // Where several groups are as large, the systems that belong to all of them; never a single one.
-        let groups = Self.largestGroups(content.systems.filter(\.competes))
+        // Where several groups are as large, the variants that belong to all of them; never a single one.
+        let groups = Self.largestGroups(content.variants.filter(\.competes))
         let members = groups.map(Set.init)
         let shared = (groups.first ?? []).filter { id in members.allSatisfy { $0.contains(id) } }
         let alike = shared.count > 1 ? shared : []
         let scored = content.scoredSamples
-        // Of a system with values of sets alone, no samples are known; the sizes of its sets count, metric by metric.
-        let withSets = Set(content.setValues.map(\.system))
+        // Of a variant with values of sets alone, no samples are known; the sizes of its sets count, metric by metric.
+        let withSets = Set(content.setValues.map(\.variantID))
         let counted = alike.filter { scored[$0] != nil || !withSets.contains($0) }
         let samples = Dictionary(uniqueKeysWithValues: counted.map { ($0, scored[$0] ?? []) })
         let blocks = Self.blocks(of: counted, samples)
@@ -46,39 +46,39 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         let short = content.stopping == nil && !hasBlocks ? Shortage.all(samples) : [:]
         let ranked = hasBlocks ? [] : alike.filter { short[$0] == nil }
         self.ranked = ranked
-        pooled = Self.largestGroups(content.systems).first ?? []
+        pooled = Self.largestGroups(content.variants).first ?? []
         let rankedIDs = Set(ranked)
         let inBlocks = Set(hasBlocks ? counted : [])
-        apart = content.systems.filter { !rankedIDs.contains($0.id) }.map { system in
+        apart = content.variants.filter { !rankedIDs.contains($0.id) }.map { variant in
             let reason =
-                inBlocks.contains(system.id)
+                inBlocks.contains(variant.id)
                 ? "other samples than some models"
-                : short[system.id]?.text ?? Self.reason(toExclude: system)
-            return Apart(system: system.id, reason: reason, isShort: short[system.id] != nil)
+                : short[variant.id]?.text ?? Self.reason(toExclude: variant)
+            return Apart(variantID: variant.id, reason: reason, isShort: short[variant.id] != nil)
         }
     }
 
-    /// Divides systems into the groups that are connected by shared samples, in the order of their first rows.
-    private static func blocks(of systems: [String], _ samples: [String: Set<String>]) -> [[String]] {
+    /// Divides variants into the groups that are connected by shared samples, in the order of their first rows.
+    private static func blocks(of variantIDs: [String], _ samples: [String: Set<String>]) -> [[String]] {
         var blockSamples: [Set<String>] = []
-        for system in systems {
-            let own = samples[system] ?? []
+        for variantID in variantIDs {
+            let own = samples[variantID] ?? []
             let touched = blockSamples.filter { !$0.isDisjoint(with: own) }
             blockSamples.removeAll { !$0.isDisjoint(with: own) }
             blockSamples.append(touched.reduce(own) { $0.union($1) })
         }
-        let scored = systems.filter { samples[$0]?.isEmpty == false }
-        return scored.grouped { system in
-            blockSamples.firstIndex { !$0.isDisjoint(with: samples[system] ?? []) }
+        let scored = variantIDs.filter { samples[$0]?.isEmpty == false }
+        return scored.grouped { variantID in
+            blockSamples.firstIndex { !$0.isDisjoint(with: samples[variantID] ?? []) }
         }
     }
 
-    /// Ids of systems that share a protocol, real videos and controls apart; in the order of their first rows.
-    private static func largestGroups(_ systems: [System]) -> [[String]] {
-        let kinds = systems.uniqued { ["\($0.competes)"] + $0.protocolNames }
-        let groups = kinds.flatMap { system in
-            let alike = systems.filter { $0.competes == system.competes }
-            return system.protocolNames.sorted().map { name in
+    /// Ids of variants that share a protocol, real videos and controls apart; in the order of their first rows.
+    private static func largestGroups(_ variants: [Variant]) -> [[String]] {
+        let kinds = variants.uniqued { ["\($0.competes)"] + $0.protocolNames }
+        let groups = kinds.flatMap { variant in
+            let alike = variants.filter { $0.competes == variant.competes }
+            return variant.protocolNames.sorted().map { name in
                 alike.filter { $0.protocolNames.contains(name) }.map(\.id)
             }
         }
@@ -86,24 +86,24 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         return groups.filter { $0.count == size }.uniqued()
     }
 
-    private static func reason(toExclude system: System) -> String {
-        guard system.isReal != true else { return "real videos" }
-        return system.isControl == true ? "repeats the input image" : system.protocolText
+    private static func reason(toExclude variant: Variant) -> String {
+        guard variant.isReal != true else { return "real videos" }
+        return variant.isControl == true ? "repeats the input image" : variant.protocolText
     }
 }
 
-extension System {
+extension Variant {
     /// Names under which the videos may be compared.
-    var protocolNames: [String] { protocols ?? [System.nativeProtocol] }
+    var protocolNames: [String] { protocols ?? [Variant.nativeProtocol] }
 
     package var protocolText: String {
-        protocolNames.contains(System.nativeProtocol)
+        protocolNames.contains(Variant.nativeProtocol)
             ? "original size and length"
             : "converted to the protocol \(protocolNames.joined(separator: ", "))"
     }
 }
 
-/// How many of the samples a system has that lacks more than a tenth of them.
+/// How many of the samples a variant has that lacks more than a tenth of them.
 package struct Shortage: Hashable, Sendable {
     var samples: Int
     var expected: Int
@@ -112,17 +112,17 @@ package struct Shortage: Hashable, Sendable {
         samples == 0 ? "other samples" : "\(samples) of \(CountText.text(expected, "sample"))"
     }
 
-    /// Whether a system that lacks this many is still ranked.
+    /// Whether a variant that lacks this many is still ranked.
     package static func tolerates(_ lacking: Int, of expected: Int) -> Bool { 10 * lacking <= expected }
 
-    /// nil for a system that has enough.
+    /// nil for a variant that has enough.
     private init?(_ samples: Int, of expected: Int) {
         guard !Self.tolerates(expected - samples, of: expected) else { return nil }
         (self.samples, self.expected) = (samples, expected)
     }
 
-    /// By system, from the samples that each has. Expected are those that at least half of the systems have: one
-    /// system with more than the others does not make them incomplete. Systems without common samples lack none.
+    /// By variant, from the samples that each has. Expected are those that at least half of the variants have: one
+    /// variant with more than the others does not make them incomplete. Variants without common samples lack none.
     static func all(_ samples: [String: Set<String>]) -> [String: Shortage] {
         func all(_ kept: [String: Set<String>]) -> [String: Shortage] {
             let counts = [String: Int](kept.values.joined().map { ($0, 1) }, uniquingKeysWith: +)
@@ -144,54 +144,54 @@ package struct Shortage: Hashable, Sendable {
 }
 
 extension [String: Set<String>] {
-    /// Whether several systems have samples, and none is another's.
+    /// Whether several variants have samples, and none is another's.
     var areDisjoint: Bool {
         let filled = values.filter { !$0.isEmpty }
         return filled.count > 1 && filled.reduce(0) { $0 + $1.count } == Set(filled.joined()).count
     }
 }
 
-/// What one metric ranks: the systems, and the samples that their means, tests and marks are about.
+/// What one metric ranks: the variants, and the samples that their means, tests and marks are about.
 package struct CommonSamples: Sendable {
-    /// The samples that all of the systems have a value for; none for metrics of sets.
+    /// The samples that all of the variants have a value for; none for metrics of sets.
     package var names: Set<String> = []
-    /// Whether some of the systems have more, which their means leave out.
+    /// Whether some of the variants have more, which their means leave out.
     package var isPartial = false
-    /// Ids of the ranked systems with a value, in the tables' order.
-    package private(set) var systems: [String]
-    /// Systems that are ranked in other metrics and have too few samples in this one.
+    /// Ids of the ranked variants with a value, in the tables' order.
+    package private(set) var variantIDs: [String]
+    /// Variants that are ranked in other metrics and have too few samples in this one.
     private(set) var short: [String: Shortage]
     private var categories: Set<String> = []
     private let members: Set<String>
 
-    private init(systems: [String], short: [String: Shortage]) {
-        self.systems = systems
+    private init(variantIDs: [String], short: [String: Shortage]) {
+        self.variantIDs = variantIDs
         self.short = short
-        members = Set(systems)
+        members = Set(variantIDs)
     }
 
-    /// Whether the mean of a system is limited to the common samples.
-    package func limits(_ system: String) -> Bool { isPartial && members.contains(system) }
+    /// Whether the mean of a variant is limited to the common samples.
+    package func limits(_ variantID: String) -> Bool { isPartial && members.contains(variantID) }
 
     /// Whether a video counts in a mean.
     ///
-    /// - Parameter category: nil for the mean over all. Where a category has no common sample, systems keep their own.
+    /// - Parameter category: nil for the mean over all. Where a category has no common sample, variants keep their own.
     package func includes(_ video: ReportContent.VideoKey, category: String?) -> Bool {
-        !limits(video.system) || names.contains(video.sample)
+        !limits(video.variantID) || names.contains(video.sample)
             || category.map { !categories.contains($0) } == true
     }
 
     static func all(in content: ReportContent, ranked: [String]) -> [String: CommonSamples] {
-        func common(_ systems: some Collection<String>, _ short: [String: Shortage]) -> CommonSamples {
-            let systems = Set(systems)
+        func common(_ variants: some Collection<String>, _ short: [String: Shortage]) -> CommonSamples {
+            let variantIDs = Set(variants)
             return CommonSamples(
-                systems: ranked.filter { systems.contains($0) && short[$0] == nil }, short: short)
+                variantIDs: ranked.filter { variantIDs.contains($0) && short[$0] == nil }, short: short)
         }
         var found: [String: CommonSamples] = [:]
         let rankedIDs = Set(ranked)
-        let scores = content.scores.filter { $0.value != nil && rankedIDs.contains($0.video.system) }
+        let scores = content.scores.filter { $0.value != nil && rankedIDs.contains($0.video.variantID) }
         for (metric, scores) in Dictionary(grouping: scores, by: \.metric) {
-            let samples = Dictionary(grouping: scores, by: \.video.system)
+            let samples = Dictionary(grouping: scores, by: \.video.variantID)
                 .mapValues { Set($0.map(\.video.sample)) }
             guard !content.isSequential(metric) else {
                 // Models that stop early lack nothing, and each keeps its own samples.
@@ -199,7 +199,7 @@ package struct CommonSamples: Sendable {
                 continue
             }
             var all = common(samples.keys, Shortage.all(samples))
-            let own = all.systems.compactMap { samples[$0] }
+            let own = all.variantIDs.compactMap { samples[$0] }
             all.names = own.dropFirst().reduce(own.first ?? []) { $0.intersection($1) }
             all.isPartial = !all.names.isEmpty && own.contains { $0.count > all.names.count }
             all.categories = Set(
@@ -208,7 +208,7 @@ package struct CommonSamples: Sendable {
         }
         for (metric, values) in Dictionary(grouping: content.setValues, by: \.metric) {
             let sizes = Dictionary(
-                values.filter { rankedIDs.contains($0.system) }.map { ($0.system, $0.videos) }
+                values.filter { rankedIDs.contains($0.variantID) }.map { ($0.variantID, $0.videos) }
             ) { first, _ in first }
             found[metric] = common(sizes.keys, Shortage.all(sizes: sizes))
         }
@@ -217,6 +217,6 @@ package struct CommonSamples: Sendable {
 }
 
 extension ReportContent {
-    /// Which systems are ranked with each other.
-    public var rankedSystems: RankedSystems { RankedSystems(self) }
+    /// Which variants are ranked with each other.
+    package var rankedVariants: RankedVariants { RankedVariants(self) }
 }

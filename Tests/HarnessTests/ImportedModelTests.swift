@@ -12,8 +12,8 @@ import TestSupport
 import Workers
 
 @Testing.Suite("Systems that were imported", .slow)
-struct SystemTests {
-    /// A suite of three pictures in a folder of its own, and two systems with videos for it.
+struct ImportedModelTests {
+    /// A suite of three pictures in a folder of its own, and two variants with videos for it.
     private struct Lab {
         let folder: String
         let registry: SuiteRegistry
@@ -47,7 +47,7 @@ struct SystemTests {
         }
 
         /// Videos whose neighbouring frames differ by `step`, and so by that much flicker.
-        func system(
+        func variant(
             _ name: String, _ videos: [String: Int], frames: Int = 8, comparison: ComparisonProtocol? = nil
         ) throws -> String {
             let place = "\(folder)/\(name)"
@@ -59,17 +59,17 @@ struct SystemTests {
                     encoding: .ffv1)
             }
             let suite = try registry.suite("mine")
-            return try SystemImport(suite: suite, comparison: comparison).run(
+            return try ModelImport(suite: suite, comparison: comparison).run(
                 name: name, videos: place, folder: "\(folder)/systems"
             ).file
         }
 
-        func resolve(_ systems: [String], generators: [String] = [], metrics: [String]? = nil) throws
+        func resolve(_ variantIDs: [String], generators: [String] = [], metrics: [String]? = nil) throws
             -> ResolvedPlan
         {
             var configuration = RunConfiguration(.generate(suite: "mine", files: nil))
             configuration.metrics = metrics
-            configuration.systems = systems
+            configuration.importedModels = variantIDs
             configuration.generators = generators.map { ChosenGenerator($0) }
             let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: folder))
             return try PlanResolver(suites: registry, locator: locator).resolve(configuration)
@@ -139,7 +139,7 @@ struct SystemTests {
         let lab = try Lab(
             categories:
                 ", categories: [{id: one, except: [temporal_flickering]}, {id: three, only: [isim_first]}]")
-        let videos = try lab.system("First", ["one": 5, "two": 15, "three": 25])
+        let videos = try lab.variant("First", ["one": 5, "two": 15, "three": 25])
         #expect(try lab.resolve([videos]).plan.selection == ["two"])
         let resolved = try lab.resolve([videos], metrics: ["temporal_flickering", "clipsim"])
         #expect(resolved.plan.selection == ["one", "two"])
@@ -151,10 +151,10 @@ struct SystemTests {
     @Test("Every system is a row; videos with numbers count one by one; what lacks is a failure")
     func rows() throws {
         let lab = try Lab()
-        let first = try lab.system("First", ["one": 5, "two": 15, "three": 25])
-        let second = try lab.system("Second", ["one-0": 0, "one-1": 10, "two-0": 20])
+        let first = try lab.variant("First", ["one": 5, "two": 15, "three": 25])
+        let second = try lab.variant("Second", ["one-0": 0, "one-1": 10, "two-0": 20])
         let resolved = try lab.resolve([first, second])
-        #expect(resolved.plan.systems.map(\.id) == ["First", "Second"])
+        #expect(resolved.plan.variants.map(\.id) == ["First", "Second"])
         #expect(resolved.plan.videoCount == 3 + 6)
         let (outcome, means) = try lab.run(resolved)
         // Second lacks two-1, three-0 and three-1.
@@ -166,24 +166,25 @@ struct SystemTests {
     @Test("Systems that were brought to a protocol are not ranked with others; the report says why")
     func protocols() throws {
         let lab = try Lab()
-        let native = try lab.system("Native", ["one": 5, "two": 15, "three": 25])
+        let native = try lab.variant("Native", ["one": 5, "two": 15, "three": 25])
         let (first, second) = (
-            try lab.system("First", ["one": 8, "two": 16, "three": 24], comparison: .consistI2V),
-            try lab.system("Second", ["one": 4, "two": 12, "three": 20], comparison: .consistI2V)
+            try lab.variant("First", ["one": 8, "two": 16, "three": 24], comparison: .consistI2V),
+            try lab.variant("Second", ["one": 4, "two": 12, "three": 20], comparison: .consistI2V)
         )
-        func text(_ systems: [String]) throws -> (ReportContent, String) {
-            let (outcome, _) = try lab.run(try lab.resolve(systems))
+        func text(_ variantIDs: [String]) throws -> (ReportContent, String) {
+            let (outcome, _) = try lab.run(try lab.resolve(variantIDs))
             let report = try StoredRun(store: try Store(path: lab.folder + "/store.sqlite"), run: outcome.run)
                 .report()
             return (report.content, MarkdownRenderer().render(report.document))
         }
         let (pair, apart) = try text([native, first])
-        #expect(pair.systems.map(\.protocols) == [nil, ["consisti2v-256"]])
-        #expect(pair.rankedSystems.ranked.isEmpty && !apart.contains("**9") && apart.contains("Not ranked: "))
+        #expect(pair.variants.map(\.protocols) == [nil, ["consisti2v-256"]])
+        #expect(
+            pair.rankedVariants.ranked.isEmpty && !apart.contains("**9") && apart.contains("Not ranked: "))
         let (all, ranked) = try text([native, first, second])
-        #expect(all.rankedSystems.ranked == ["First", "Second"])
-        #expect(all.rankedSystems.apart.map(\.system) == ["Native"])
-        // Of the three, the system without a protocol would be between the others.
+        #expect(all.rankedVariants.ranked == ["First", "Second"])
+        #expect(all.rankedVariants.apart.map(\.variantID) == ["Native"])
+        // Of the three, the variant without a protocol would be between the others.
         #expect(ranked.contains("First") && ranked.contains("Second"))
         #expect(ranked.contains("“Native” (original size and length)"))
     }
@@ -191,21 +192,21 @@ struct SystemTests {
     @Test("A system with other videos is another row, even under the same name")
     func identity() throws {
         let lab = try Lab()
-        let before = try lab.resolve([lab.system("First", ["one": 5])]).plan
-        let after = try lab.resolve([lab.system("First", ["one": 6])]).plan
-        #expect(before.systems[0].generator != after.systems[0].generator)
+        let before = try lab.resolve([lab.variant("First", ["one": 5])]).plan
+        let after = try lab.resolve([lab.variant("First", ["one": 6])]).plan
+        #expect(before.variants[0].generator != after.variants[0].generator)
         #expect(try before.hash != after.hash)
     }
 
     @Test("Rows without a name of their own, and none at all, are refused")
     func refusals() throws {
         let lab = try Lab()
-        let file = try lab.system("First", ["one": 5])
+        let file = try lab.variant("First", ["one": 5])
         #expect(throws: RunnerError.sameLabel("First")) { _ = try lab.resolve([file, file]) }
-        #expect(throws: RunnerError.noSystems(suite: "mine")) { _ = try lab.resolve([]) }
+        #expect(throws: RunnerError.noModels(suite: "mine")) { _ = try lab.resolve([]) }
         try FileManager.default.removeItem(atPath: lab.folder + "/First/one.mkv")
         #expect(
-            throws: RunnerError.changedSystem(
+            throws: RunnerError.changedModel(
                 name: "First", videos: [DatasetFinding(.missing, lab.folder + "/First/one.mkv")])
         ) { _ = try lab.resolve([file]) }
     }

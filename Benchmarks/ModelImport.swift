@@ -5,10 +5,10 @@ import Media
 import Synchronization
 import Tensor
 
-/// Imports another model's videos as a system of a suite.
-package struct SystemImport: Sendable {
+/// Imports another model's videos as a model of a suite.
+package struct ModelImport: Sendable {
     package struct Outcome: Sendable {
-        package var system: ImportedSystem
+        package var importedModel: ImportedModel
         package var file: String
         package var match: VideoMatch
         package var unusable: [VideoMatch.Stray]
@@ -40,10 +40,10 @@ package struct SystemImport: Sendable {
         progress: @escaping @Sendable (Int, Int) -> Void = { _, _ in }
     ) throws -> Outcome {
         guard !name.isEmpty, !name.hasPrefix("."), !name.contains("/"), !name.contains(",") else {
-            throw SuiteError.badSystemName(name)
+            throw SuiteError.badModelName(name)
         }
         let file = "\(folder)/\(name).json"
-        if PathKind(at: file) != nil, (try? ImportedSystem(file: file))?.suite != suite.id {
+        if PathKind(at: file) != nil, (try? ImportedModel(file: file))?.suite != suite.id {
             throw SuiteError.definition(
                 file: file,
                 reason:
@@ -62,7 +62,7 @@ package struct SystemImport: Sendable {
         let rows = match.matched
         let done = Atomic<Int>(0)
         let results = Parallel.map(rows.count, lanes: Compute.current.threads) {
-            index -> Result<ImportedSystem.Video, VideoMatch.Stray> in
+            index -> Result<ImportedModel.Video, VideoMatch.Stray> in
             defer { progress(done.add(1, ordering: .relaxed).newValue, rows.count) }
             return Result { try take(rows[index], below: "\(folder)/\(name)") }
                 .mapError { VideoMatch.Stray(file: rows[index].video, reason: "\($0)") }
@@ -71,25 +71,26 @@ package struct SystemImport: Sendable {
         guard unusable.count < results.count else {
             throw SuiteError.definition(file: videos, reason: unusable[0].reason)
         }
-        var system = ImportedSystem(
+        var importedModel = ImportedModel(
             name: name, suite: suite.id, suiteHash: try suite.hash, comparison: comparison?.id,
             videos: results.compactMap { try? $0.get() })
         let failed = Set(unusable.map(\.file))
         let wrongStarts = starts.findings[name, default: []].filter { !failed.contains($0.row.video) }
-        system.warning = starts.wrongStarts(of: name)?.warning
-        try system.write(to: file)
+        importedModel.warning = starts.wrongStarts(of: name)?.warning
+        try importedModel.write(to: file)
         return Outcome(
-            system: system, file: file, match: match, unusable: unusable, wrongStarts: wrongStarts,
+            importedModel: importedModel, file: file, match: match, unusable: unusable,
+            wrongStarts: wrongStarts,
             advice: advice)
     }
 
-    private func take(_ row: VideoTable.Row, below folder: String) throws -> ImportedSystem.Video {
+    private func take(_ row: VideoTable.Row, below folder: String) throws -> ImportedModel.Video {
         let original = row.video.standardizedPath
         let hash = try FileHash.of(original)
         guard let comparison else {
             // A file that cannot be opened is no video of a sample.
             _ = try MediaDecoder().image(at: original)
-            var video = ImportedSystem.Video(
+            var video = ImportedModel.Video(
                 sample: row.sample.id, index: row.seed, file: original, sha256: hash)
             video.framesPerSecond = row.found.framesPerSecond
             return video
@@ -106,7 +107,7 @@ package struct SystemImport: Sendable {
             folder.standardizedPath
             + "/\(String(plain.prefix(60)))-\(SHA256.hex(of: row.sample.id.utf8).prefix(8))-\(row.seed)"
         let file = try Self.write(frames, stem: stem, rate: FrameRate(comparison.framesPerSecond))
-        return ImportedSystem.Video(
+        return ImportedModel.Video(
             sample: row.sample.id, index: row.seed, file: file, sha256: try SHA256.hex(ofFile: file),
             original: original, originalSHA256: hash)
     }
@@ -159,7 +160,7 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
 
     package static let all = [consistI2V]
     /// What `protocol` takes.
-    package static let names = [System.nativeProtocol] + all.map(\.id)
+    package static let names = [Variant.nativeProtocol] + all.map(\.id)
 
     package static func named(_ id: String) throws -> ComparisonProtocol {
         guard let found = all.first(where: { $0.id == id }) else {

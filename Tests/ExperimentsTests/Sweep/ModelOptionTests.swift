@@ -6,7 +6,7 @@ import I2VBenchKit
 import Testing
 
 @Testing.Suite("Systems of a plan with options of their own")
-struct SystemOptionTests {
+struct ModelOptionTests {
     private static func sweep(_ folder: PlanFolder, _ text: String, only part: PlanFilter = .init())
         throws
         -> Sweep
@@ -76,7 +76,7 @@ struct SystemOptionTests {
                 ablations: [full, frameinit+tcond]
                 """)
         let resolved = sweep.runs[0].resolved
-        let made = resolved.plan.systems.filter { $0.kind == .generated }
+        let made = resolved.plan.variants.filter { $0.kind == .generated }
         #expect(
             made.map(\.id) == [
                 "ConsistI2V", "ConsistI2V w/o FrameInit & T.Cond.", "quick", "quick w/o FrameInit & T.Cond.",
@@ -84,7 +84,7 @@ struct SystemOptionTests {
                 "ConsistI2V (weights synthetic)",
                 "ConsistI2V (weights synthetic) w/o FrameInit & T.Cond.",
             ])
-        let addresses = try resolved.plan.systems.map { try $0.generatorHash(arithmetic: "fp32") }
+        let addresses = try resolved.plan.variants.map { try $0.generatorHash(arithmetic: "fp32") }
         #expect(Set(addresses).count == addresses.count)
         #expect(
             made.map { $0.generator?.settings["steps"] } == ["10", "10", "2", "2", "10", "10", "10", "10"])
@@ -148,10 +148,10 @@ struct SystemOptionTests {
                 "3: models: “SEINE.json” is an imported model, which takes no “options”; remove it"
             ),
         ])
-    func refused(systems: String, problem: String) throws {
+    func refused(variants: String, problem: String) throws {
         let folder = try PlanFolder()
-        try folder.system("SEINE", suite: "demo")
-        let found = try folder.problems("suites: demo\nsystems: \(systems)\n")
+        try folder.variant("SEINE", suite: "demo")
+        let found = try folder.problems("suites: demo\nsystems: \(variants)\n")
         #expect(found.count == 1 && found[0].hasPrefix(problem), "\(found)")
     }
 
@@ -166,10 +166,10 @@ struct SystemOptionTests {
 
     @Test("Systems that would make the same videos, and values out of range, are refused with their line")
     func same() throws {
-        func problem(_ systems: String) throws -> String {
+        func problem(_ variants: String) throws -> String {
             let folder = try PlanFolder()
             do {
-                _ = try Self.sweep(folder, Self.head + "systems:\n" + systems)
+                _ = try Self.sweep(folder, Self.head + "systems:\n" + variants)
                 return "none"
             } catch { return "\(error)".replacing(folder.file, with: "plan.yaml") }
         }
@@ -226,10 +226,10 @@ struct SystemOptionTests {
         let plan = part.runs[0].resolved.plan
         #expect(plan.command == "i2vbench sweep plan.yaml --suite more --row 'quick one' --metrics clipsim")
         #expect(
-            plan.systems.map(\.id) == ["quick one", "real clips"] && plan.metrics.map(\.id) == ["clipsim"]
+            plan.variants.map(\.id) == ["quick one", "real clips"] && plan.metrics.map(\.id) == ["clipsim"]
         )
-        let row = try #require(whole.runs[1].resolved.plan.systems.first { $0.id == "quick one" })
-        #expect(plan.systems[0].generator == row.generator)
+        let row = try #require(whole.runs[1].resolved.plan.variants.first { $0.id == "quick one" })
+        #expect(plan.variants[0].generator == row.generator)
         #expect(plan.suite == whole.runs[1].resolved.plan.suite)
         #expect {
             _ = try Self.sweep(folder, text, only: PlanFilter(suites: ["mor"]))

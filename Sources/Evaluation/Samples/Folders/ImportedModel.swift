@@ -4,13 +4,13 @@ import Hashing
 import Media
 
 /// Another model's videos, matched to the samples of a suite.
-package struct ImportedSystem: Sendable, Hashable, Codable {
+package struct ImportedModel: Sendable, Hashable, Codable {
     /// A video of a sample.
     package struct Video: Sendable, Hashable, Codable {
         package var sample: String
         /// Number of the video among those of its sample, starting at 0. It replaces the seed.
         package var index: Int
-        /// Path, absolute or relative to the system's file.
+        /// Path, absolute or relative to the model's file.
         package var file: String
         package var sha256: String
         /// Path of the imported file, if it was converted.
@@ -98,7 +98,7 @@ package struct ImportedSystem: Sendable, Hashable, Codable {
 
     package var indices: [Int] { Set(videos.map(\.index)).sorted() }
 
-    /// Writes the system to a file. Paths are relative where possible.
+    /// Writes the model to a file. Paths are relative where possible.
     ///
     /// Throws: `SuiteError.unwritable`.
     package func write(to file: String) throws {
