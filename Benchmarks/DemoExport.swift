@@ -23,7 +23,7 @@ package struct DemoExport: Sendable {
     private let format: Format
     private let includesFlow: Bool
     private let includesBoxes: Bool
-    private let settings: SuiteProtocol
+    private let settings: TestSetProtocol
 
     /// - Parameters:
     ///   - firstNumber: number of the first clip in each category.
@@ -33,7 +33,7 @@ package struct DemoExport: Sendable {
     package init(
         split: DemoSplit, categories: [String] = DemoClip.categories, firstNumber: Int = 0,
         clipsPerCategory: Int, format: Format, includesFlow: Bool, includesBoxes: Bool = false,
-        settings: SuiteProtocol
+        settings: TestSetProtocol
     ) {
         (self.split, self.categories, self.firstNumber) = (split, categories, firstNumber)
         (self.clipsPerCategory, self.format, self.settings) = (clipsPerCategory, format, settings)
@@ -110,7 +110,7 @@ package struct DemoExport: Sendable {
             clips.flatMap { [$0.video, $0.flow, $0.boxes] }.compactMap(\.self).map { "\(folder)/\($0)" })
     }
 
-    /// - Returns: the clip's line of the manifest. Paths are relative to it, so the folder is a `folder` suite as it stands.
+    /// - Returns: the clip's line of the manifest. Paths are relative to it, so the folder is a `folder` test set as it stands.
     private func writeClip(_ index: Int, folder: String, replaceable: Set<String>) throws -> String {
         let category = categories[index / clipsPerCategory]
         guard

@@ -5,7 +5,7 @@ import Media
 import Synchronization
 import Tensor
 
-/// Imports another model's videos as a model of a suite.
+/// Imports another model's videos as a model of a test set.
 package struct ModelImport: Sendable {
     package struct Outcome: Sendable {
         package var importedModel: ImportedModel
@@ -21,39 +21,39 @@ package struct ModelImport: Sendable {
         package var isComplete: Bool { match.samplesWithout.isEmpty && unusable.isEmpty }
     }
 
-    private let suite: any Suite
+    private let testSet: any TestSet
     private let comparison: ComparisonProtocol?
 
     /// - Parameter comparison: brings every video to this size, length and rate; nil leaves videos as they were made.
-    package init(suite: any Suite, comparison: ComparisonProtocol? = nil) {
-        (self.suite, self.comparison) = (suite, comparison)
+    package init(testSet: any TestSet, comparison: ComparisonProtocol? = nil) {
+        (self.testSet, self.comparison) = (testSet, comparison)
     }
 
     /// Matches the videos, checks their first frames, converts them if a protocol requires it, and writes `<folder>/<name>.json`.
     ///
     /// Videos under a protocol are stored without loss in `<folder>/<name>/`, named after sample and index.
     ///
-    /// Throws: `SuiteError` when nothing can be matched or written, or the name is no file name.
+    /// Throws: `TestSetError` when nothing can be matched or written, or the name is no file name.
     package func run(
         name: String, videos: String, rule: VideoMatch.Rule = .automatic,
         input: InputOptions = InputOptions(), folder: String,
         progress: @escaping @Sendable (Int, Int) -> Void = { _, _ in }
     ) throws -> Outcome {
         guard !name.isEmpty, !name.hasPrefix("."), !name.contains("/"), !name.contains(",") else {
-            throw SuiteError.badModelName(name)
+            throw TestSetError.badModelName(name)
         }
         let file = "\(folder)/\(name).json"
-        if PathKind(at: file) != nil, (try? ImportedModel(file: file))?.suite != suite.id {
-            throw SuiteError.definition(
+        if PathKind(at: file) != nil, (try? ImportedModel(file: file))?.testSet != testSet.id {
+            throw TestSetError.definition(
                 file: file,
                 reason:
-                    "the file exists and is not a model imported for “\(suite.id)”, so it is not "
+                    "the file exists and is not a model imported for “\(testSet.id)”, so it is not "
                     + "replaced; move it, or choose another name or output folder")
         }
         var match = try VideoMatch(
-            importing: videos, as: name, of: suite.samples, by: rule,
-            patterns: suite.patternsForVideos(of: input))
-        let starts = try InputImageCheck(match.table.rows, of: suite, isByOrder: rule == .order)
+            importing: videos, as: name, of: testSet.samples, by: rule,
+            patterns: testSet.patternsForVideos(of: input))
+        let starts = try InputImageCheck(match.table.rows, of: testSet, isByOrder: rule == .order)
         let advice = try starts.require(match, saving: { try $0.writeCorrection(into: folder) }) {
             "Import it in place of the videos: \($0)"
         }
@@ -69,10 +69,10 @@ package struct ModelImport: Sendable {
         }
         let unusable = results.compactMap { if case .failure(let stray) = $0 { stray } else { nil } }
         guard unusable.count < results.count else {
-            throw SuiteError.definition(file: videos, reason: unusable[0].reason)
+            throw TestSetError.definition(file: videos, reason: unusable[0].reason)
         }
         var importedModel = ImportedModel(
-            name: name, suite: suite.id, suiteHash: try suite.hash, comparison: comparison?.id,
+            name: name, testSet: testSet.id, testSetHash: try testSet.hash, comparison: comparison?.id,
             videos: results.compactMap { try? $0.get() })
         let failed = Set(unusable.map(\.file))
         let wrongStarts = starts.findings[name, default: []].filter { !failed.contains($0.row.video) }
@@ -99,7 +99,7 @@ package struct ModelImport: Sendable {
         do {
             try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         } catch {
-            throw SuiteError.unwritable(file: folder, reason: error.systemReason)
+            throw TestSetError.unwritable(file: folder, reason: error.systemReason)
         }
         // Ids may hold slashes and more; a hash keeps apart what looks alike without them.
         let plain = row.sample.id.map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") ? $0 : "_" }
@@ -146,11 +146,11 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
     ///
     /// Differs: the paper names neither the filter nor the order of cutting and scaling. Scaling comes first here.
     package static let consistI2V = ComparisonProtocol(
-        SuiteProtocol(frames: 16, width: 256, height: 256, framesPerSecond: 8), id: "consisti2v-256",
+        TestSetProtocol(frames: 16, width: 256, height: 256, framesPerSecond: 8), id: "consisti2v-256",
         source: "ConsistI2V, arXiv 2402.04324, appendix D")
 
-    /// The size, length and rate of a suite's videos, for the real clips that they are compared with.
-    package init(_ settings: SuiteProtocol, id: String? = nil, source: String = "the test set's protocol") {
+    /// The size, length and rate of a test set's videos, for the real clips that they are compared with.
+    package init(_ settings: TestSetProtocol, id: String? = nil, source: String = "the test set's protocol") {
         self.id =
             id ?? "\(settings.width)x\(settings.height)-\(settings.frames)f-\(settings.framesPerSecond)fps"
         (width, height) = (settings.width, settings.height)
@@ -164,7 +164,7 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
 
     package static func named(_ id: String) throws -> ComparisonProtocol {
         guard let found = all.first(where: { $0.id == id }) else {
-            throw SuiteError.unknownProtocol(id: id, known: all.map(\.id))
+            throw TestSetError.unknownProtocol(id: id, known: all.map(\.id))
         }
         return found
     }
@@ -193,13 +193,13 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
 
     /// Converts a video to this protocol.
     ///
-    /// Throws: `SuiteError.tooShort` for a video of fewer frames, `MediaError`.
+    /// Throws: `TestSetError.tooShort` for a video of fewer frames, `MediaError`.
     package func frames(of path: String) throws -> [RGBImage] {
         let video = try VideoReader(path: path)
         var result: [RGBImage] = []
         while result.count < frames, let image = try video.next() { result.append(frame(image)) }
         guard result.count == frames else {
-            throw SuiteError.tooShort(file: path, expected: frames, found: result.count)
+            throw TestSetError.tooShort(file: path, expected: frames, found: result.count)
         }
         return result
     }

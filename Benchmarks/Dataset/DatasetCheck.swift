@@ -8,19 +8,19 @@ import Tensor
 /// Checks a data set on disk for missing, extra, corrupt, short and duplicate files.
 package struct DatasetCheck: Sendable {
     package struct Report: Sendable, Hashable, Codable {
-        package var suite: String
+        package var testSet: String
         package var version: String
         package var data: String
         package var entries: Int
         package var opened: Int
         package var samples: Int
-        /// By kind in the order of `Kind`, then by path; counts in the suite's order of categories.
+        /// By kind in the order of `Kind`, then by path; counts in the test set's order of categories.
         package var findings: [DatasetFinding]
         /// What concerns the copy as a whole, such as a lowered frame rate. Warnings do not make it incomplete.
         package var warnings: [String] = []
 
         private enum CodingKeys: String, CodingKey {
-            case suite, version, data, entries, opened, samples, findings, warnings
+            case testSet = "suite", version, data, entries, opened, samples, findings, warnings
         }
 
         package var isComplete: Bool { !findings.contains(where: \.kind.isDefect) }
@@ -39,12 +39,12 @@ package struct DatasetCheck: Sendable {
         case frames
     }
 
-    private let definition: SuiteDefinition
-    private let suiteFolder: String
+    private let definition: TestSetDefinition
+    private let testSetFolder: String
     private let depth: Depth
 
-    package init(definition: SuiteDefinition, suiteFolder: String, depth: Depth = .frames) {
-        (self.definition, self.suiteFolder, self.depth) = (definition, suiteFolder, depth)
+    package init(definition: TestSetDefinition, testSetFolder: String, depth: Depth = .frames) {
+        (self.definition, self.testSetFolder, self.depth) = (definition, testSetFolder, depth)
     }
 
     private struct File: Sendable {
@@ -62,16 +62,17 @@ package struct DatasetCheck: Sendable {
         progress: @escaping @Sendable (Int, Int) -> Void = { _, _ in }
     ) throws -> Report {
         var report = Report(
-            suite: definition.id, version: definition.version, data: data, entries: 0, opened: 0, samples: 0,
+            testSet: definition.id, version: definition.version, data: data, entries: 0, opened: 0,
+            samples: 0,
             findings: [])
         var files: [File] = []
         var seen: Set<String> = []
-        let release = try DatasetRelease(suiteFolder: suiteFolder)
+        let release = try DatasetRelease(testSetFolder: testSetFolder)
         switch PathKind(at: data) {
         case nil: throw release.notFound(data, of: definition)
         case .folder:
             let survey = try DatasetSurvey(
-                definition: definition, data: data, suiteFolder: suiteFolder, annotations: annotations)
+                definition: definition, data: data, testSetFolder: testSetFolder, annotations: annotations)
             (report.entries, report.samples) = (survey.entries.count, survey.samples.count)
             for entry in survey.entries where seen.insert(entry.file).inserted {
                 // Twins are listed once, by the inventory.
@@ -118,7 +119,7 @@ package struct DatasetCheck: Sendable {
         let kinds = DatasetFinding.Kind.allCases
         report.findings = kinds.flatMap { kind in
             let found = report.findings(kind)
-            // Counts keep the suite's order, the whole first.
+            // Counts keep the test set's order, the whole first.
             return kind == .miscount ? found : found.sorted { ($0.path, $0.detail) < ($1.path, $1.detail) }
         }
         return report
@@ -159,7 +160,7 @@ package struct DatasetFinding: Error, Sendable, Hashable, Codable {
         case respelled
         case unlabelled
 
-        /// Whether results would differ from those of the complete suite.
+        /// Whether results would differ from those of the complete test set.
         package var isDefect: Bool { ![.extra, .respelled, .unlabelled].contains(self) }
 
         package var title: String {

@@ -12,7 +12,7 @@ protocol DatasetLayout: Sendable {
 
     /// Everything that the annotations name.
     ///
-    /// Throws: `SuiteError` naming file, line, and the nearest known names.
+    /// Throws: `TestSetError` naming file, line, and the nearest known names.
     func entries(in data: DatasetFiles) throws -> [DatasetEntry]
 }
 
@@ -49,7 +49,7 @@ struct DatasetEntry: Sendable, Hashable {
 extension [DatasetEntry] {
     func requireUnique(file: String) throws {
         guard let repeated = twins(by: \.id).min(by: { $0[0].line < $1[0].line }) else { return }
-        throw SuiteError.duplicateID(file: file, id: repeated[0].id, lines: repeated.map(\.line))
+        throw TestSetError.duplicateID(file: file, id: repeated[0].id, lines: repeated.map(\.line))
     }
 }
 
@@ -73,8 +73,8 @@ struct DatasetFiles: Sendable {
         }
     }
 
-    let definition: SuiteDefinition
-    let dataset: SuiteDefinition.Dataset
+    let definition: TestSetDefinition
+    let dataset: TestSetDefinition.Dataset
     let root: String
     /// Visible files below the root, in the order of their bytes.
     let files: [String]
@@ -93,14 +93,14 @@ struct DatasetFiles: Sendable {
     static let videoEndings = ["mp4", "webm", "mkv", "mov", "avi"]
 
     init(
-        _ definition: SuiteDefinition, root: String, release: DatasetRelease, annotations: String?,
+        _ definition: TestSetDefinition, root: String, release: DatasetRelease, annotations: String?,
         columns: [ColumnRole: String] = [:]
     ) throws {
         self.columns = columns
         self.release = release
         givenAnnotations = annotations
         guard let dataset = definition.dataset else {
-            throw SuiteError.notADataset(suite: definition.id)
+            throw TestSetError.notADataset(testSet: definition.id)
         }
         (self.definition, self.dataset) = (definition, dataset)
         self.root = root.count > 1 && root.hasSuffix("/") ? String(root.dropLast()) : root
@@ -123,7 +123,7 @@ struct DatasetFiles: Sendable {
         do {
             names = try FileManager.default.contentsOfDirectory(atPath: folder)
         } catch {
-            throw SuiteError.unreadable(
+            throw TestSetError.unreadable(
                 file: folder, reason: depth == 0 ? "no such folder" : error.systemReason)
         }
         return try names.filter { !$0.hasPrefix(".") }.flatMap { name -> [String] in
@@ -156,7 +156,7 @@ struct DatasetFiles: Sendable {
     /// Finds a file whose name is unique in the dataset: at one of its usual paths, or else in any folder.
     ///
     /// - Parameter paths: where the release has the file, with its alternative names. The preferred one comes first.
-    /// - Throws: `SuiteError` if it is at none of these paths and several different files have its name.
+    /// - Throws: `TestSetError` if it is at none of these paths and several different files have its name.
     func find(anyOf paths: [String]) throws -> Match {
         let usual = match(anyOf: paths)
         guard usual == .missing else { return usual }
@@ -166,9 +166,10 @@ struct DatasetFiles: Sendable {
             let different =
                 namesakes.count == 1 ? namesakes : namesakes.uniqued { FileStamp(path: absolute($0))?.size }
             guard different.count == 1 else {
-                throw SuiteError.definition(
+                throw TestSetError.definition(
                     file: root,
-                    reason: "several different files are called \(name): \(SuiteError.list(different)); give "
+                    reason:
+                        "several different files are called \(name): \(TestSetError.list(different)); give "
                         + "the folder of one copy of the dataset, and name its annotations with --annotations"
                 )
             }
@@ -192,7 +193,7 @@ struct DatasetFiles: Sendable {
     /// The files in the folder where the release has its videos or images; all files if there is no such folder.
     var media: [String] { dataset.media.lazy.map(files(below:)).first { !$0.isEmpty } ?? files }
 
-    /// The folder that holds the files. Throws: `SuiteError` naming the folders that may.
+    /// The folder that holds the files. Throws: `TestSetError` naming the folders that may.
     func mediaFolder() throws -> String {
         guard let found = dataset.media.first(where: { $0 == "." || !files(below: $0).isEmpty }) else {
             throw lacks("a folder with the files: \(dataset.media.joined(separator: " or "))")
@@ -202,7 +203,7 @@ struct DatasetFiles: Sendable {
 
     /// What the usual path of a video begins with, such as `UCF-101/`, for layouts that `find` their videos.
     ///
-    /// - Throws: `SuiteError` if there is neither such a folder nor any video.
+    /// - Throws: `TestSetError` if there is neither such a folder nor any video.
     func videoPrefix() throws -> String {
         let folder: String
         do {
@@ -215,7 +216,7 @@ struct DatasetFiles: Sendable {
 
     /// An annotation file by one of its names, below the user's folder of annotations or else below the root.
     ///
-    /// - Throws: `SuiteError` if there is none.
+    /// - Throws: `TestSetError` if there is none.
     func annotation(anyOf names: [String]) throws -> String {
         let source =
             try givenAnnotations.map {
@@ -244,10 +245,10 @@ struct DatasetFiles: Sendable {
         let tables = otherTables
         if tables.count == 1 { return absolute(tables[0]) }
         guard tables.isEmpty else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: root,
                 reason: "expected one annotation table, found \(tables.count): "
-                    + "\(SuiteError.list(Array(tables.prefix(12)))); name the right one with --annotations")
+                    + "\(TestSetError.list(Array(tables.prefix(12)))); name the right one with --annotations")
         }
         throw lacks(
             "captions in a table (CSV, JSON or YAML), beside the videos, or in a file named with --annotations"
@@ -264,13 +265,13 @@ struct DatasetFiles: Sendable {
         return topLevel.isEmpty ? tables.filter { $0.contains("/") } : topLevel
     }
 
-    private func lacks(_ expected: String) -> SuiteError {
+    private func lacks(_ expected: String) -> TestSetError {
         var known: Set<String> = []
         let names = files.map { file in file.firstIndex(of: "/").map { String(file[...$0]) } ?? file }
             .filter { known.insert($0).inserted }
         return .definition(
             file: root,
-            reason: "expected \(expected), found \(SuiteError.list(Array(names.prefix(12))))"
+            reason: "expected \(expected), found \(TestSetError.list(Array(names.prefix(12))))"
                 + (names.count > 12 ? " and \(names.count - 12) more" : "")
                 + "; give the folder of the unpacked release (\(dataset.homepage))"
                 + (release.advice(for: definition).map { ". \($0)" } ?? ""))
@@ -281,10 +282,10 @@ struct DatasetFiles: Sendable {
         path.split(separator: "/").reversed().lazy.compactMap { categoryIDs[Self.plain(String($0))] }.first
     }
 
-    /// A category by the name in an annotation. Throws: `SuiteError.unknownName` with the nearest names.
+    /// A category by the name in an annotation. Throws: `TestSetError.unknownName` with the nearest names.
     func category(_ name: String, file: String, line: Int) throws -> String {
         guard let id = categoryIDs[Self.plain(name)] else {
-            throw SuiteError.unknownName(
+            throw TestSetError.unknownName(
                 file: file, line: line, kind: "category", name: name,
                 nearest: NearestNames.nearest(to: name, in: definition.categories.map(\.id)))
         }
@@ -294,10 +295,10 @@ struct DatasetFiles: Sendable {
 
 /// Rows of annotation files, whose authors write lists, or records under a name, in whatever columns.
 enum AnnotationRows {
-    /// A list that must stand under a name. Throws: `SuiteError` naming the file and what it holds.
+    /// A list that must stand under a name. Throws: `TestSetError` naming the file and what it holds.
     static func list(under name: String, of document: ManifestDocument) throws -> [ManifestRecord] {
         guard case .record(let root) = document.root else {
-            throw SuiteError.syntax(
+            throw TestSetError.syntax(
                 file: document.file, line: 1,
                 reason: "expected an object with `\(name)`, found \(document.root.kind)")
         }
@@ -324,7 +325,7 @@ enum AnnotationRows {
             guard let header = document.header,
                 !header.contains(where: { names.contains(ManifestColumns.normalized($0)) })
             else { continue }
-            throw SuiteError.missingColumn(
+            throw TestSetError.missingColumn(
                 file: file, line: 1,
                 expected: "a column \(names.joined(separator: ", "))"
                     + ManifestColumns.nearest(names, in: header), found: header)

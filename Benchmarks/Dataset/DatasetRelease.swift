@@ -5,7 +5,7 @@ import Yams
 
 /// The content of the `release.yaml` next to a `suite.yaml`: where a dataset comes from and what its videos look like.
 ///
-/// None of this changes a score, so it is not part of the suite's definition or hash. The file and all its keys are optional.
+/// None of this changes a score, so it is not part of the test set's definition or hash. The file and all its keys are optional.
 package struct DatasetRelease: Sendable, Decodable {
     /// A ZIP file in a dataset repository of the Hugging Face Hub.
     package struct Archive: Sendable, Decodable {
@@ -39,9 +39,9 @@ package struct DatasetRelease: Sendable, Decodable {
 
     private init() {}
 
-    /// Throws: `SuiteError` naming the file and the field.
-    package init(suiteFolder: String) throws {
-        let file = "\(suiteFolder)/release.yaml"
+    /// Throws: `TestSetError` naming the file and the field.
+    package init(testSetFolder: String) throws {
+        let file = "\(testSetFolder)/release.yaml"
         guard PathKind(at: file) != nil else {
             self.init()
             return
@@ -50,21 +50,21 @@ package struct DatasetRelease: Sendable, Decodable {
         do {
             self = try YAMLDecoder().decode(Self.self, from: text)
         } catch {
-            throw SuiteError.definition(file: file, reason: SuiteError.describe(error))
+            throw TestSetError.definition(file: file, reason: TestSetError.describe(error))
         }
         if let size, size.count != 2 {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: file, reason: "`size`: expected [width, height], found \(size.count) numbers")
         }
     }
 
     /// A sentence that says how to get the dataset.
-    package func advice(for definition: SuiteDefinition) -> String? {
+    package func advice(for definition: TestSetDefinition) -> String? {
         archives == nil ? instructions : "`i2vbench suite fetch \(definition.id)` downloads it."
     }
 
     /// The error for a data folder that does not exist.
-    func notFound(_ data: String, of definition: SuiteDefinition) -> SuiteError {
+    func notFound(_ data: String, of definition: TestSetDefinition) -> TestSetError {
         let reason = ["no such file or folder", advice(for: definition)].compactMap(\.self)
         return .unreadable(file: data, reason: reason.joined(separator: ". "))
     }

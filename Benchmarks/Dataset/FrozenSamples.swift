@@ -34,7 +34,7 @@ package struct FrozenSamples: Sendable, Hashable, Codable {
     private static let format = "i2vbench-samples/1"
 
     private var format = Self.format
-    package var definition: SuiteDefinition
+    package var definition: TestSetDefinition
     package var hash: String
     /// Data folder, absolute or relative to the list.
     package var data: String
@@ -42,18 +42,18 @@ package struct FrozenSamples: Sendable, Hashable, Codable {
 
     private enum CodingKeys: String, CodingKey { case format, definition, hash, data, samples }
 
-    init(definition: SuiteDefinition, hash: String, data: String, samples: [Entry]) {
+    init(definition: TestSetDefinition, hash: String, data: String, samples: [Entry]) {
         (self.definition, self.hash, self.data, self.samples) = (definition, hash, data, samples)
     }
 
     package init(file: String) throws {
         self = try StoredJSON.read(file, "a sample list from `i2vbench suite prepare`", Self.format)
         if let twins = samples.indices.twins(by: { samples[$0].id }).first {
-            throw SuiteError.duplicateID(file: file, id: samples[twins[0]].id, lines: twins.map { $0 + 1 })
+            throw TestSetError.duplicateID(file: file, id: samples[twins[0]].id, lines: twins.map { $0 + 1 })
         }
-        if let fault = definition.fault { throw SuiteError.definition(file: file, reason: fault) }
+        if let fault = definition.fault { throw TestSetError.definition(file: file, reason: fault) }
         if let entry = samples.first(where: { $0.frame < 0 || $0.frame >= $0.frames }) {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: file,
                 reason:
                     "sample “\(entry.id)”: expected one of its \(entry.frames) frames as `frame`, found \(entry.frame)"
@@ -61,47 +61,49 @@ package struct FrozenSamples: Sendable, Hashable, Codable {
         }
     }
 
-    /// A list for a suite. Throws: `SuiteError`, also for one of another suite.
-    init(file: String, of suite: SuiteDefinition, annotations: String?) throws {
+    /// A list for a test set. Throws: `TestSetError`, also for one of another test set.
+    init(file: String, of testSet: TestSetDefinition, annotations: String?) throws {
         try self.init(file: file)
         guard annotations == nil else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: file,
                 reason:
                     "a sample list already contains its captions; to use an annotation file, give the "
                     + "dataset's folder instead")
         }
-        guard definition.id == suite.id else {
-            throw SuiteError.otherSuite(file: file, expected: suite.id, found: definition.id)
+        guard definition.id == testSet.id else {
+            throw TestSetError.otherTestSet(file: file, expected: testSet.id, found: definition.id)
         }
     }
 
-    /// Writes the list. Throws: `SuiteError`, also if the file is one that must not be replaced.
+    /// Writes the list. Throws: `TestSetError`, also if the file is one that must not be replaced.
     package func write(to file: String) throws {
         try Self.requireReplaceable(file, by: definition)
         try StoredJSON.write(self, to: file)
     }
 
-    /// A new list replaces only an empty file or a list of the same suite and version. Any other file may be an annotation
+    /// A new list replaces only an empty file or a list of the same test set and version. Any other file may be an annotation
     /// file, or the only record of an earlier protocol's samples.
-    private static func requireReplaceable(_ file: String, by definition: SuiteDefinition) throws {
+    private static func requireReplaceable(_ file: String, by definition: TestSetDefinition) throws {
         guard PathKind(at: file) == .file, FileStamp(path: file)?.size != 0 else { return }
         let existing = (try? FrozenSamples(file: file))?.definition
         if existing?.id == definition.id, existing?.version == definition.version { return }
         let found = existing.map { "is a sample list of \($0.id) \($0.version)" } ?? "is not a sample list"
-        throw SuiteError.definition(
+        throw TestSetError.definition(
             file: file,
             reason: "the file exists and \(found), so it is not replaced; move it or choose another name")
     }
 
-    /// A warning if the list does not have as many samples as the suite.
-    func scopeWarning(comparedWith suite: SuiteDefinition) -> String? {
-        guard let expected = suite.dataset?.count ?? suite.dataset?.release, expected != samples.count else {
+    /// A warning if the list does not have as many samples as the test set.
+    func scopeWarning(comparedWith definition: TestSetDefinition) -> String? {
+        guard let expected = definition.dataset?.count ?? definition.dataset?.release,
+            expected != samples.count
+        else {
             return nil
         }
         return
             "This is not the full test set: the sample list has \(CountText.text(samples.count, "sample")), "
-            + "\(suite.title) has \(expected). Scores are not comparable with published ones."
+            + "\(definition.title) has \(expected). Scores are not comparable with published ones."
     }
 
     func folder(of file: String) -> String {
@@ -123,44 +125,44 @@ extension FrozenSamples {
 
     /// - Parameters:
     ///   - data: the data folder.
-    ///   - suiteFolder: where `suite.yaml` and the prompts lie.
+    ///   - testSetFolder: where `suite.yaml` and the prompts lie.
     ///   - file: where the list will lie; its path to the data folder is kept.
     ///   - annotations: the user's annotation file, which replaces those that the definition names.
     ///   - progress: called with the number of samples done so far, on any thread.
     ///
-    /// Throws: `SuiteError.incomplete` naming every drawn sample that is missing, corrupt or too short.
+    /// Throws: `TestSetError.incomplete` naming every drawn sample that is missing, corrupt or too short.
     package init(
-        freezing data: String, of definition: SuiteDefinition, suiteFolder: String, for file: String,
+        freezing data: String, of definition: TestSetDefinition, testSetFolder: String, for file: String,
         annotations: String? = nil, progress: @escaping @Sendable (Int, Int) -> Void = { _, _ in }
     ) throws {
-        let suite = try DatasetSuite(
-            definition: definition, data: data, suiteFolder: suiteFolder, annotations: annotations)
-        guard suite.frozen.isEmpty else { throw SuiteError.alreadyFrozen(file: data) }
-        if let count = definition.dataset?.count, count > suite.samples.count {
-            throw SuiteError.definition(
+        let testSet = try DatasetTestSet(
+            definition: definition, data: data, testSetFolder: testSetFolder, annotations: annotations)
+        guard testSet.frozen.isEmpty else { throw TestSetError.alreadyFrozen(file: data) }
+        if let count = definition.dataset?.count, count > testSet.samples.count {
+            throw TestSetError.definition(
                 file: data,
                 reason: "the test set “\(definition.id)” needs \(count) samples, but the annotations have "
-                    + "\(suite.samples.count) entries; get the whole release, or write a smaller sample list with "
+                    + "\(testSet.samples.count) entries; get the whole release, or write a smaller sample list with "
                     + "`i2vbench suite prepare \(definition.id) --count N`")
         }
         try Self.requireReplaceable(file, by: definition)
         let done = Atomic<Int>(0)
-        let results = Parallel.map(suite.samples.count, lanes: Compute.current.threads) { index in
-            defer { progress(done.add(1, ordering: .relaxed).newValue, suite.samples.count) }
-            return Self.entry(suite.samples[index], in: suite.folder, of: definition)
+        let results = Parallel.map(testSet.samples.count, lanes: Compute.current.threads) { index in
+            defer { progress(done.add(1, ordering: .relaxed).newValue, testSet.samples.count) }
+            return Self.entry(testSet.samples[index], in: testSet.folder, of: definition)
         }
         let unusable = results.compactMap { if case .failure(let finding) = $0 { finding } else { nil } }
         guard unusable.isEmpty else {
-            throw SuiteError.incomplete(
-                suite: definition.id, data: suite.folder, samples: suite.samples.count,
+            throw TestSetError.incomplete(
+                testSet: definition.id, data: testSet.folder, samples: testSet.samples.count,
                 unusable.sorted { $0.path < $1.path }.map(\.text))
         }
         let entries = results.compactMap { try? $0.get() }
         self.init(
             definition: definition,
-            hash: try SuiteHash.digest(
-                definition: definition, samples: suite.samples, inputs: entries.map(\.sha256)),
-            data: Self.relative(suite.folder, to: file.standardizedPath.parentFolder), samples: entries)
+            hash: try TestSetHash.digest(
+                definition: definition, samples: testSet.samples, inputs: entries.map(\.sha256)),
+            data: Self.relative(testSet.folder, to: file.standardizedPath.parentFolder), samples: entries)
     }
 
     private static func relative(_ path: String, to folder: String) -> String {
@@ -171,7 +173,7 @@ extension FrozenSamples {
         return steps.isEmpty ? "." : steps.joined(separator: "/")
     }
 
-    private static func entry(_ sample: Sample, in data: String, of definition: SuiteDefinition) -> Result<
+    private static func entry(_ sample: Sample, in data: String, of definition: TestSetDefinition) -> Result<
         FrozenSamples.Entry, DatasetFinding
     > {
         let path = sample.reference ?? sample.image ?? ""

@@ -65,9 +65,9 @@ package struct PublishedClip: Sendable, Hashable, Codable {
     }
 }
 
-extension Suite {
-    /// The clip of a sample's reference video; nil if the suite's protocol has no `clip_stride`.
+extension TestSet {
+    /// The clip of a sample's reference video; nil if the test set's protocol has no `clip_stride`.
     package func publishedClip(of sample: Sample) -> PublishedClip? {
-        (self as? DatasetSuite)?.clip(of: sample)
+        (self as? DatasetTestSet)?.clip(of: sample)
     }
 }

@@ -44,18 +44,20 @@ package struct InputImageCheck {
     /// - Parameter isByOrder: whether the user has asked to match by position. If the frames show the test set's own order
     ///   instead of the sorted one, the table follows it.
     package init(
-        _ rows: [VideoTable.Row], of suite: any Suite, reader: TableCheck.Reader = .init(),
+        _ rows: [VideoTable.Row], of testSet: any TestSet, reader: TableCheck.Reader = .init(),
         isByOrder: Bool = false
     ) throws {
-        let hash = try suite.hash
-        let candidates = suite.samples.map { sample in
+        let hash = try testSet.hash
+        let candidates = testSet.samples.map { sample in
             let source = FirstFrames.Source(path: sample.image ?? sample.id, content: "\(hash) \(sample.id)")
             {
-                try suite.firstFrame(of: sample)
+                try testSet.firstFrame(of: sample)
             }
             return TableCheck.Candidate(sample: sample.asStatedInputs, source: source)
         }
-        let positions = Dictionary(zip(suite.samples.map(\.id), suite.samples.indices)) { first, _ in first }
+        let positions = Dictionary(zip(testSet.samples.map(\.id), testSet.samples.indices)) { first, _ in
+            first
+        }
         check = TableCheck(VideoTable(rows), reader: reader)
         check.evidence = "the input images"
         check.hasTestSet = true
@@ -63,7 +65,7 @@ package struct InputImageCheck {
         var reordered: [VideoTable.Row]?
         for own in check.table.models {
             let verdict = try compare(
-                own, claims: own.map { positions[rows[$0].sample.id] }, candidates, suite)
+                own, claims: own.map { positions[rows[$0].sample.id] }, candidates, testSet)
             for index in verdict.doubted {
                 check.move(index, to: verdict.owners[index].map { candidates[$0].sample })
             }
@@ -77,7 +79,7 @@ package struct InputImageCheck {
             for index in own { reordered?[index].sample.id = check.corrected.rows[index].sample.id }
         }
         if let reordered {
-            self = try InputImageCheck(reordered, of: suite, reader: reader)
+            self = try InputImageCheck(reordered, of: testSet, reader: reader)
             return
         }
 
@@ -96,20 +98,20 @@ package struct InputImageCheck {
     /// - Parameter use: says what to do with the corrected table at a path.
     /// - Parameter needsPartners: whether a metric may read the prompts, images or references of the videos.
     /// - Returns: how to correct the guesses, and to add the videos that only their frames match.
-    /// - Throws: `SuiteError` if the first frames know better than the names, or if neither fit.
+    /// - Throws: `TestSetError` if the first frames know better than the names, or if neither fit.
     package func require(
         _ match: VideoMatch, needsPartners: Bool = true, saving save: (VideoTable) throws -> String?,
         use: (String) -> String
     ) throws -> String? {
         let advice = try check.advice(saving: save, use: use)
         let mayStop = match.failure != nil || needsPartners && !check.areSamplesSettled
-        if let advice, check.hasWrongGuesses, mayStop { throw SuiteError.unmatched(advice) }
+        if let advice, check.hasWrongGuesses, mayStop { throw TestSetError.unmatched(advice) }
         if let failure = match.failure { throw failure }
         return advice
     }
 
     private mutating func compare(
-        _ own: [Int], claims: [Int?], _ candidates: [TableCheck.Candidate], _ suite: any Suite
+        _ own: [Int], claims: [Int?], _ candidates: [TableCheck.Candidate], _ testSet: any TestSet
     )
         throws -> TableCheck.Verdict
     {
@@ -127,7 +129,7 @@ package struct InputImageCheck {
                     guard let claim = claims[index] else { return nil }
                     do {
                         return try Self.explain(
-                            starts[index], of: videos[index], suite.samples[claim], in: suite,
+                            starts[index], of: videos[index], testSet.samples[claim], in: testSet,
                             hasOffset: hasOffset)
                     } catch {
                         return .unchecked(error.readableDescription)
@@ -148,17 +150,17 @@ package struct InputImageCheck {
 
     /// nil if the video may well start from its own input image. Cost: decodes the source video of one that differs from it.
     private static func explain(
-        _ start: FirstFrames.Start, of video: FirstFrames.Source, _ sample: Sample, in suite: any Suite,
+        _ start: FirstFrames.Start, of video: FirstFrames.Source, _ sample: Sample, in testSet: any TestSet,
         hasOffset: Bool
     ) throws -> Finding.Start? {
         var distance = start.distance ?? .infinity
         guard distance > FirstFrames.sameImage else { return nil }
-        let input = GreyImage(try suite.firstFrame(of: sample))
+        let input = GreyImage(try testSet.firstFrame(of: sample))
         let frame = GreyImage(try video.crop(video.read()))
-        let source = try distances(of: frame, fromSourceOf: sample, in: suite)
+        let source = try distances(of: frame, fromSourceOf: sample, in: testSet)
         let nearest = source.min() ?? .infinity
         if let rival = start.rivalDistance, rival < 0.5 * nearest {
-            return .otherSample(suite.samples[start.fits[0]].id)
+            return .otherSample(testSet.samples[start.fits[0]].id)
         }
 
         if hasOffset {
@@ -167,7 +169,7 @@ package struct InputImageCheck {
             let number = source.firstIndex(of: nearest),
             nearest < 0.8 * input.distanceOfAnyView(from: frame, refines: false)
         {
-            return .otherFrame(number, expected: try suite.start(inClipOf: sample))
+            return .otherFrame(number, expected: try testSet.start(inClipOf: sample))
         }
         guard distance > FirstFrames.unrelatedImage else { return nil }
         // Among hundreds of views, one fits an unrelated image somewhat by chance. So the best has to fit well.
@@ -175,7 +177,7 @@ package struct InputImageCheck {
     }
 
     /// By frame; empty for a sample without a video of its own.
-    private static func distances(of frame: GreyImage, fromSourceOf sample: Sample, in suite: any Suite)
+    private static func distances(of frame: GreyImage, fromSourceOf sample: Sample, in testSet: any TestSet)
         throws -> [Float]
     {
         let pattern = frame.pattern
@@ -183,10 +185,10 @@ package struct InputImageCheck {
             pattern.distance(toNearestOf: GreyImage(image).patterns(fittedTo: frame.aspectRatio))
         }
         guard let source = sample.video ?? sample.reference else {
-            return try suite.referenceFrames(of: sample)?.map(distance) ?? []
+            return try testSet.referenceFrames(of: sample)?.map(distance) ?? []
         }
         var distances: [Float] = []
-        let reader = try suite.decoder.video(at: source)
+        let reader = try testSet.decoder.video(at: source)
         while let image = try reader.next() { distances.append(distance(image)) }
         return distances
     }

@@ -28,7 +28,7 @@ package struct ReferenceStatistics: Sendable, Equatable {
         package var framesPerVideo: Int?
         /// Width and height, such as `256x256`; nil if unknown, or if videos differ in size.
         package var videoSize: String?
-        /// Description of the videos: a variant of a run, or the real clips of a suite.
+        /// Description of the videos: a variant of a run, or the real clips of a test set.
         package var source: String?
         /// Device and precision of the network, such as `fp32` or `fp32-cuda`.
         package var arithmetic: String?

@@ -51,7 +51,7 @@ package struct Document: Sendable, Equatable {
     }
 
     /// The document with a notice below its title and below each single table, unless its results are current.
-    package func marked(_ status: SuiteStatus?) -> Document {
+    package func marked(_ status: TestSetStatus?) -> Document {
         guard let status, let caution = status.caution else { return self }
         let notice: [Span] = [.strong(status.label.withCapital + ":"), .text(" \(caution).")]
         var document = self

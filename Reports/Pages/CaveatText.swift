@@ -127,15 +127,15 @@ struct CaveatText {
     private func list(_ variants: [String]) -> String { Phrase.list(variants, atMost: 4, of: context.noun) }
 
     /// Each sentence once. One that does not hold for all test sets names its own.
-    static func merged(_ suites: [SuiteSentences]) -> [String] {
-        suites.flatMap(\.sentences).uniqued().map { sentence in
-            let names = suites.filter { $0.sentences.contains(sentence) }.map { $0.name ?? "" }
-            return names.count == suites.count ? sentence : "\(Phrase.list(names)): \(sentence)"
+    static func merged(_ testSets: [TestSetSentences]) -> [String] {
+        testSets.flatMap(\.sentences).uniqued().map { sentence in
+            let names = testSets.filter { $0.sentences.contains(sentence) }.map { $0.name ?? "" }
+            return names.count == testSets.count ? sentence : "\(Phrase.list(names)): \(sentence)"
         }
     }
 }
 
-struct SuiteSentences {
+struct TestSetSentences {
     /// nil if there is only one test set.
     var name: String?
     var sentences: [String]
@@ -176,6 +176,6 @@ extension ReportContext {
         document.source = [.text("Data: \(content.dataLabel). \(countPhraseInFull).")]
         if !content.weightsLabel.isEmpty { document.source += [" "] + content.weightsLabel }
         document.removeWeightsNotes()
-        return document.marked(content.provenance.suiteStatus)
+        return document.marked(content.provenance.testSetStatus)
     }
 }

@@ -51,10 +51,10 @@ final class ReportContext {
         for metric in scoredMetrics { rangeEnds[metric.id] = rangeEnd(metric) }
     }
 
-    /// The report's own title, or the suite's with the names of the variants.
+    /// The report's own title, or the test set's with the names of the variants.
     var title: String {
         let variants = content.variants.filter(\.competes)
-        let isNamed = content.title != content.suite.title || variants.map(\.id) == [Variant.unnamed]
+        let isNamed = content.title != content.testSet.title || variants.map(\.id) == [Variant.unnamed]
         guard !isNamed, let first = variants.first else { return content.title }
         let varied = design.variedSettings.filter { $0.kind == .setting }.map(\.name)
         if !varied.isEmpty, !first.isGridPoint {
@@ -78,7 +78,7 @@ final class ReportContext {
 
     /// A name of its test set with the status, unless that is current.
     func withStatus(_ name: String) -> String {
-        let status = content.provenance.suiteStatus ?? .current
+        let status = content.provenance.testSetStatus ?? .current
         return status == .current ? name : "\(name) (\(status.label))"
     }
 
@@ -118,11 +118,11 @@ extension ReportContext {
 
     /// `N = 32 videos per model (32 samples in 8 categories, 1 seed)`.
     var countPhraseInFull: String {
-        let count = content.suite.categories.count
+        let count = content.testSet.categories.count
         // Real videos have none.
         let seeds = Set(content.variants.map(\.seeds.count)).subtracting([0]).sorted()
         let facts: [String?] = [
-            ([content].trialPhrase ?? CountText.text(content.suite.samples, "sample"))
+            ([content].trialPhrase ?? CountText.text(content.testSet.samples, "sample"))
                 + (count > 1 ? " in \(count) categories" : ""),
             seeds.count > 1
                 ? "\(seeds[0]) to \(seeds[seeds.count - 1]) seeds"
@@ -313,5 +313,5 @@ extension Table.Column {
     }
 
     /// The column with the names of test sets.
-    static var suites: Table.Column { Table.Column("Test set") }
+    static var testSets: Table.Column { Table.Column("Test set") }
 }

@@ -34,7 +34,7 @@ struct I2VBench: AsyncParsableCommand {
             CommandGroup(
                 name: "Set-up and data",
                 subcommands: [
-                    DoctorCommand.self, WeightsCommand.self, SuiteCommand.self, ListCommand.self,
+                    DoctorCommand.self, WeightsCommand.self, TestSetCommand.self, ListCommand.self,
                     ImportCommand.self, ImportScoresCommand.self, StatsCommand.self,
                 ]),
             CommandGroup(name: "Cluster", subcommands: [SlurmCommand.self, MergeCommand.self]),

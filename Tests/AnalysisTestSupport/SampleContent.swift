@@ -113,7 +113,7 @@ package enum SampleContent {
         }
         return ReportContent(
             title: "Demo benchmark",
-            suite: .init(
+            testSet: .init(
                 id: "demo", version: "1", title: "Demo clips",
                 categories: categories.map { .init(name: $0.key, samples: $0.value) },
                 protocolSettings: [

@@ -35,11 +35,11 @@ package enum VerdictContent {
                 }
             }
         }
-        let suite = ReportContent.Suite(
+        let testSet = ReportContent.TestSet(
             id: "folder", version: "1", title: "Test set",
             categories: names.grouped(by: \.self).map { .init(name: $0[0], samples: $0.count) })
         return ReportContent(
-            title: suite.title, suite: suite, variants: variants, metrics: metrics, scores: scores,
+            title: testSet.title, testSet: testSet, variants: variants, metrics: metrics, scores: scores,
             provenance: SampleContent.provenance)
     }
 
@@ -48,7 +48,7 @@ package enum VerdictContent {
         content.metrics.append(
             MetricInfo(id: "fid", version: 1, title: "FID", direction: .lower, scale: 1, source: "here")
                 .withRegisteredTraits)
-        let videos = content.suite.samples
+        let videos = content.testSet.samples
         content.setValues = content.variants.enumerated().map { index, variant in
             let total = value(variant)
             let without = (0..<8).map { total + 0.05 * sin(Double(($0 + 1) * (index + 1) * (index + 3))) }

@@ -104,11 +104,11 @@ struct ColumnPairTests {
         #expect(failures <= 3)
     }
 
-    @Test func failingIsCorrectedOverSuites() throws {
+    @Test func failingIsCorrectedOverTestSets() throws {
         // Seven samples of one sign have p = 1/64.
         var worse = run("new", samples: 7) { 0.4 + 0.011 * Double($1) }
         #expect(try gate(worse, run("old", samples: 7)).outcome == .failed)
-        worse.provenance.suiteCount = 4
+        worse.provenance.testSetCount = 4
         #expect(try gate(worse, run("old", samples: 7)).outcome == .undecided)
     }
 

@@ -89,9 +89,9 @@ import Testing
                 == table.value("AnimateAnything", of: "Scenery-Nature"))
     }
 
-    @Test func tablesAreRelevantByMetricAndSuite() {
-        func relevant(_ suite: String, _ metrics: Set<String>) -> [String] {
-            results.relevant(toSuite: suite, metrics: metrics)
+    @Test func tablesAreRelevantByMetricAndTestSet() {
+        func relevant(_ testSet: String, _ metrics: Set<String>) -> [String] {
+            results.relevant(toTestSet: testSet, metrics: metrics)
         }
         #expect(
             relevant("i2v-bench", ["subject_consistency"])

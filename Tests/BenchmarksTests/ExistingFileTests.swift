@@ -14,7 +14,7 @@ struct ExistingFileTests {
         let file = try tree.folder.write("{\"mine\": 1}", to: "notes.json")
         let error = errorText {
             try FrozenSamples(
-                freezing: tree.path, of: UCF101Tree.definition(), suiteFolder: UCF101Tree.suiteFolder(),
+                freezing: tree.path, of: UCF101Tree.definition(), testSetFolder: UCF101Tree.testSetFolder(),
                 for: file
             ).write(to: file)
         }
@@ -25,10 +25,10 @@ struct ExistingFileTests {
     @Test func anImportDoesNotReplaceAnotherFile() throws {
         let tree = try UCF101Tree()
         let file = try tree.folder.write("mine", to: "systems/S.json")
-        let suite = try tree.suite()
-        let video = try tree.folder.video("made/\(suite.samples[0].id).mkv", greys: [1])
+        let testSet = try tree.testSet()
+        let video = try tree.folder.video("made/\(testSet.samples[0].id).mkv", greys: [1])
         let error = errorText {
-            _ = try ModelImport(suite: suite).run(
+            _ = try ModelImport(testSet: testSet).run(
                 name: "S", videos: video, folder: tree.folder.path + "/systems")
         }
         #expect(error.contains("not replaced"))
@@ -37,10 +37,11 @@ struct ExistingFileTests {
 
     @Test func aSecondImportKeepsTheConvertedVideosOfTheFirst() throws {
         let tree = try UCF101Tree()
-        let suite = try tree.suite()
+        let testSet = try tree.testSet()
         func convertedFile(grey: UInt8) throws -> String {
-            try tree.folder.video("made/\(suite.samples[0].id).mkv", greys: Array(repeating: grey, count: 16))
-            return try ModelImport(suite: suite, comparison: .consistI2V).run(
+            try tree.folder.video(
+                "made/\(testSet.samples[0].id).mkv", greys: Array(repeating: grey, count: 16))
+            return try ModelImport(testSet: testSet, comparison: .consistI2V).run(
                 name: "S", videos: tree.folder.path + "/made", folder: tree.folder.path + "/systems"
             ).importedModel.videos[0].file
         }
@@ -55,7 +56,7 @@ struct ExistingFileTests {
     {
         try await DemoExport(
             split: .test, categories: ["balls"], clipsPerCategory: 1, format: format, includesFlow: false,
-            settings: SuiteProtocol(frames: frames, width: 64, height: 64, framesPerSecond: 8)
+            settings: TestSetProtocol(frames: frames, width: 64, height: 64, framesPerSecond: 8)
         ).write(to: folder.path, workers: 1)
     }
 

@@ -1,7 +1,7 @@
 import Foundation
 import Media
 
-/// A folder that lasts until the tests end: optimised code may release a value after its last use, while a suite still
+/// A folder that lasts until the tests end: optimised code may release a value after its last use, while a test set still
 /// reads the files in it.
 final class TemporaryFolder {
     private static let root: String = {

@@ -11,7 +11,7 @@ struct BackupTests {
         workspace = try Workspace()
         for (name, limit) in [("small", 1), ("large", 3)] {
             try workspace.write(
-                "{ suites: [\(TinyInputs.suite(limit: limit))], systems: still, metrics: flicker, weights: demo }",
+                "{ suites: [\(TinyInputs.testSet(limit: limit))], systems: still, metrics: flicker, weights: demo }",
                 to: "\(name).yaml")
         }
     }
@@ -103,7 +103,7 @@ struct BackupTests {
             """, to: "model.py")
         func plan(limit: Int) throws {
             try workspace.write(
-                "{ suites: [\(TinyInputs.suite(limit: limit))], systems: model.py, metrics: flicker }",
+                "{ suites: [\(TinyInputs.testSet(limit: limit))], systems: model.py, metrics: flicker }",
                 to: "plan.yaml")
         }
         try plan(limit: 1)

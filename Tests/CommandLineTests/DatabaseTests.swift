@@ -29,7 +29,7 @@ struct DatabaseTests {
     private func texts(_ sql: String) throws -> [String] { try rows(sql).map { $0[0] } }
 
     /// Expects `current_summary` to hold exactly the overall values of the report in a folder.
-    private func expectSummary(toEqualReportIn folder: String = "out", suite: String? = nil) throws {
+    private func expectSummary(toEqualReportIn folder: String = "out", testSet: String? = nil) throws {
         let lines = try project.text("\(folder)/aggregates.csv").split(whereSeparator: \.isNewline)
             .map { $0.components(separatedBy: ",") }
         let columns = try ["variant", "metric", "category", "mean"].map {
@@ -39,7 +39,7 @@ struct DatabaseTests {
         for line in lines.dropFirst() where line[columns[2]].isEmpty {
             reported["\(line[columns[0]]) \(line[columns[1]])"] = Double(line[columns[3]])
         }
-        let filter = suite.map { "WHERE suite = '\($0)'" } ?? ""
+        let filter = testSet.map { "WHERE suite = '\($0)'" } ?? ""
         let found = try rows("SELECT variant || ' ' || metric, value FROM current_summary \(filter)")
         #expect(!reported.isEmpty)
         #expect(found.map { $0[0] as String }.sorted() == reported.keys.sorted())
@@ -97,13 +97,13 @@ struct DatabaseTests {
         try expectSummary()
     }
 
-    @Test(.withReports) func eachSuiteOfASweepHasOneCurrentRun() throws {
+    @Test(.withReports) func eachTestSetOfASweepHasOneCurrentRun() throws {
         for limit in [1, 2] {
             try project.write(
                 """
                 suites:
-                  - \(TinyInputs.suite(limit: limit, name: "one"))
-                  - \(TinyInputs.suite(limit: 3, name: "two"))
+                  - \(TinyInputs.testSet(limit: limit, name: "one"))
+                  - \(TinyInputs.testSet(limit: 3, name: "two"))
                 weights: demo
                 systems: [still]
                 options: {frames: 4}
@@ -113,7 +113,9 @@ struct DatabaseTests {
         }
         #expect(try rows("SELECT run FROM runs").count == 4)
         #expect(try texts("SELECT suite FROM runs WHERE is_current ORDER BY 1") == ["one", "two"])
-        for suite in ["one", "two"] { try expectSummary(toEqualReportIn: "out/\(suite)", suite: suite) }
+        for testSet in ["one", "two"] {
+            try expectSummary(toEqualReportIn: "out/\(testSet)", testSet: testSet)
+        }
     }
 
     @Test func referenceVideosAreListedWithWhatBecameOfThem() throws {

@@ -149,8 +149,8 @@ struct DatasetProcessTests {
     @Test(
         "Datasets on Google Drive say where they are",
         arguments: [("i2v-bench", "drive.google.com"), ("vbench-i2v", "download_data.sh")])
-    func manualDownload(suite: String, place: String) throws {
-        let run = try Tool.run(["suite", "fetch", suite])
+    func manualDownload(testSet: String, place: String) throws {
+        let run = try Tool.run(["suite", "fetch", testSet])
         #expect(run.status == 69)
         #expect(run.errors.contains(place))
     }

@@ -103,7 +103,7 @@ struct DriverProcessTests {
     func downloads() throws {
         let mirror = try LoopbackServer { _ in .init(404) }
         try workspace.write(
-            "{ suites: [\(TinyInputs.suite(limit: 1))], systems: '\(TinyInputs.model)', weights: official, "
+            "{ suites: [\(TinyInputs.testSet(limit: 1))], systems: '\(TinyInputs.model)', weights: official, "
                 + "metrics: [motion_smoothness, flicker] }", to: "plan.yaml")
         let environment = ["I2VBENCH_MIRROR": mirror.address, "HF_ENDPOINT": mirror.address]
         let arguments = ["sweep", workspace.path("plan.yaml"), "--out", workspace.path("out")]

@@ -133,11 +133,11 @@ struct EventsFormatTests {
         #expect(try wrongFiles(in: "shards/shards/1-of-2") == [])
     }
 
-    @Test func pathsDependNeitherOnShardsNorOnTheOrderOfSuites() throws {
+    @Test func pathsDependNeitherOnShardsNorOnTheOrderOfTestSets() throws {
         try run("sweep plan.yaml --out whole")
         for shard in 1...2 { try run("sweep plan.yaml --shard \(shard)/2") }
         try run("merge plan.yaml")
-        for suite in ["B", "A"] { try run("sweep plan.yaml --suite \(suite) --out reversed") }
+        for testSet in ["B", "A"] { try run("sweep plan.yaml --suite \(testSet) --out reversed") }
         let files = "SELECT path, sha256 FROM video ORDER BY path"
         let expected = try rows(files, in: "whole")
         #expect(Set(expected.map { $0["path"] as String }).count == 4)

@@ -3,7 +3,7 @@ import Statistics
 import TestSupport
 import Testing
 
-/// After any history, each suite equals a fresh run or is labelled, and SQL, `runs`, `show` and the report's files agree.
+/// After any history, each test set equals a fresh run or is labelled, and SQL, `runs`, `show` and the report's files agree.
 @Suite("Random histories of experiments", .slow, .withReports)
 struct ExperimentHistoryTests {
     @Test func oneHistory() throws { try History(seed: 1).play() }
@@ -13,25 +13,25 @@ struct ExperimentHistoryTests {
 
 private final class History {
     enum Edit: CaseIterable {
-        case retrain, editScript, changePrompt, addSeed, addSuite, removeSuite
+        case retrain, editScript, changePrompt, addSeed, addTestSet, removeTestSet
         case moveProject, renameResults, oldReport, prune
     }
 
-    enum Command: CaseIterable { case whole, oneSuite, oneRow, interrupted, killed }
+    enum Command: CaseIterable { case whole, oneTestSet, oneRow, interrupted, killed }
 
-    private let sweep: TwoSuites
+    private let sweep: TwoTestSets
     private var random: SplitMix64
-    private var suites = ["A", "B"]
+    private var testSets = ["A", "B"]
     private var seeds = [0]
     private var results = "out"
     private var steps: [String] = []
-    /// The scores of today's plan in an empty folder, by suite; empty after an edit of the inputs.
+    /// The scores of today's plan in an empty folder, by test set; empty after an edit of the inputs.
     private var fresh: [String: [Double]] = [:]
 
     private var context: Comment { Comment(rawValue: steps.joined(separator: ", ")) }
 
     init(seed: UInt64) throws {
-        sweep = try TwoSuites()
+        sweep = try TwoTestSets()
         random = SplitMix64(seed: seed)
         try sweep.project.put("C/0.png", 99)
     }
@@ -53,11 +53,11 @@ private final class History {
         case .retrain: try sweep.retrain()
         case .editScript:
             try sweep.project.write(
-                TwoSuites.model.replacing("Random(f\"", with: "Random(f\"2"), to: "model.py")
+                TwoTestSets.model.replacing("Random(f\"", with: "Random(f\"2"), to: "model.py")
         case .changePrompt: try sweep.project.write("another prompt", to: "B/0.txt")
         case .addSeed: seeds.append(1)
-        case .addSuite: suites.append("C")
-        case .removeSuite: suites.removeFirst()
+        case .addTestSet: testSets.append("C")
+        case .removeTestSet: testSets.removeFirst()
         case .moveProject: return try sweep.project.relocate()
         case .renameResults:
             try sweep.project.move(results, to: "renamed")
@@ -75,7 +75,7 @@ private final class History {
 
     private func run(_ command: Command) throws {
         steps.append("\(command)")
-        try sweep.plan(suites: suites, more: "seeds: \(seeds)", withControl: true)
+        try sweep.plan(testSets: testSets, more: "seeds: \(seeds)", withControl: true)
         let wereCurrent =
             try fresh.isEmpty ? [] : sweep.statuses(in: results).filter { $0.value == "current" }.map(\.key)
         let line = "sweep plan.yaml --out \(results)"
@@ -83,10 +83,10 @@ private final class History {
         var finished: [String] = []
         switch command {
         case .whole:
-            finished = suites
+            finished = testSets
             try sweep.run(line)
-        case .oneSuite:
-            finished = [suites[Int.random(in: suites.indices, using: &random)]]
+        case .oneTestSet:
+            finished = [testSets[Int.random(in: testSets.indices, using: &random)]]
             try sweep.run("\(line) --suite \(finished[0])")
         case .oneRow: try sweep.run("\(line) --row \(Bool.random(using: &random) ? "still" : "Model")")
         case .interrupted: try sweep.stop(line, with: SIGTERM)
@@ -94,13 +94,13 @@ private final class History {
         }
 
         let statuses = try sweep.statuses(in: results)
-        for suite in wereCurrent + finished { #expect(statuses[suite] == "current", context) }
+        for testSet in wereCurrent + finished { #expect(statuses[testSet] == "current", context) }
         try check()
     }
 
-    private func scores(of suite: String, in folder: String) throws -> [Double] {
+    private func scores(of testSet: String, in folder: String) throws -> [Double] {
         try sweep.numbers(
-            "SELECT value FROM current_scores WHERE suite = '\(suite)' AND value IS NOT NULL ORDER BY 1",
+            "SELECT value FROM current_scores WHERE suite = '\(testSet)' AND value IS NOT NULL ORDER BY 1",
             in: folder)
     }
 
@@ -111,11 +111,15 @@ private final class History {
             var provenance: Provenance
         }
 
-        struct Provenance: Decodable { var suiteStatus: String? }
+        struct Provenance: Decodable {
+            var testSetStatus: String?
+
+            private enum CodingKeys: String, CodingKey { case testSetStatus = "suiteStatus" }
+        }
 
         var content: Content
         var scores: [Double] { content.scores.compactMap(\.value).sorted() }
-        var status: String? { content.provenance.suiteStatus }
+        var status: String? { content.provenance.testSetStatus }
 
         init(_ text: String) throws {
             let decoder = JSONDecoder()
@@ -128,10 +132,10 @@ private final class History {
         if fresh.isEmpty {
             let folder = "fresh/\(steps.count)/out"
             try sweep.run("sweep plan.yaml --no-report --out \(folder)")
-            for suite in suites { fresh[suite] = try scores(of: suite, in: folder) }
+            for testSet in testSets { fresh[testSet] = try scores(of: testSet, in: folder) }
         }
         let statuses = try sweep.statuses(in: results)
-        #expect(statuses.keys.sorted() == suites, context)
+        #expect(statuses.keys.sorted() == testSets, context)
 
         let runs = try sweep.list("runs \(results) --json")
         let current = runs.filter { $0["current"] as? Bool == true }.compactMap { $0["run"] as? Int }
@@ -140,33 +144,33 @@ private final class History {
                 == sweep.numbers("SELECT run FROM runs WHERE is_current ORDER BY 1", in: results), context)
 
         let page = try sweep.project.text("\(results)/report.md")
-        for (suite, status) in statuses {
-            let listed = runs.filter { $0["name"] as? String == suite }.compactMap {
+        for (testSet, status) in statuses {
+            let listed = runs.filter { $0["name"] as? String == testSet }.compactMap {
                 $0["suite_status"] as? String
             }
             #expect(listed == (status == "not run" ? [] : [status]), context)
             if status != "current" { #expect(page.lowercased().contains(status), context) }
-            if status != "not run" { try check(suite, status) }
+            if status != "not run" { try check(testSet, status) }
         }
-        if !suites.contains("A") { #expect(!sweep.exists("\(results)/A/report.md"), context) }
+        if !testSets.contains("A") { #expect(!sweep.exists("\(results)/A/report.md"), context) }
     }
 
-    private func check(_ suite: String, _ expected: String) throws {
-        let stored = try scores(of: suite, in: results)
-        let shown = try Record(sweep.run("show \(results)/\(suite) --json").output)
+    private func check(_ testSet: String, _ expected: String) throws {
+        let stored = try scores(of: testSet, in: results)
+        let shown = try Record(sweep.run("show \(results)/\(testSet) --json").output)
         #expect(shown.status == expected, context)
-        #expect(Set(stored).isSubset(of: fresh[suite] ?? []), context)
+        #expect(Set(stored).isSubset(of: fresh[testSet] ?? []), context)
         #expect(stored == (expected == "outdated" ? [] : shown.scores), context)
         if expected == "current" {
-            #expect(stored == fresh[suite], context)
+            #expect(stored == fresh[testSet], context)
             let paths = try sweep.column(
-                "SELECT path FROM current_scores WHERE suite = '\(suite)'", in: results)
+                "SELECT path FROM current_scores WHERE suite = '\(testSet)'", in: results)
             #expect(paths.allSatisfy { sweep.exists("\(results)/\($0)") }, context)
         }
 
-        guard let text = try? sweep.project.text("\(results)/\(suite)/report.json") else {
+        guard let text = try? sweep.project.text("\(results)/\(testSet)/report.json") else {
             #expect(expected != "current", context)
-            #expect(!sweep.exists("\(results)/\(suite)/scores.csv"), context)
+            #expect(!sweep.exists("\(results)/\(testSet)/scores.csv"), context)
             return
         }
         let written = try Record(text)

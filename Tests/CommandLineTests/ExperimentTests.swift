@@ -4,10 +4,10 @@ import Testing
 
 @Suite("A results folder records its experiments", .slow, .withReports)
 struct ExperimentTests {
-    private let sweep: TwoSuites
+    private let sweep: TwoTestSets
     private var project: Project { sweep.project }
 
-    init() throws { sweep = try TwoSuites() }
+    init() throws { sweep = try TwoTestSets() }
 
     @Test func aReplacedLevelIsNoRenamedVariant() throws {
         for name in ["a", "b", "c"] { try project.write(name, to: "\(name).ckpt") }
@@ -19,8 +19,8 @@ struct ExperimentTests {
         #expect(!history.contains("renamed"), "\(history)")
     }
 
-    @Test func theGateWaitsForEverySuite() throws {
-        let sweep = try TwoSuites(samples: 8)
+    @Test func theGateWaitsForEveryTestSet() throws {
+        let sweep = try TwoTestSets(samples: 8)
         let gate = "compare runs/plan runs/plan@1 --fail-if-worse --margin 50% --allow all"
         try sweep.run("sweep plan.yaml")
         try sweep.retrain()
@@ -48,7 +48,8 @@ struct ExperimentTests {
 
     @Test func selectionsNeverTakeResultsAway() throws {
         try sweep.plan(
-            suites: ["{suite: A, name: one, table: 1}", "{suite: A, name: two, table: 3}"], withControl: true)
+            testSets: ["{suite: A, name: one, table: 1}", "{suite: A, name: two, table: 3}"],
+            withControl: true)
         try sweep.run("sweep plan.yaml --table 3 --row still")
         #expect(try sweep.statuses() == ["one": "not run", "two": "unfinished"])
         try sweep.run("sweep plan.yaml")
@@ -64,7 +65,7 @@ struct ExperimentTests {
         #expect(try sweep.column("SELECT command FROM experiments") == ["i2vbench sweep plan.yaml"])
     }
 
-    @Test func anEditedMetricOutdatesASuite() throws {
+    @Test func anEditedMetricOutdatesATestSet() throws {
         try project.write(Project.judge, to: "judge.py")
         try sweep.run("sweep plan.yaml --metrics judge.py")
         try project.write(Project.judge.replacing("= 0", with: "= 1"), to: "judge.py")
@@ -151,7 +152,7 @@ struct ExperimentTests {
         #expect(project.takeCalls() == 0)
 
         try project.move("B", to: "videos")
-        try sweep.plan(suites: ["A", "videos"])
+        try sweep.plan(testSets: ["A", "videos"])
         try sweep.run("sweep plan.yaml")
         #expect(!sweep.exists("runs/plan/videos/report.md"))
         #expect(try project.text("runs/plan/report.md").contains("(videos-report/report.md)"))

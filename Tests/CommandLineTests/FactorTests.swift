@@ -196,23 +196,23 @@ struct FactorTests {
         try project.run(["sweep", "plan.yaml", "--suite", "B", "--row", "ConsistI2V (steps 2)"])
         #expect(try project.text("runs/plan/report.md") == overall)
         #expect(try column("SELECT suite || variant FROM current_summary").count == 4)
-        let suites = try json("show runs/plan --json")["suites"] as? [[String: Any]]
-        #expect(suites?.map { $0["suite_name"] as? String } == ["A", "B"])
+        let testSets = try json("show runs/plan --json")["suites"] as? [[String: Any]]
+        #expect(testSets?.map { $0["suite_name"] as? String } == ["A", "B"])
 
         try run("report runs/plan --bundle --out sent")
         #expect(try project.text("sent/report.md") == overall)
-        for suite in ["A", "B"] {
+        for testSet in ["A", "B"] {
             #expect(
                 try FileManager.default.contentsOfDirectory(
-                    atPath: project.path("sent/\(suite)/assets/videos")
+                    atPath: project.path("sent/\(testSet)/assets/videos")
                 ).count == 4)
         }
     }
 
-    @Test func theGateCoversEverySuiteOfTheBaseline() throws {
-        for suite in ["A", "B"] {
+    @Test func theGateCoversEveryTestSetOfTheBaseline() throws {
+        for testSet in ["A", "B"] {
             for sample in 4...11 {
-                try project.put("\(suite)/\(sample).png", sample + (suite == "A" ? 0 : 20))
+                try project.put("\(testSet)/\(sample).png", sample + (testSet == "A" ? 0 : 20))
             }
         }
         try plan("steps: 2")

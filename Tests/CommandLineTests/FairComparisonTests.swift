@@ -158,16 +158,16 @@ struct FairComparisonTests {
     }
 
     @Test(.withReports) func aSweepRecordsSkipAndShowsTheInputsOfItsVideos() throws {
-        let suites = try TwoSuites()
-        try suites.plan(suites: ["A"], withControl: true)
-        try suites.run("sweep plan.yaml --skip 1")
-        #expect(try suites.column("SELECT DISTINCT prompt FROM current_scores") == ["scene 1 of A"])
-        #expect(try suites.column("SELECT plan FROM experiments").first?.contains("skip: 1") == true)
+        let testSets = try TwoTestSets()
+        try testSets.plan(testSets: ["A"], withControl: true)
+        try testSets.run("sweep plan.yaml --skip 1")
+        #expect(try testSets.column("SELECT DISTINCT prompt FROM current_scores") == ["scene 1 of A"])
+        #expect(try testSets.column("SELECT plan FROM experiments").first?.contains("skip: 1") == true)
 
-        let page = try suites.project.text("runs/plan/report.html")
+        let page = try testSets.project.text("runs/plan/report.html")
         #expect(page.contains("<span>“scene 1 of A”</span>"))
         #expect(page.contains("<span>input image</span><img src=\"assets/inputs/"))
-        let assets = suites.project.path("runs/plan/assets/")
+        let assets = testSets.project.path("runs/plan/assets/")
         let names = try FileManager.default.contentsOfDirectory(atPath: assets)
         let name = try #require(names.first { $0.hasSuffix(".gif") })
         // The input image and two models, in tiles of 192 pixels with gaps of 8.

@@ -108,10 +108,10 @@ struct FolderDesignTests {
     }
 
     @Test func aPlanTakesFoldersWithAndWithoutTestSets() throws {
-        for suite in ["A", "B"] {
-            try project.put("\(suite)/a.png", 1)
-            try put("other/\(suite)/a.npy", flicker: 1)
-            for cfg in [1, 2] { try put("ours/cfg\(cfg)/\(suite)/a.npy", flicker: 1 + cfg) }
+        for testSet in ["A", "B"] {
+            try project.put("\(testSet)/a.png", 1)
+            try put("other/\(testSet)/a.npy", flicker: 1)
+            for cfg in [1, 2] { try put("ours/cfg\(cfg)/\(testSet)/a.npy", flicker: 1 + cfg) }
         }
         try project.write(
             """

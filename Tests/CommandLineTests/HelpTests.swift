@@ -125,7 +125,7 @@ import Testing
                 atPath: (target as NSString).deletingLastPathComponent, withIntermediateDirectories: true)
             try FileManager.default.linkItem(atPath: clip, toPath: target)
         }
-        let classes = try SuiteRegistry().definition("ucf-101").categories
+        let classes = try TestSetRegistry().definition("ucf-101").categories
         var clips: [String] = []
         for category in classes {
             clips += (0..<(category.clips ?? 0)).map { "\(category.id)/v_\(category.id)_g\($0)_c01.avi" }
@@ -175,7 +175,7 @@ import Testing
     }
 
     @Test func scoreNamesItsDefaultMetrics() throws {
-        let folder = try #require(try SuiteRegistry().definitions.first { $0.id == "folder" })
+        let folder = try #require(try TestSetRegistry().definitions.first { $0.id == "folder" })
         let help = try Tool.run(["score", "--help"]).output.split(whereSeparator: \.isWhitespace)
             .joined(separator: " ")
         let list = try #require(help.firstMatch(of: #/Default metrics, [^:]*: (.*?)\. Default/#)).1

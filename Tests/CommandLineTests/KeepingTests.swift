@@ -38,8 +38,8 @@ struct KeepingTests {
         #expect(try report(["two/demo/"]) == "report: runs/demo-2/report.md")
         #expect(try report([workspace.path("two/../one/demo")]) == "report: runs/demo/report.md")
         #expect(try report(["one/demo/a.mp4"]) == "report: runs/a/report.md")
-        let suite = try tool(["sweep", "demo", "--dry-run"])
-        #expect(suite.status == 0)
+        let testSet = try tool(["sweep", "demo", "--dry-run"])
+        #expect(testSet.status == 0)
         let store = try Store(path: workspace.path("runs/demo/store.sqlite"), access: .readOnly)
         #expect(try store.runs().count == 1)
     }

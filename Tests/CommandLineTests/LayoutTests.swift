@@ -5,9 +5,9 @@ import Testing
 
 @Suite("A results folder has one layout", .slow, .withReports)
 struct LayoutTests {
-    private let sweep: TwoSuites
+    private let sweep: TwoTestSets
 
-    init() throws { sweep = try TwoSuites() }
+    init() throws { sweep = try TwoTestSets() }
 
     private func files(in folder: String) throws -> Set<String> {
         let root = sweep.project.path(folder)
@@ -44,7 +44,7 @@ struct LayoutTests {
         #expect(several.isSuperset(of: ["report.md", "A/scores.csv", "B/report.json"]))
         try sweep.project.write("mine", to: "runs/plan/B/notes.txt")
 
-        try sweep.plan(suites: ["A"])
+        try sweep.plan(testSets: ["A"])
         try sweep.run("sweep plan.yaml")
         #expect(try files(in: "runs/plan") == ["report.md", "report.json", "scores.csv"])
         #expect(!sweep.exists("runs/plan/A"))

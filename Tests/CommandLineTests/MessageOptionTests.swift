@@ -40,7 +40,7 @@ struct MessageOptionTests {
         "Sources/Evaluation/Harness/Driver/EvaluationDriver+Inputs": [],
         "Sources/Evaluation/Results/Reporting/JoinedReport": [],
         "Sources/Evaluation/Samples/Folders/ModelVideoFolder": ["score"],
-        "Sources/Evaluation/Samples/Folders/TestSet": generating,
+        "Sources/Evaluation/Samples/Folders/TestSetFiles": generating,
         "Sources/Evaluation/Samples/Tables/VideoTable+Samples": ["score"],
         "Sources/Evaluation/Analysis/Compare": ["compare"],
         "Reports/Pages/Compare": ["compare"],

@@ -8,11 +8,11 @@ import Testing
     private static let score = "score mine theirs --metrics flicker --out out"
     private static let sweepLine = "sweep plan.yaml --out out"
 
-    private let sweep: TwoSuites
+    private let sweep: TwoTestSets
     private var project: Project { sweep.project }
 
     init() throws {
-        sweep = try TwoSuites()
+        sweep = try TwoTestSets()
         for number in 0..<2 {
             try project.put("mine/\(number).npy", number)
             try project.put("theirs/\(number).npy", 10 + number)

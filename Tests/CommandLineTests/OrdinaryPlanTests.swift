@@ -12,8 +12,9 @@ struct OrdinaryPlanTests {
         try project.write("a box", to: "set/box.txt")
     }
 
-    private func dryRun(_ lines: String, suites: String = "set", status: Int32 = 0) throws -> String {
-        try project.write("suites: [\(suites)]\nmetrics: [flicker]\nweights: demo\n\(lines)", to: "plan.yaml")
+    private func dryRun(_ lines: String, testSets: String = "set", status: Int32 = 0) throws -> String {
+        try project.write(
+            "suites: [\(testSets)]\nmetrics: [flicker]\nweights: demo\n\(lines)", to: "plan.yaml")
         let result = try project.run(line: "sweep plan.yaml --dry-run", status: status)
         return result.output + result.errors
     }
@@ -37,9 +38,10 @@ struct OrdinaryPlanTests {
     }
 
     @Test func pathsMayHaveVariables() throws {
-        #expect(try dryRun("systems: [consisti2v]", suites: "$PWD/set").contains("set (custom test set)"))
+        #expect(try dryRun("systems: [consisti2v]", testSets: "$PWD/set").contains("set (custom test set)"))
         #expect(
-            try dryRun("systems: [still]", suites: "$NO_SUCH/set", status: 65).contains("NO_SUCH is not set"))
+            try dryRun("systems: [still]", testSets: "$NO_SUCH/set", status: 65).contains(
+                "NO_SUCH is not set"))
     }
 
     @Test func oneCustomModelWithTwoSettingsGivesTwoRows() throws {

@@ -10,10 +10,10 @@ struct PaperFolderTests {
 
     init() throws {
         project = try Project()
-        for suite in ["one", "two"] {
+        for testSet in ["one", "two"] {
             for sample in 0..<3 {
-                try put("old/\(suite)/s\(sample).npy", flicker: 51 + 10 * sample)
-                try put("new/\(suite)/s\(sample).npy", flicker: 10 * sample)
+                try put("old/\(testSet)/s\(sample).npy", flicker: 51 + 10 * sample)
+                try put("new/\(testSet)/s\(sample).npy", flicker: 10 * sample)
             }
         }
     }

@@ -54,18 +54,18 @@ struct PaperSweepTests {
 
     @Test("A dry run needs neither datasets nor weights, and counts shared videos once")
     func dryRun() throws {
-        let suites = try estimates(["paper"])
-        #expect(suites.map { $0["videos"] as? Int } == [2048, 2990, 2951, 8192, 2990])
-        #expect(suites.map { $0["missing_videos"] as? Int } == [2048, 2990, 2951, 6144, 2990])
-        let downloads = suites.map {
+        let testSets = try estimates(["paper"])
+        #expect(testSets.map { $0["videos"] as? Int } == [2048, 2990, 2951, 8192, 2990])
+        #expect(testSets.map { $0["missing_videos"] as? Int } == [2048, 2990, 2951, 6144, 2990])
+        let downloads = testSets.map {
             ($0["downloads"] as? [[String: Any]] ?? []).compactMap { $0["id"] as? String }
         }
         #expect(downloads[0].contains("i3d_k400"))
         #expect(downloads[4].contains("sd21_base_unet"))
         #expect(!downloads[1].contains("sd21_base_unet"))
-        for suite in suites {
-            #expect(suite["generation_seconds"] as? Double ?? 0 > 1000)
-            #expect(suite["scoring_seconds"] as? Double ?? 0 > 1)
+        for testSet in testSets {
+            #expect(testSet["generation_seconds"] as? Double ?? 0 > 1000)
+            #expect(testSet["scoring_seconds"] as? Double ?? 0 > 1)
         }
         let text = try sweep(["paper", "--limit", "10", "--dry-run"]).output
         let total = try #require(text.components(separatedBy: "\n\n").last)
@@ -87,9 +87,9 @@ struct PaperSweepTests {
         }
         #expect(!result.errors.contains("--table"))
 
-        for suite in ["ucf-101", "msr-vtt"] {
+        for testSet in ["ucf-101", "msr-vtt"] {
             try FileManager.default.createDirectory(
-                atPath: workspace.path("data/\(suite)"), withIntermediateDirectories: true)
+                atPath: workspace.path("data/\(testSet)"), withIntermediateDirectories: true)
         }
         #expect(try sweep(["paper"]).errors.contains("--table 1,3,5"))
         #expect(try sweep(["paper", "--table", "4"]).status == 64)

@@ -216,17 +216,17 @@ struct PerfectModelTests {
     }
 
     struct Layout: Sendable, CustomTestStringConvertible {
-        var suite: String
+        var testSet: String
         var stride: Int
         var videos: [String]
         var annotations: [String: String]
 
-        var testDescription: String { suite }
+        var testDescription: String { testSet }
     }
 
     private static let layouts = [
         Layout(
-            suite: "ucf-101", stride: 3,
+            testSet: "ucf-101", stride: 3,
             videos: ["UCF-101/Archery/v_Archery_g01_c01.avi", "UCF-101/Biking/v_Biking_g01_c01.avi"],
             annotations: [
                 "ucfTrainTestlist/classInd.txt": "1 Archery\n2 Biking\n",
@@ -234,7 +234,7 @@ struct PerfectModelTests {
                 "ucfTrainTestlist/testlist01.txt": "Biking/v_Biking_g01_c01.avi\n",
             ]),
         Layout(
-            suite: "msr-vtt", stride: 3, videos: ["TestVideo/video7010.mp4", "TestVideo/video7011.mp4"],
+            testSet: "msr-vtt", stride: 3, videos: ["TestVideo/video7010.mp4", "TestVideo/video7011.mp4"],
             annotations: [
                 "test_videodatainfo.json": """
                 {"videos": [{"video_id": "video7010", "category": 1, "split": "test"},
@@ -244,7 +244,7 @@ struct PerfectModelTests {
                 """
             ]),
         Layout(
-            suite: "i2v-bench", stride: 3, videos: ["Pet/dog.mp4", "Food/cake.mp4"],
+            testSet: "i2v-bench", stride: 3, videos: ["Pet/dog.mp4", "Food/cake.mp4"],
             annotations: [
                 "annotation.csv": "video,category,caption\ndog.mp4,Pet,a dog\ncake.mp4,Food,a cake\n"
             ]),
@@ -264,7 +264,7 @@ struct PerfectModelTests {
         for (file, text) in layout.annotations { try project.write(text, to: "data/\(file)") }
 
         // The exported image is all that a model learns about where its clip starts.
-        try project.run(["suite", "export", layout.suite, "--data", "data", "-o", "inputs"])
+        try project.run(["suite", "export", layout.testSet, "--data", "data", "-o", "inputs"])
         let files = try FileManager.default.subpathsOfDirectory(atPath: project.path("inputs"))
         for scene in scenes {
             let name = String(scene.name.dropLast(4))
@@ -274,9 +274,9 @@ struct PerfectModelTests {
             try model.writeAnswers(to: scene, as: name, first: first, stride: layout.stride)
         }
         try project.write(
-            "suites: [{suite: \(layout.suite), data: data}]\nsystems: [perfect/, frozen/]\n",
+            "suites: [{suite: \(layout.testSet), data: data}]\nsystems: [perfect/, frozen/]\n",
             to: "plan.yaml")
-        let stride = layout.suite == "i2v-bench" ? "--reference-stride \(layout.stride)" : ""
+        let stride = layout.testSet == "i2v-bench" ? "--reference-stride \(layout.stride)" : ""
         try model.results("sweep plan.yaml \(options) \(stride)").expectPerfect()
     }
 }

@@ -4,10 +4,10 @@ import Testing
 
 @Suite("Protocols and tables of scores are parts of a plan", .slow)
 struct PlanInputTests {
-    private let sweep: TwoSuites
+    private let sweep: TwoTestSets
 
     init() throws {
-        sweep = try TwoSuites()
+        sweep = try TwoTestSets()
         for (model, start) in ["one": 10, "two": 20] {
             for sample in 0..<2 {
                 try sweep.project.put("\(model)/\(sample).npy", start + sample, frames: 18)

@@ -12,8 +12,8 @@ struct ProvenanceProcessTests {
         let clip = try workspace.clip("M/a.mp4")
         try workspace.write("id,prompt,video\na,a ball,M/a.mp4\n", to: "list.csv")
         try workspace.write("video,metric,value\nM/a.mp4,Looks,4\n", to: "scores.csv")
-        let suite = ["--suite", "folder", "--data", path("list.csv")]
-        try #require(try Tool.run(["import", "M", path("M"), "--out", path("named")] + suite).status == 0)
+        let testSet = ["--suite", "folder", "--data", path("list.csv")]
+        try #require(try Tool.run(["import", "M", path("M"), "--out", path("named")] + testSet).status == 0)
         let run = ["sweep", path("list.csv"), "--model", path("named/systems/M.json")] + metrics
         for (target, command) in [
             ("plain", ["score", "--out", path("plain")] + metrics + ["--", clip]),
@@ -21,7 +21,7 @@ struct ProvenanceProcessTests {
             ("file", run + ["--out", path("file")]),
             (
                 "table:1:summary:M/looks@external",
-                ["import-scores", path("scores.csv"), "--out", path("table")] + suite
+                ["import-scores", path("scores.csv"), "--out", path("table")] + testSet
             ),
         ] {
             let first = try Tool.run(command)

@@ -5,9 +5,9 @@ import Testing
 
 @Suite("Freeing disk space", .slow)
 struct PruneTests {
-    private let sweep: TwoSuites
+    private let sweep: TwoTestSets
 
-    init() throws { sweep = try TwoSuites() }
+    init() throws { sweep = try TwoTestSets() }
 
     private func expectWork(_ videos: Int, _ options: String = "") throws {
         let estimates = try sweep.list("sweep plan.yaml --dry-run --json" + options)
@@ -30,7 +30,7 @@ struct PruneTests {
         #expect(try sweep.object("prune runs/plan --json")["bytes"] as? Int == size)
         #expect(old.allSatisfy(sweep.exists))
         try sweep.run("prune runs/plan --delete")
-        // The outdated suite is still shown.
+        // The outdated test set is still shown.
         #expect(old.map(sweep.exists) == [true, false, true, true])
         #expect(sweep.exists(old[1] + ".mine.mp4"))
         #expect(try sweep.column("SELECT value FROM video_scores") == scores)
@@ -111,13 +111,13 @@ struct PruneTests {
     }
 
     @Test func referencesOfPairedMetricsStay() throws {
-        try sweep.plan(suites: ["A"])
+        try sweep.plan(testSets: ["A"])
         try sweep.run("sweep plan.yaml")
         let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores ORDER BY sample")
         let rows = old.enumerated().map { "A/\($0).png,scene,\($1)\n" }
         try sweep.project.write("image,prompt,reference\n" + rows.joined(), to: "paired.csv")
         try sweep.retrain()
-        try sweep.plan(suites: ["paired.csv"])
+        try sweep.plan(testSets: ["paired.csv"])
         try sweep.run("sweep plan.yaml --metrics psnr")
         try sweep.run("prune runs/plan --delete")
         #expect(old.allSatisfy(sweep.exists))

@@ -271,7 +271,7 @@ private final class SweepHistory {
         try FileManager.default.removeItem(atPath: project.path("site-packages/fault.txt"))
         _ = project.takeCalls()
         let stored = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
-        let run = try #require(try stored.lastExperiment()?.suites[0].run)
+        let run = try #require(try stored.lastExperiment()?.testSets[0].run)
         for unit in try stored.units(run: run) where unit.status == .finished {
             let prompt = try #require(prompts[unit.sample])
             merged.insert(

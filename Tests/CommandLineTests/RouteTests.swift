@@ -151,10 +151,10 @@ private struct Routes {
     private func running() throws -> RunConfiguration {
         let isOnImages = draw.seed.isMultiple(of: 2)
         let testSet = project.path(isOnImages ? "images" : "real")
-        let imported = try ModelImport(suite: SuiteRegistry().suite("folder", files: testSet))
+        let imported = try ModelImport(testSet: TestSetRegistry().testSet("folder", files: testSet))
             .run(name: "bright", videos: project.path("bright"), folder: project.path("imports"))
         var run = try configuration(
-            .generate(suite: "folder", files: testSet),
+            .generate(testSet: "folder", files: testSet),
             stride: (draw.declaresStride ? "bright=" : "") + "\(draw.stride)")
         run.generators = [ChosenGenerator(project.path("model.py"))]
         run.importedModels = [imported.file]

@@ -172,8 +172,8 @@ struct ScoreProcessTests {
                     + "or temporal_flickering@static? `i2vbench list metrics` shows all names."))
         let folder = try Tool.run(["score", clip, "--out", "/proc/nowhere"])
         #expect(folder.status == 1 && folder.errors.contains("/proc/nowhere"))
-        let suite = try Tool.run(["sweep", "demoo", "--out", workspace.path("out")])
-        #expect(suite.status == 65 && suite.errors.contains("did you mean “demo”"))
+        let testSet = try Tool.run(["sweep", "demoo", "--out", workspace.path("out")])
+        #expect(testSet.status == 65 && testSet.errors.contains("did you mean “demo”"))
         let generator = try Tool.run(
             ["sweep", "demo", "--generator", "consistv", "--out", workspace.path("out")])
         #expect(generator.status == 65 && generator.errors.contains("did you mean “consisti2v”"))

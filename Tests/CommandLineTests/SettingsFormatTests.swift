@@ -9,7 +9,7 @@ import Testing
 /// - `edited`: swept with `noise: 1`, then with today's `noise: 8`.
 /// - `stale`: the same, but the second time only `--suite A`.
 /// - `rows`: finished with one `--row` after the other.
-/// - `interrupted`: stopped by a signal in its first suite.
+/// - `interrupted`: stopped by a signal in its first test set.
 /// - `shards`: two shards, not merged.
 /// - `stopped`: `score calm noisy --until-decided flicker`, which stopped early.
 /// - `scored`: `score calm noisy --limit 2`, then with `--limit 3`.
@@ -30,7 +30,7 @@ struct SettingsFormatTests {
     private func experiments(in folder: String) throws -> String {
         try Store(path: project.path("\(folder)/store.sqlite"), access: .readOnly).experiments().map {
             experiment in
-            experiment.suites.map { "\($0.name ?? "")\($0.run ?? 0) \($0.status.rawValue)" }.joined(
+            experiment.testSets.map { "\($0.name ?? "")\($0.run ?? 0) \($0.status.rawValue)" }.joined(
                 separator: ", ")
         }.joined(separator: "; ")
     }

@@ -61,7 +61,7 @@ struct SharedOptionTests {
 
     @Test func aModelKeepsItsNameInEveryTestSet() throws {
         for (number, model) in ["seine", "mine"].enumerated() {
-            for suite in ["easy", "hard"] { try script.project.put("\(model)/\(suite)/0.npy", number) }
+            for testSet in ["easy", "hard"] { try script.project.put("\(model)/\(testSet)/0.npy", number) }
         }
         try script.project.write(
             "{suites: [{name: easy}, {name: hard}], systems: ['seine/{suite}', 'mine/{suite}'], metrics: [flicker]}",

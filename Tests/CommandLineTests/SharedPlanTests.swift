@@ -39,10 +39,10 @@ import Testing
         let words = line.components(separatedBy: " ").map {
             $0.contains(">") ? $0.replacing("_", with: " ") : $0
         }
-        let suite = words.contains("--real-clips") ? "real" : "A"
-        try project.write("{suites: [\(suite)], systems: [still]}", to: "plan.yaml")
+        let testSet = words.contains("--real-clips") ? "real" : "A"
+        try project.write("{suites: [\(testSet)], systems: [still]}", to: "plan.yaml")
         try project.run(["sweep", "plan.yaml", "--out", "swept", "--model"] + words)
-        try project.run(["sweep", suite, "--out", "single", "--model"] + words)
+        try project.run(["sweep", testSet, "--out", "single", "--model"] + words)
 
         // A sweep makes the paths of its options absolute.
         let plan = """

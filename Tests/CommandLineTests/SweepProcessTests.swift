@@ -10,7 +10,7 @@ struct SweepProcessTests {
     @Test("A report is written again where it would differ, or where a part of it is gone", .withReports)
     func rewriting() throws {
         let fixture = try SweepFixture(
-            "{ suites: [\(TinyInputs.suite(limit: 1, name: "a b"))], systems: still, metrics: flicker, weights: demo }"
+            "{ suites: [\(TinyInputs.testSet(limit: 1, name: "a b"))], systems: still, metrics: flicker, weights: demo }"
         )
         func isRewritten(_ options: [String] = []) throws -> Bool {
             let before = FileStamp(path: fixture.path("out/report.md"))

@@ -11,7 +11,7 @@ struct SystemLibraryTests {
     init() throws {
         fixture = try SweepFixture(
             """
-            suites: [\(TinyInputs.suite(limit: 2))]
+            suites: [\(TinyInputs.testSet(limit: 2))]
             weights: demo
             systems: still
             metrics: [temporal_flickering]

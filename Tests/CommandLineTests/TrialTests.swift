@@ -4,11 +4,11 @@ import Testing
 
 @Suite("A trial destroys no finished work", .slow, .withReports)
 struct TrialTests {
-    private let sweep: TwoSuites
+    private let sweep: TwoTestSets
 
     init() throws {
-        sweep = try TwoSuites(samples: 3)
-        try sweep.plan(suites: ["A"])
+        sweep = try TwoTestSets(samples: 3)
+        try sweep.plan(testSets: ["A"])
         try sweep.run("sweep plan.yaml")
     }
 
@@ -21,7 +21,7 @@ struct TrialTests {
             #expect(videos.allSatisfy(sweep.exists), "\(selection)")
         }
 
-        try sweep.plan(suites: ["{suite: A, limit: 1}"])
+        try sweep.plan(testSets: ["{suite: A, limit: 1}"])
         try sweep.run("sweep plan.yaml")
         try sweep.run("prune runs/plan --delete")
         #expect(videos.count(where: sweep.exists) == 1)
@@ -30,7 +30,7 @@ struct TrialTests {
     @Test func pruneKeepsTheVideosThatOtherResultsHaveScored() throws {
         let videos = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores")
         try sweep.run("score \(videos[0]) --metrics flicker --out runs/scored")
-        try sweep.plan(suites: ["B"])
+        try sweep.plan(testSets: ["B"])
         try sweep.run("sweep plan.yaml")
         try sweep.run("prune runs/plan --delete")
         #expect(videos.filter(sweep.exists) == [videos[0]])

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `ablate` and `grid` as processes on two samples of the demo suite.
+/// `ablate` and `grid` as processes on two samples of the demo test set.
 @Suite("Rows of one generator as processes", .slow)
 struct VariantProcessTests {
     private static let common = [

@@ -35,10 +35,10 @@ import Testing
     init() throws {
         project = try Project()
         try project.write(Self.helpers, to: "helpers.py")
-        for suite in ["A", "B"] {
+        for testSet in ["A", "B"] {
             for number in 0..<3 {
-                try project.putImage("\(suite)/\(number).png", shade: UInt8(40 * number))
-                try project.write("scene \(number) of \(suite)", to: "\(suite)/\(number).txt")
+                try project.putImage("\(testSet)/\(number).png", shade: UInt8(40 * number))
+                try project.write("scene \(number) of \(testSet)", to: "\(testSet)/\(number).txt")
             }
         }
     }
@@ -102,7 +102,7 @@ import Testing
     private static let levels =
         "suites: [A], systems: [model.py], metrics: [flicker], options: {level: [a, b, c]}"
 
-    @Test func oneProcessServesAllSuitesSeedsAndLevels() throws {
+    @Test func oneProcessServesAllTestSetsSeedsAndLevels() throws {
         try writeModel(fields: "load=load, restart=['ckpt']")
         try writeJudge()
         try sweep(

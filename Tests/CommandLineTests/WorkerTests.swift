@@ -102,7 +102,7 @@ import Testing
     @Test(.withReports) func shardsOfAPlanWithTwoFormsOfAProgram() throws {
         let fixture = try SweepFixture(
             """
-            suites: [\(TinyInputs.suite(limit: 4))]
+            suites: [\(TinyInputs.testSet(limit: 4))]
             systems:
               - { system: \(workspace.path("copier")), name: with }
               - { system: \(workspace.path("copier")), name: without, options: { how: else } }

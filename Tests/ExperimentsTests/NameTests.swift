@@ -4,7 +4,7 @@ import I2VBenchKit
 import Metrics
 import Testing
 
-@Testing.Suite("Names that tables print")
+@Suite("Names that tables print")
 struct NameTests {
     @Test func everyMetricIsFoundByItsTitle() {
         for descriptor in MetricRegistry.all.map(\.descriptor) {
@@ -32,7 +32,7 @@ struct NameTests {
         #expect(throws: RunnerError.self) { try AblationRows("U.Cond").ofConsistI2V }
     }
 
-    @Test func aPlanTakesThemAndAFolderAsASuite() throws {
+    @Test func aPlanTakesThemAndAFolderAsATestSet() throws {
         let folder = try PlanFolder()
         try FileManager.default.createDirectory(
             atPath: folder.folder + "/sets/mine", withIntermediateDirectories: true)

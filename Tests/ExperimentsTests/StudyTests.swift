@@ -6,7 +6,7 @@ import Store
 import Studies
 import Testing
 
-@Testing.Suite("Blind studies")
+@Suite("Blind studies")
 struct StudyTests {
     private func study(_ form: BlindStudy.Form, _ bench: Bench, ratings: Int = 3) throws -> (
         store: StudyStore, study: BlindStudy, folder: URL

@@ -2,7 +2,7 @@ import Files
 import Foundation
 import Testing
 
-@Testing.Suite("Files of the user's in a results folder")
+@Suite("Files of the user's in a results folder")
 struct UsersFilesTests {
     @Test func onlyOurOwnHalfWrittenFilesAreRemoved() throws {
         let folder = try PlanFolder()

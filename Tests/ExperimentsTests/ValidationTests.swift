@@ -13,7 +13,7 @@ import TestSupport
     private func table(_ claims: [ValidationClaim]) throws -> ValidationTable {
         let locator = WeightLocator(
             environment: [:], home: URL(fileURLWithPath: "/nowhere"), demoFolder: DemoWeights.folder)
-        return try MetricValidation(locator: locator, suites: SuiteRegistry(), clipsPerCategory: 1)
+        return try MetricValidation(locator: locator, testSetRegistry: TestSetRegistry(), clipsPerCategory: 1)
             .table(claims)
     }
 
@@ -60,7 +60,7 @@ import TestSupport
         let locator = WeightLocator(
             environment: [:], home: URL(fileURLWithPath: "/nowhere"), demoFolder: DemoWeights.folder)
         let validation = try GeneratorValidation(
-            locator: locator, suites: SuiteRegistry(), clipsPerCategory: 1)
+            locator: locator, testSetRegistry: TestSetRegistry(), clipsPerCategory: 1)
         let table = try validation.table(PerfectGenerator())
         #expect(table.videos == 8 && table.referenceClips == 16)
         let rows = Dictionary(uniqueKeysWithValues: table.rows.map { ($0.name, $0) })

@@ -70,7 +70,7 @@ import Testing
         #expect(contradiction == "--tau 5 cannot be combined with --no-frameinit.")
     }
 
-    @Test func theUsersWishesGoOverTheSuitesAndTheSuitesOverTheModels() throws {
+    @Test func theUsersWishesGoOverTheTestSetsAndTheTestSetsOverTheModels() throws {
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: "/nowhere"))
         var setup = GeneratorSetup(
             weights: .synthetic(salt: ""), locator: locator, size: .demo,

@@ -9,12 +9,12 @@ import Store
 import TestSupport
 
 /// A suite whose input images follow from the samples' places.
-package struct PatternSuite: Benchmarks.Suite {
-    package var definition: SuiteDefinition
+package struct PatternTestSet: Benchmarks.TestSet {
+    package var definition: TestSetDefinition
     package var samples: [Sample]
     package var unreadable: Set<String> = []
 
-    package init(_ samples: [Sample], definition: SuiteDefinition) {
+    package init(_ samples: [Sample], definition: TestSetDefinition) {
         self.samples = samples
         self.definition = definition
     }
@@ -36,7 +36,7 @@ package struct PatternSuite: Benchmarks.Suite {
 /// A folder with a store and a plan for it, both small.
 package final class Bench {
     package let folder: String
-    package let definition: SuiteDefinition
+    package let definition: TestSetDefinition
     package var samples: [Sample]
     package var generators: [PatternGenerator]
     /// Generates in the place of each of `generators`.
@@ -73,7 +73,7 @@ package final class Bench {
              protocol: {frames: 8, size: [16, 16], fps: 8}}
             """
         try text.write(toFile: file, atomically: true, encoding: .utf8)
-        definition = try SuiteDefinition(file: file)
+        definition = try TestSetDefinition(file: file)
         samples = (0..<count).map {
             Sample(id: "sample \($0)", category: $0 % 2 == 0 ? "even" : "odd", prompt: "prompt \($0)")
         }
@@ -87,10 +87,10 @@ package final class Bench {
     package func open() throws -> Store { try Store(path: storePath, busySeconds: 10) }
 
     package func plan() throws -> ResolvedPlan {
-        var suite = PatternSuite(samples, definition: definition)
-        suite.definition.protocolSettings.frames = frames
-        suite.definition.protocolSettings.framesPerSecond = framesPerSecond
-        suite.unreadable = unreadable
+        var testSet = PatternTestSet(samples, definition: definition)
+        testSet.definition.protocolSettings.frames = frames
+        testSet.definition.protocolSettings.framesPerSecond = framesPerSecond
+        testSet.unreadable = unreadable
         let variants =
             imports
             ? [Variant.imported("videos")]
@@ -126,14 +126,14 @@ package final class Bench {
         }
         let setColumns = sets.map(column)
         let plan = RunPlan(
-            suite: try RunPlan.SuiteReference(suite), selection: samples.map(\.id), variants: variants,
+            testSet: try RunPlan.TestSetReference(testSet), selection: samples.map(\.id), variants: variants,
             seeds: imports ? [0] : seeds, metrics: columns + setColumns, weights: "synthetic",
             encoding: "ffv1",
             arithmetic: "fp32", command: PlanCommand("sweep", ["pattern"]), reference: plannedReference)
         return ResolvedPlan(
-            plan: plan, suite: suite,
+            plan: plan, testSet: testSet,
             members: try samples.enumerated().map {
-                try SampleRecord($1, position: $0, suite: suite, fromImage: !imports)
+                try SampleRecord($1, position: $0, testSet: testSet, fromImage: !imports)
             },
             sources: zip(variants, producers).map {
                 PlannedVariant($0, $1, cost: $0.kind == .generated ? cost : nil)

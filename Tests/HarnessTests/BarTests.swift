@@ -6,7 +6,7 @@ import Store
 import TestSupport
 import Testing
 
-@Testing.Suite("Videos with bars")
+@Suite("Videos with bars")
 final class BarTests {
     private let folder = NSTemporaryDirectory() + "/i2vbench bars " + UUID().uuidString
     private static let samples = 0..<3

@@ -7,7 +7,7 @@ import I2VBenchKit
 import Store
 import Testing
 
-@Testing.Suite("Scoring finished videos")
+@Suite("Scoring finished videos")
 struct ImportTests {
     /// Three good videos, the third a copy of the first.
     func bench() throws -> Bench {

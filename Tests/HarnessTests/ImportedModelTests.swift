@@ -11,35 +11,35 @@ import Testing
 import TestSupport
 import Workers
 
-@Testing.Suite("Systems that were imported", .slow)
+@Suite("Systems that were imported", .slow)
 struct ImportedModelTests {
-    /// A suite of three pictures in a folder of its own, and two variants with videos for it.
+    /// A test set of three pictures in a folder of its own, and two variants with videos for it.
     private struct Lab {
         let folder: String
-        let registry: SuiteRegistry
+        let registry: TestSetRegistry
 
-        /// - Parameter categories: of the suite, each with one sample of its name.
+        /// - Parameter categories: of the test set, each with one sample of its name.
         init(categories: String = "") throws {
             folder =
                 FileManager.default.temporaryDirectory.appendingPathComponent(
                     "i2vbench systems " + UUID().uuidString
                 ).path
-            let suite = folder + "/suites/mine"
-            try FileManager.default.createDirectory(atPath: suite, withIntermediateDirectories: true)
+            let testSet = folder + "/suites/mine"
+            try FileManager.default.createDirectory(atPath: testSet, withIntermediateDirectories: true)
             let text = """
                 {id: mine, version: "1", title: Mine, summary: for tests, source: manifest, manifest: rows.csv,
                  metrics: [temporal_flickering], weights: synthetic, protocol: {frames: 8, size: [16, 16], fps: 8}
                  \(categories)}
                 """
-            try text.write(toFile: suite + "/suite.yaml", atomically: true, encoding: .utf8)
+            try text.write(toFile: testSet + "/suite.yaml", atomically: true, encoding: .utf8)
             var rows = "id,category,image,prompt\n"
             for name in ["one", "two", "three"] {
                 try Data(PNGWriter.encode(Self.frame(7))).write(
-                    to: URL(fileURLWithPath: "\(suite)/\(name).png"))
+                    to: URL(fileURLWithPath: "\(testSet)/\(name).png"))
                 rows += "\(name),\(categories.isEmpty ? "all" : name),\(name).png,picture \(name)\n"
             }
-            try rows.write(toFile: suite + "/rows.csv", atomically: true, encoding: .utf8)
-            registry = try SuiteRegistry(root: folder + "/suites")
+            try rows.write(toFile: testSet + "/rows.csv", atomically: true, encoding: .utf8)
+            registry = try TestSetRegistry(root: folder + "/suites")
         }
 
         static func frame(_ level: Int) -> RGBImage {
@@ -58,8 +58,8 @@ struct ImportedModelTests {
                     to: "\(place)/\(video).mkv", frameRate: FrameRate(8),
                     encoding: .ffv1)
             }
-            let suite = try registry.suite("mine")
-            return try ModelImport(suite: suite, comparison: comparison).run(
+            let testSet = try registry.testSet("mine")
+            return try ModelImport(testSet: testSet, comparison: comparison).run(
                 name: name, videos: place, folder: "\(folder)/systems"
             ).file
         }
@@ -67,7 +67,7 @@ struct ImportedModelTests {
         func resolve(_ variantIDs: [String], generators: [String] = [], metrics: [String]? = nil) throws
             -> ResolvedPlan
         {
-            var configuration = RunConfiguration(.generate(suite: "mine", files: nil))
+            var configuration = RunConfiguration(.generate(testSet: "mine", files: nil))
             configuration.metrics = metrics
             configuration.importedModels = variantIDs
             configuration.generators = generators.map { ChosenGenerator($0) }
@@ -90,8 +90,8 @@ struct ImportedModelTests {
         let lab = try Lab()
         let (clips, decodes) = (lab.folder + "/clips", Counter())
         try FileManager.default.createDirectory(atPath: clips, withIntermediateDirectories: true)
-        let suites = try SuiteRegistry(decoder: MediaDecoder { _ in decodes.add() })
-        var configuration = RunConfiguration(.generate(suite: "folder", files: clips))
+        let testSetRegistry = try TestSetRegistry(decoder: MediaDecoder { _ in decodes.add() })
+        var configuration = RunConfiguration(.generate(testSet: "folder", files: clips))
         (configuration.metrics, configuration.weights) = (["temporal_flickering"], "demo")
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: lab.folder))
         try FileDigests.$current.withValue(FileDigests()) {
@@ -100,7 +100,8 @@ struct ImportedModelTests {
                     try VideoWriter.write(
                         [Lab.frame(level), Lab.frame(0)], to: clips + "/a.mkv", frameRate: FrameRate(8))
                 }
-                let resolved = try PlanResolver(suites: suites, locator: locator).resolve(configuration)
+                let resolved = try PlanResolver(suites: testSetRegistry, locator: locator).resolve(
+                    configuration)
                 #expect(resolved.members.map(\.imageHash) == [Lab.frame(level).contentHash])
                 #expect(decodes.value == count)
             }
@@ -114,11 +115,11 @@ struct ImportedModelTests {
         try FileManager.default.createDirectory(atPath: clips, withIntermediateDirectories: true)
         let frame = RGBImage(width: width, height: 16, pixels: [UInt8](repeating: 9, count: width * 48))
         try VideoWriter.write([frame, frame], to: clips + "/a.mkv", frameRate: FrameRate(8))
-        var configuration = RunConfiguration(.generate(suite: "folder", files: clips))
+        var configuration = RunConfiguration(.generate(testSet: "folder", files: clips))
         (configuration.metrics, configuration.weights) = (["temporal_flickering"], "demo")
         configuration.generatorOptions = ["camera": .text("pan_left")]
         let resolver = PlanResolver(
-            suites: try SuiteRegistry(decoder: MediaDecoder { _ in decodes.add() }),
+            suites: try TestSetRegistry(decoder: MediaDecoder { _ in decodes.add() }),
             locator: WeightLocator(environment: [:], home: URL(fileURLWithPath: lab.folder)))
         let counts = try FileDigests.$current.withValue(FileDigests()) {
             try (0..<2).map { _ in
@@ -203,7 +204,7 @@ struct ImportedModelTests {
         let lab = try Lab()
         let file = try lab.variant("First", ["one": 5])
         #expect(throws: RunnerError.sameLabel("First")) { _ = try lab.resolve([file, file]) }
-        #expect(throws: RunnerError.noModels(suite: "mine")) { _ = try lab.resolve([]) }
+        #expect(throws: RunnerError.noModels(testSet: "mine")) { _ = try lab.resolve([]) }
         try FileManager.default.removeItem(atPath: lab.folder + "/First/one.mkv")
         #expect(
             throws: RunnerError.changedModel(
@@ -226,7 +227,7 @@ struct ImportedModelTests {
                 })
         }
         try VideoWriter.write(frames, to: path, frameRate: FrameRate(25), encoding: .ffv1)
-        let rule = SuiteProtocol(frames: 8, width: 16, height: 16, framesPerSecond: 8)
+        let rule = TestSetProtocol(frames: 8, width: 16, height: 16, framesPerSecond: 8)
         func compare(with reference: ReferenceSource, _ hash: String) {
             bench.reference = reference
             bench.plannedReference = PlannedReference(kind: .videos, title: hash, hash: hash)

@@ -6,7 +6,7 @@ import Store
 import Testing
 import TestSupport
 
-@Testing.Suite("Runs whose features were pruned", .slow)
+@Suite("Runs whose features were pruned", .slow)
 struct PruningTests {
     @Test("Pruning changes no number; the same plan again computes nothing")
     func untouched() throws {

@@ -8,7 +8,7 @@ import Store
 import Testing
 import TestSupport
 
-@Testing.Suite("Rows of one generator", .slow)
+@Suite("Rows of one generator", .slow)
 struct VariantTests {
     @Test("Rows are read as what they switch off")
     func rows() throws {

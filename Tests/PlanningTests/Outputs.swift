@@ -68,7 +68,7 @@ final class Outputs {
         var configuration = RunConfiguration(
             .score(videos: words.map(full), prompts: prompts.map(full), images: images.map(full)))
         if let testSet {
-            configuration = RunConfiguration(.generate(suite: "folder", files: full(testSet)))
+            configuration = RunConfiguration(.generate(testSet: "folder", files: full(testSet)))
             configuration.generators = []
             configuration.importedModels = imported
             configuration.folders = words.map(full)
@@ -80,8 +80,10 @@ final class Outputs {
             configuration.request = PlanCommand(words: command.components(separatedBy: " ").map(full))
         }
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: root))
-        return try PlanResolver(suites: SuiteRegistry(), locator: locator, store: root + "runs/store.sqlite")
-            .resolve(configuration)
+        return try PlanResolver(
+            suites: TestSetRegistry(), locator: locator, store: root + "runs/store.sqlite"
+        )
+        .resolve(configuration)
     }
 
     /// The table that a plan offers together with its warning.
@@ -91,7 +93,7 @@ final class Outputs {
     }
 
     /// The table that a refusal ends with.
-    func advisedTable(_ error: SuiteError?) throws -> String {
+    func advisedTable(_ error: TestSetError?) throws -> String {
         let last = try #require(error?.description.split(separator: " ").last)
         try #require(last.hasSuffix(".csv"), "\(error?.description ?? "")")
         return String(last)

@@ -8,7 +8,7 @@ import Store
 import TestSupport
 import Testing
 
-@Testing.Suite("Plans")
+@Suite("Plans")
 struct PlanTests {
     @Test(
         "Seeds are read as ranges and lists",
@@ -59,7 +59,7 @@ struct PlanTests {
             { $0.seeds = [5] }, { $0.arithmetic = "bf16" }, { $0.encoding = "h264-crf10" },
             { $0.selection.removeLast() },
             { $0.metrics.removeLast() }, { $0.variants.removeLast() }, { $0.weights = "official" },
-            { $0.metrics[0].version = 2 }, { $0.suite.hash = "other" },
+            { $0.metrics[0].version = 2 }, { $0.testSet.hash = "other" },
             { $0.variants[0].generator?.settings["steps"] = "3" },
         ] as [(inout RunPlan) -> Void] {
             var other = plan

@@ -13,7 +13,7 @@ struct VideoTableTests {
     @Test func theAdvisedCommandKeepsTheOtherOptions() throws {
         try outputs.writeInputs()
         for sample in animals.indices { try outputs.video("a/ComfyUI_0000\(sample + 1)_", of: sample) }
-        let error = #expect(throws: SuiteError.self) {
+        let error = #expect(throws: TestSetError.self) {
             try outputs.resolve(
                 ["@a"], images: "@in", command: "i2vbench score --metrics flicker @a --images @in --out o")
         }
@@ -52,7 +52,7 @@ struct VideoTableTests {
             let isSound = plan.plan.findings.wrongStarts == nil
             outputs.expectTruth(
                 in: isSound ? plan : try outputs.resolve([outputs.offeredTable(plan)], testSet: testSet))
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)], testSet: testSet))
         }
     }
@@ -78,7 +78,7 @@ struct VideoTableTests {
         for job in 0..<64 {
             try outputs.video("out/validation_step_\(job / 8 + 1)00_video_\(job % 8)", of: job % 8)
         }
-        let error = #expect(throws: SuiteError.self) {
+        let error = #expect(throws: TestSetError.self) {
             try outputs.resolve(["@out"], prompts: "@list.txt", by: .order, metric: "clipsim")
         }
         let pattern = try #require(error?.description.firstMatch(of: #/pattern '([^']*)'/#)).1
@@ -99,13 +99,13 @@ struct VideoTableTests {
         try outputs.writeInputs()
         for sample in animals.indices.dropFirst() { try outputs.video("out/\(sample)", of: sample) }
         let importer = ModelImport(
-            suite: try SuiteRegistry().suite("folder", files: outputs.full("@list.csv")))
+            testSet: try TestSetRegistry().testSet("folder", files: outputs.full("@list.csv")))
         func samples(_ videos: String) throws -> [String] {
             try importer.run(name: "mine", videos: videos, folder: outputs.full("@systems")).importedModel
                 .videos
                 .map { "\($0.file.fileName) \($0.sample)" }
         }
-        let error = #expect(throws: SuiteError.self) { try samples(outputs.full("@out")) }
+        let error = #expect(throws: TestSetError.self) { try samples(outputs.full("@out")) }
         #expect(try samples(outputs.advisedTable(error)) == (1..<8).map { "\($0).npy \(animals[$0])" })
     }
 
@@ -190,7 +190,7 @@ struct VideoTableTests {
             try outputs.video(sample == 0 ? "a/retry" : "a/\(sample)", of: sample)
             try outputs.video("b/\(7 - sample)", of: sample)
         }
-        let error = #expect(throws: SuiteError.self) {
+        let error = #expect(throws: TestSetError.self) {
             try outputs.resolve(["@a", "@b"], prompts: "@list.csv", metric: "clipsim")
         }
         outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]))
@@ -200,7 +200,7 @@ struct VideoTableTests {
         try outputs.writeInputs()
         for sample in animals.indices { try outputs.video("out/\(animals[sample])_seed7", of: sample) }
         let imported = try ModelImport(
-            suite: SuiteRegistry().suite("folder", files: outputs.full("@list.csv"))
+            testSet: TestSetRegistry().testSet("folder", files: outputs.full("@list.csv"))
         )
         .run(name: "mine", videos: outputs.full("@out"), folder: outputs.full("@systems"))
         let plan = try outputs.resolve([], testSet: "@list.csv", imported: [imported.file])
@@ -252,7 +252,7 @@ struct VideoTableTests {
             try outputs.resolve(models, images: "@in", testSet: testSet, metric: metric).plan.findings
                 .wrongStarts
         }
-        #expect(throws: SuiteError.self) { try warned(["@a", "@b"], "isim") }
+        #expect(throws: TestSetError.self) { try warned(["@a", "@b"], "isim") }
         #expect(try warned(["@a", "@b"], "flicker") == [1])
         #expect(try warned(["a=@a/{sample}.npy", "b=@b/{sample}.npy"], "isim") == [1])
         try outputs.video("b/7", of: 2)
@@ -298,7 +298,7 @@ struct VideoTableTests {
                 try outputs.video("b/\(sample)", of: sample, showing: Outputs.picture(100 + sample))
             }
         }
-        let error = #expect(throws: SuiteError.self) {
+        let error = #expect(throws: TestSetError.self) {
             try outputs.resolve(["@a", "@b"], prompts: "@list.txt", metric: "clipsim")
         }
         #expect(error?.description.contains("--match name") == true)
@@ -356,7 +356,7 @@ struct VideoTableTests {
             try outputs.video("a/video_\(sample)", of: sample)
             try outputs.video("b/\(animals[sample])", of: sample)
         }
-        let error = #expect(throws: SuiteError.self) {
+        let error = #expect(throws: TestSetError.self) {
             try outputs.resolve(
                 ["@a", "@b"], prompts: "@list.txt", images: "@in", by: .order, metric: "clipsim")
         }
@@ -396,7 +396,7 @@ struct VideoTableTests {
     @Test func aCorrectedTableKeepsThePromptsOfAPlainList() throws {
         try outputs.writeInputs()
         for sample in animals.indices { try outputs.video("out/\(sample)", of: sample) }
-        let error = #expect(throws: SuiteError.self) {
+        let error = #expect(throws: TestSetError.self) {
             try outputs.resolve(["@out"], prompts: "@list.txt", images: "@in")
         }
         outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]))
@@ -494,10 +494,12 @@ struct VideoTableTests {
         try outputs.lines(["[", rows.joined(separator: ","), "]"], to: "info.json")
         let plan = try outputs.resolve(["@out"], prompts: "@info.json")
         #expect(plan.members.map(\.prompt) == [prompt(2), prompt(0)])
-        #expect(!plan.suite.definition.computes("i2v_subject", on: "camera_motion"))
+        #expect(!plan.testSet.definition.computes("i2v_subject", on: "camera_motion"))
 
         try outputs.lines(["[", rows[1], ",", rows[3], "]"], to: "info.json")
-        let error = #expect(throws: SuiteError.self) { try outputs.resolve(["@out"], prompts: "@info.json") }
+        let error = #expect(throws: TestSetError.self) {
+            try outputs.resolve(["@out"], prompts: "@info.json")
+        }
         #expect(error?.description.contains("camera_motion") == true)
     }
 

@@ -110,7 +110,7 @@ struct CaveatTests {
         let own = content.scores.indices.filter { content.scores[$0].video.variantID == faulty }
 
         switch fault {
-        case .outdated: content.provenance.suiteStatus = .outdated
+        case .outdated: content.provenance.testSetStatus = .outdated
         case .blank, .frozen:
             let event = VideoEvent(fault == .blank ? .blank : .freeze, frames: 1...15, strength: 2)
             content.timelines = content.scores.map(\.video).uniqued().map { video in
@@ -131,7 +131,7 @@ struct CaveatTests {
             ])
         case .shortReferences: content.add([.fact(ScoreFact(.shortReferences(videos: 2, total: 12)))])
         case .toyNetworks:
-            content.suite.id = "folder"
+            content.testSet.id = "folder"
             for index in content.metrics.indices { content.metrics[index].weights = .demo }
         case .smallModel, .emptyAblation:
             for index in content.variants.indices { content.variants[index].isSmallModel = true }

@@ -28,7 +28,7 @@ import Testing
             let sample = try #require(Int(content.scores[index].video.sample.dropFirst()))
             content.scores[index].video.category = "c\(max(7, sample / 8))"
         }
-        content.suite.categories = (7...10).map { .init(name: "c\($0)", samples: $0 == 7 ? 64 : 8) }
+        content.testSet.categories = (7...10).map { .init(name: "c\($0)", samples: $0 == 7 ? 64 : 8) }
         let finding = try #require(try PlantedScores.page(content).findings.first { $0.kind == .effect })
         #expect(finding.claims.map(\.kind) == (elsewhere < 0 ? [.better, .fewCategories] : [.better]))
         #expect(finding.plain.contains(#/3 of 4 categories.* c7 \(73 %/#) == (elsewhere < 0))

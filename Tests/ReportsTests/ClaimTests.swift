@@ -185,23 +185,23 @@ import Testing
         #expect(try page(content).claims.map(\.kind) == [.undecided])
     }
 
-    @Test func suitesShareTheErrorRateAndTheFindingsThatTheyAgreeOn() throws {
-        func content(gain: Double, suites: Int) -> ReportContent {
+    @Test func testSetsShareTheErrorRateAndTheFindingsThatTheyAgreeOn() throws {
+        func content(gain: Double, testSetCount: Int) -> ReportContent {
             var content = planted(Self.pair, metrics: ["a"], samples: 10) { variant, _, _ in
                 variant.id == "new" ? gain : 0
             }
-            content.provenance.suiteCount = suites
+            content.provenance.testSetCount = testSetCount
             return content
         }
         let pValues = try [1, 3].map {
-            try #require(try page(content(gain: 5, suites: $0)).claims[0].test).pValue
+            try #require(try page(content(gain: 5, testSetCount: $0)).claims[0].test).pValue
         }
         #expect(abs(pValues[1] / pValues[0] - 3) < 1e-9)
 
-        let suites = try zip(["A", "B", "C"], [5.0, 6, -4]).map {
-            SweepDocument.Suite($0, ReportPages(try report(content(gain: $1, suites: 3))))
+        let testSets = try zip(["A", "B", "C"], [5.0, 6, -4]).map {
+            SweepDocument.TestSet($0, ReportPages(try report(content(gain: $1, testSetCount: 3))))
         }
-        let findings = try #require(SweepDocument(title: "Sweep", suites).page).findings
+        let findings = try #require(SweepDocument(title: "Sweep", testSets).page).findings
         #expect(findings.map { $0.claims.flatMap(\.variants) } == [["new", "new"], ["old"]])
         #expect(findings[0].plain.hasSuffix("Likewise in B."))
     }
@@ -220,7 +220,8 @@ import Testing
         throws
     {
         let variants = FirstPageTests.grid(guidance: [1, 2, 3], steps: [1, 2])
-        let samples = Evidence.samplesNeeded(for: Design(FactorGuess(variants).variants), suites: 1) + surplus
+        let samples =
+            Evidence.samplesNeeded(for: Design(FactorGuess(variants).variants), testSetCount: 1) + surplus
         let content = planted(variants, samples: samples, noise: 0.05) { variant, _, _ in
             variant.id.contains("steps 2") ? 3 : 0
         }

@@ -7,13 +7,13 @@ import Testing
 @Suite struct CompareTests {
     /// A run of one row: values by sample and seed, samples in turn of two categories.
     private func run(
-        _ values: [[Double]], title: String = "Ours", suite: String = "mine", seeds: [UInt64]? = nil,
+        _ values: [[Double]], title: String = "Ours", testSet: String = "mine", seeds: [UInt64]? = nil,
         number: String = "1", change: (inout ReportContent) -> Void = { _ in }
     ) throws -> Report {
         var content = SampleContent.small
         let seeds = seeds ?? values.first.map { $0.indices.map { UInt64($0) } } ?? []
-        content.suite = .init(
-            id: suite, version: "1", title: "Mine",
+        content.testSet = .init(
+            id: testSet, version: "1", title: "Mine",
             categories: [
                 .init(name: "even", samples: (values.count + 1) / 2),
                 .init(name: "odd", samples: values.count / 2),
@@ -91,7 +91,7 @@ import Testing
 
     @Test func whatDoesNotCompareIsRefusedOrNamed() throws {
         let one = try run(base)
-        #expect(throws: ReportError.self) { try RunComparison(one, with: try run(base, suite: "other")) }
+        #expect(throws: ReportError.self) { try RunComparison(one, with: try run(base, testSet: "other")) }
         let two = try run(base, title: "B") { content in
             content.variants.append(.init(id: "C", title: "C", seeds: [0]))
         }
@@ -113,7 +113,7 @@ import Testing
             try RunComparison(try weighted("aa"), with: try weighted("bb")).gaps.first?.reason
                 .contains("other weights") == true)
         #expect(try RunComparison(try weighted("aa"), with: try weighted("aa")).gaps.isEmpty)
-        let settings = try run(base) { $0.suite.protocolSettings = [.init("size", "64×64")] }
+        let settings = try run(base) { $0.testSet.protocolSettings = [.init("size", "64×64")] }
         #expect(
             try RunComparison(one, with: settings).notices == [
                 "Protocol, size: none in one experiment, 64×64 in the other."
@@ -145,7 +145,7 @@ import Testing
     @Test func theDocumentIsTheGoldenText() throws {
         let better = base.enumerated().map { [$0.element[0] + 0.05 + 0.01 * Double($0.offset % 3)] }
         let found = try RunComparison(
-            try run(better) { $0.suite.protocolSettings = [.init("size", "64×64")] },
+            try run(better) { $0.testSet.protocolSettings = [.init("size", "64×64")] },
             with: try run(base, number: "2") { content in
                 content.metrics.append(SampleContent.metric("clipsim", "CLIPSIM", .higher, weights: nil))
             })
@@ -156,6 +156,8 @@ import Testing
 
 extension RunComparison {
     var json: String {
-        get throws { try SuiteComparisons([.init(suite: nil, comparison: self, gate: nil)], gaps: []).json() }
+        get throws {
+            try TestSetComparisons([.init(testSet: nil, comparison: self, gate: nil)], gaps: []).json()
+        }
     }
 }

@@ -86,7 +86,7 @@ import Testing
 
     @Test func setsAreComparedBlockByBlock() throws {
         var content = content([[0.1], [0.2]])
-        content.suite.categories[0].samples = 50
+        content.testSet.categories[0].samples = 50
         content.metrics.append(
             .init(id: "fvd@i3d-tats", version: 1, title: "FVD", direction: .lower, scale: 1, source: "here"))
         let noise = [0.3, -0.2, 0.1, 0.25, -0.4]
@@ -222,7 +222,7 @@ import Testing
                 value + noise + 0.01 * Double(index * block)
             }
             content.setValues[index].biasCorrected = value - 1
-            content.suite.categories[0].samples = 100
+            content.testSet.categories[0].samples = 100
             content.setValues[index].videos = 100
             content.setValues[index].vectors = 100
             content.setValues[index].pairing = "a"

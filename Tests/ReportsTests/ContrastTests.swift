@@ -111,7 +111,7 @@ import Testing
     @Test func theAblationTableComesFirstAndHasNoCosts() throws {
         var content = content()
         content.costs = [ReportContent.Cost(variantID: "Model", videos: 8, peakMemory: 3 << 29)]
-        content.suite.ablationNote =
+        content.testSet.ablationNote =
             "T.Cond. and S.Cond. are switched off at inference, in weights that were trained with both. More."
         content.published = .bundled
         let report = try Report(content)

@@ -231,16 +231,16 @@ import Testing
         }
     }
 
-    @Test func aSweepOfManySuitesIsOnePage() throws {
+    @Test func aSweepOfManyTestSetsIsOnePage() throws {
         let metrics = (0..<3).map { VerdictContent.metric("metric\($0)") }
-        let suites = try (0..<30).map { index in
+        let testSets = try (0..<30).map { index in
             let content = ablation(metrics: metrics, samples: 9) { toggles, _ in
                 index == 27 && !toggles.spatialConditioning ? 0.2 : 0
             }
-            return SweepDocument.Suite(
+            return SweepDocument.TestSet(
                 "set-\(index)", ReportPages(try Report(content, bootstrap: .init(resamples: 50))))
         }
-        let page = try WrittenPage(SweepDocument(title: "Sweep", suites))
+        let page = try WrittenPage(SweepDocument(title: "Sweep", testSets))
         #expect(page.lines.count <= 100)
         #expect(page.findings.count == 4)
         #expect(page.findings[3].hasPrefix("set-27: S.Cond matters most."))

@@ -56,7 +56,7 @@ import Testing
         #expect(
             metrics.compactMap { $0["title"] as? String } == ["Subject consistency", "Temporal flickering"])
         #expect(metrics[0]["higher"] as? Bool == true)
-        #expect((found["categories"] as? [String]) == content.suite.categories.map(\.name))
+        #expect((found["categories"] as? [String]) == content.testSet.categories.map(\.name))
         let items = try #require(found["items"] as? [[String: Any]])
         #expect(items.count == 4)
         let item = try #require(items.first { $0["sample"] as? String == "animal-1" })

@@ -12,7 +12,7 @@ import Testing
         (variant.folder, variant.contents) = (folder, folder)
         content.variants = [variant]
         content.metrics = [SampleContent.metric(metric, metric, .higher, weights: nil)]
-        content.suite.categories = [.init(name: "all", samples: 3)]
+        content.testSet.categories = [.init(name: "all", samples: 3)]
         content.scores = (0..<3).map { place in
             .init(
                 video: .init(sample: "\(place)", category: "all", variantID: "videos"), metric: metric,
@@ -80,7 +80,7 @@ import Testing
         // No run alone has a mean over the videos of two.
         runs[1] = run("a", folder: "/x/mine", value: 1)
         for place in runs[1].scores.indices { runs[1].scores[place].video.sample = "\(place + 1)" }
-        for place in runs.indices { runs[place].suite.samplesHash = "both" }
+        for place in runs.indices { runs[place].testSet.samplesHash = "both" }
         #expect(try self.joined(runs)?.sources?.flatMap(\.metrics) == [])
     }
 
@@ -130,10 +130,10 @@ import Testing
         var runs = [run("a", folder: "/x/mine", value: 1), run("b", folder: "/x/theirs", value: 2)]
         for place in runs.indices {
             runs[place].scores = []
-            runs[place].suite.samplesHash = "\(place)"
+            runs[place].testSet.samplesHash = "\(place)"
         }
         #expect(try self.joined(runs) == nil)
-        runs[1].suite.samplesHash = runs[0].suite.samplesHash
+        runs[1].testSet.samplesHash = runs[0].testSet.samplesHash
         #expect(try self.joined(runs)?.variants.map(\.id) == ["mine", "theirs"])
     }
 }

@@ -204,7 +204,7 @@ import Testing
         for place in apart.scores.indices where apart.scores[place].video.variantID == "B" {
             apart.scores[place].video.sample += " of B"
         }
-        apart.suite.categories[0].samples = 5
+        apart.testSet.categories[0].samples = 5
         let report = try Report(apart)
         #expect(report.findingsText == "No difference was tested: the models have different videos.")
         #expect(try cells(report).map { $0.suffix.contains("n=") || $0.emphasis != .none } == [false, false])

@@ -78,10 +78,10 @@ import Testing
             PlantedScores.content(samples: 8), PlantedScores.content(metrics: ["clipsim"], samples: 8),
             PlantedScores.content(Self.chain, samples: 8), PlantedScores.content(samples: 9),
         ]
-        let suites = try zip(["A", "B", "C", "D"], contents).map {
-            SweepDocument.Suite($0, ReportPages(try PlantedScores.report($1)))
+        let testSets = try zip(["A", "B", "C", "D"], contents).map {
+            SweepDocument.TestSet($0, ReportPages(try PlantedScores.report($1)))
         }
-        let page = try WrittenPage(SweepDocument(title: "Sweep", suites))
+        let page = try WrittenPage(SweepDocument(title: "Sweep", testSets))
         #expect(
             page.lines.filter { $0.hasPrefix("## Results") }
                 == ["A and D", "B", "C"].map { "## Results on \($0)" })

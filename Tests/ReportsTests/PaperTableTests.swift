@@ -5,15 +5,15 @@ import Reports
 import Testing
 
 @Suite struct PaperTableTests {
-    /// A run on a suite of two variants: values of a metric in categories, one video each.
+    /// A run on a test set of two variants: values of a metric in categories, one video each.
     static func run(
-        _ suite: String, number: String = "1", metric: String = "object_consistency",
+        _ testSet: String, number: String = "1", metric: String = "object_consistency",
         values: [(category: String, ours: Double, other: Double)], extra: [ReportContent.SetValue] = [],
         settings: [ReportContent.Setting] = [], change: (inout ReportContent) -> Void = { _ in }
     ) throws -> Report {
         var content = SampleContent.small
-        content.suite = .init(
-            id: suite, version: "1", title: suite.uppercased(),
+        content.testSet = .init(
+            id: testSet, version: "1", title: testSet.uppercased(),
             categories: Dictionary(grouping: values, by: \.category).map {
                 .init(name: $0.key, samples: $0.value.count)
             }.sorted { $0.name < $1.name }, protocolSettings: settings)
@@ -99,7 +99,7 @@ import Testing
             ])
     }
 
-    @Test func runsOnTwoSuitesShareTheirRows() throws {
+    @Test func runsOnTwoTestSetsShareTheirRows() throws {
         let fvd = "fvd@i3d-tats"
         func value(_ variantID: String, _ number: Double) -> ReportContent.SetValue {
             .init(variantID: variantID, metric: fvd, value: number, videos: 1, vectors: 1, standardError: 2.5)
@@ -178,7 +178,7 @@ import Testing
 
     @Test(arguments: [56, 400]) func aSmallSetNeedsASignificantLeadToBeBold(samples: Int) throws {
         var content = PlantedScores.content(samples: samples)
-        content.suite.id = "ucf-101"
+        content.testSet.id = "ucf-101"
         VerdictContent.addDistance(to: &content) { $0.id == "new" ? 1 : 1.02 }
         content.metrics[1].id = "fid@inception-2015"
         content.metrics[1] = content.metrics[1].withRegisteredTraits
@@ -188,7 +188,7 @@ import Testing
         #expect(best.emphasis == (samples < 400 ? .none : .best))
     }
 
-    @Test func rowsOfAnotherSuiteSayWhichOneTheyAreOf() throws {
+    @Test func rowsOfAnotherTestSetSayWhichOneTheyAreOf() throws {
         let run = try Self.run("mine", metric: "subject_consistency", values: [("x", 0.9, 0.5)])
         let document = PaperDocument([run])
         #expect(document.tables.count == 1)

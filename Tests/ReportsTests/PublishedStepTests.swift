@@ -8,14 +8,14 @@ import Testing
     private func text(_ values: [Double], vectors: Int = 64) throws -> [String] {
         var content = SampleContent.small
         content.published = .bundled
-        content.suite.ablationNote = "Why not."
+        content.testSet.ablationNote = "Why not."
         content.metrics = [
             MetricInfo(
                 id: "fvd@i3d-tats", version: 1, title: "FVD", direction: .lower, scale: 1, decimals: 2,
                 source: "paper", weights: .demo)
         ]
         content.scores = []
-        content.suite.categories[0].samples = 62
+        content.testSet.categories[0].samples = 62
         content.setValues = zip(content.variants, values).map { variant, value in
             ReportContent.SetValue(
                 variantID: variant.id, metric: "fvd@i3d-tats", value: value, videos: 64, vectors: vectors)

@@ -148,7 +148,7 @@ import Testing
         #expect(try some.json.contains("\"apart\""))
         #expect(MarkdownRenderer().render(some.document).contains("“SEINE”: converted to the protocol"))
         #expect(throws: ReportError.self) {
-            try RunComparison(try run([ours]), with: try run([ours]) { $0.suite.version = "2" })
+            try RunComparison(try run([ours]), with: try run([ours]) { $0.testSet.version = "2" })
         }
     }
 

@@ -10,7 +10,7 @@ private func report(_ models: KeyValuePairs<String, [Double?]>, direction: Direc
     -> Report
 {
     var content = SampleContent.small
-    content.suite = .init(
+    content.testSet = .init(
         id: "videos", version: "1", title: "Mine",
         categories: [.init(name: "all", samples: models[0].value.count)])
     content.variants = models.map { .init(id: $0.key, title: $0.key, seeds: [], weights: nil) }

@@ -13,7 +13,7 @@ import Testing
         var content = VerdictContent.make(
             VerdictContent.variants(Ablation.paperRows, of: "ConsistI2V"), metrics: [], samples: 0
         ) { _, _, _ in nil }
-        content.suite = .init(
+        content.testSet = .init(
             id: "ucf-101", version: "2.0", title: "UCF-101", categories: [.init(name: "all", samples: 2048)])
         content.provenance.weights = []
         content.metrics = [
@@ -33,11 +33,11 @@ import Testing
     }
 
     private func sweep(_ content: ReportContent) throws -> SweepDocument {
-        let suites = [
-            SweepDocument.Suite("ablation", ReportPages(try PlantedScores.report(content))),
+        let testSets = [
+            SweepDocument.TestSet("ablation", ReportPages(try PlantedScores.report(content))),
             .init("bench", nil),
         ]
-        return SweepDocument(title: "Sweep", suites, paperTables: ["ablation": 3, "bench": 2])
+        return SweepDocument(title: "Sweep", testSets, paperTables: ["ablation": 3, "bench": 2])
     }
 
     @Test func comparableValuesHaveTheirDifferences() throws {
@@ -83,13 +83,13 @@ import Testing
             try obstacles { $0.setValues[0].basis.frameOptions = ["--crop left"] } == [
                 .frameOptions("--crop left")
             ])
-        #expect(try obstacles { $0.provenance.suiteStatus = .outdated } == [.status(.outdated)])
-        let fewer = try obstacles { $0.suite.categories[0].samples = 16 }
+        #expect(try obstacles { $0.provenance.testSetStatus = .outdated } == [.status(.outdated)])
+        let fewer = try obstacles { $0.testSet.categories[0].samples = 16 }
         #expect(fewer?.first == .samples(found: 16, published: 2048, testSet: "UCF-101"))
         let faster = try obstacles { $0.variants[0].settings?[0].value = "25" }
         #expect(faster == [.setting(name: "steps", found: "25", published: "50")])
         // Other data get the usual page.
-        #expect(try obstacles { $0.suite.id = "folder" } == nil)
+        #expect(try obstacles { $0.testSet.id = "folder" } == nil)
     }
 
     @Test(arguments: [1, 5]) func aVBenchTotalSaysWhetherItIsComparable(seeds: Int) throws {
@@ -100,8 +100,8 @@ import Testing
             try WrittenPage(content).text.contains(
                 "**Not comparable with the leaderboard.** Samples: not VBench's."))
 
-        content.suite.id = "vbench-i2v"
-        content.suite.categories[0].samples = 1118
+        content.testSet.id = "vbench-i2v"
+        content.testSet.categories[0].samples = 1118
         let expected =
             seeds == 5 ? "**Comparable with the leaderboard:**" : "videos per sample 1 instead of 5"
         #expect(try WrittenPage(content).text.contains(expected))

@@ -28,7 +28,7 @@ extension SelectedResults {
     init(_ report: Report, _ selection: Selection = Selection(), style: TableStyle = .plainWithoutMarks) {
         var styled = report
         styled.style = style
-        self.init([Suite("Test set", styled)], selection: selection)
+        self.init([TestSet("Test set", styled)], selection: selection)
     }
 
     func files(ofTable name: String, in format: OutputFormat, width: PageWidth? = nil) throws -> ExcerptFiles
@@ -126,7 +126,7 @@ struct SelectionTests {
             let registry = ExcerptRegistry(
                 ResultOutline(
                     variants: report.content.variants, metrics: content.metrics,
-                    categories: content.suite.categories.count))
+                    categories: content.testSet.categories.count))
             let tables = registry.tables.filter(registry.isPossible).flatMap(\.names)
             let figures = registry.figures.filter(registry.isPossible).flatMap(\.names)
             #expect(Set(results.tableNames).subtracting(tables) == [])

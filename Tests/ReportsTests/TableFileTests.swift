@@ -25,7 +25,7 @@ import Testing
         }
         return ReportContent(
             title: "T",
-            suite: .init(
+            testSet: .init(
                 id: "s", version: "1", title: "S", categories: [.init(name: "c", samples: values[0].count)]),
             variants: values.indices.map { Variant(id: "m\($0)", title: "Model \($0)", seeds: []) },
             metrics: [
@@ -72,7 +72,7 @@ import Testing
         var content = SampleContent.demo
         content.curves = []
         content.provenance.weights = []
-        content.suite.id = "folder"
+        content.testSet.id = "folder"
         for place in content.metrics.indices { content.metrics[place].weights = .official }
         for place in content.variants.indices { content.variants[place].weights = .demo }
         let text = MarkdownRenderer().render(try Report(content).document)
@@ -171,8 +171,8 @@ import Testing
 
     @Test func aCustomTestSetIsNotCalledByThePapersNames() throws {
         var content = SampleContent.demo
-        content.suite.id = "folder"
-        content.suite.title = "testset"
+        content.testSet.id = "folder"
+        content.testSet.title = "testset"
         content.metrics.append(SampleContent.metric("fvd@i3d-tats", "FVD", .lower, weights: nil))
         content.setValues = [
             .init(variantID: "full", metric: "fvd@i3d-tats", value: 1, videos: 32, vectors: 32)

@@ -33,7 +33,7 @@ import Testing
         }
         return ReportContent(
             title: "T",
-            suite: .init(
+            testSet: .init(
                 id: "s", version: "1", title: "S", categories: [.init(name: "c", samples: samples)]),
             variants: variants,
             metrics: [
@@ -96,7 +96,7 @@ import Testing
 
     @Test func allIsTheMeanOverVideosNotOverCategories() throws {
         var uneven = content([[0.1, 0.2, 0.3, 1.0]])
-        uneven.suite.categories = [.init(name: "c", samples: 3), .init(name: "d", samples: 1)]
+        uneven.testSet.categories = [.init(name: "c", samples: 3), .init(name: "d", samples: 1)]
         uneven.scores[3].video.category = "d"
         let text = MarkdownRenderer().render(try Report(uneven).document).withoutPadding
         let table = rows(text, after: "### M").dropFirst(2)

@@ -137,7 +137,7 @@ import Testing
     private var long: ReportContent {
         var content = SampleContent.small
         content.title = "50% of $x_1^2 & #3 {a} ~ [b]"
-        content.suite.categories += (0..<120).map { .init(name: "Category_\($0) & more", samples: 1) }
+        content.testSet.categories += (0..<120).map { .init(name: "Category_\($0) & more", samples: 1) }
         content.scores += (0..<120).map { place in
             .init(
                 video: .init(

@@ -51,7 +51,7 @@ import Testing
         content.scores = scores
         content.curves = []
         content.costs = []
-        content.suite.title = VBenchDimension.suiteTitle
+        content.testSet.title = VBenchDimension.testSetTitle
         return try Report(content, bootstrap: ClusterBootstrap(resamples: resamples))
     }
 

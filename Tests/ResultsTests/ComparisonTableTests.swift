@@ -13,7 +13,7 @@ struct ComparisonTableTests {
     /// Four variants of `M` with three seeds, and `Rival` with one seed and fixed settings.
     ///
     /// A score is 50, plus 10 for each row, plus twice the seed, plus 4 for cars.
-    private static func report(suite: String) throws -> Report {
+    private static func report(testSet: String) throws -> Report {
         var variants: [Variant] = []
         for cfg in ["4", "7.5"] {
             for steps in ["4", "25"] {
@@ -45,8 +45,8 @@ struct ComparisonTableTests {
         metric.decimals = 1
         var content = ReportContent(
             title: "",
-            suite: .init(
-                id: suite, version: "1", title: "Set",
+            testSet: .init(
+                id: testSet, version: "1", title: "Set",
                 categories: ["cats", "cars"].map { .init(name: $0, samples: 1) }),
             variants: variants, metrics: [metric], scores: scores,
             costs: [.init(variantID: variants[3].id, videos: 6, secondsPerVideo: 12.34)],
@@ -55,19 +55,19 @@ struct ComparisonTableTests {
         return try Report(content, bootstrap: ClusterBootstrap(resamples: 100))
     }
 
-    private func file(_ format: OutputFormat, suites: [String] = ["folder"]) throws -> ExcerptFiles {
+    private func file(_ format: OutputFormat, testSets: [String] = ["folder"]) throws -> ExcerptFiles {
         var request = request
         request.formats = [format]
         try request.check()
-        let results = try suites.map {
-            ExcerptMaker.Suite($0, try Self.report(suite: $0)) { throw CancellationError() }
+        let results = try testSets.map {
+            ExcerptMaker.TestSet($0, try Self.report(testSet: $0)) { throw CancellationError() }
         }
         return try ExcerptMaker(results).files(for: request)[0]
     }
 
     /// The heading and the rows, with the marks of Markdown.
-    private func rows(suites: [String] = ["folder"]) throws -> [[String]] {
-        let lines = try file(.markdown, suites: suites).text.split(separator: "\n").filter {
+    private func rows(testSets: [String] = ["folder"]) throws -> [[String]] {
+        let lines = try file(.markdown, testSets: testSets).text.split(separator: "\n").filter {
             $0.hasPrefix("|") && !$0.contains("--")
         }
         return lines.map { line in
@@ -118,11 +118,11 @@ struct ComparisonTableTests {
     @Test mutating func aSubsetNamesWhatItCannotLimit() throws {
         request.categories = ["cars"]
         request.showsSeconds = true
-        let set = try Self.report(suite: "folder")
-        let suites = [("set", set), ("pets", try set.limited(toCategories: ["cats"]))].map { name, report in
-            ExcerptMaker.Suite(name, report) { throw CancellationError() }
+        let set = try Self.report(testSet: "folder")
+        let testSets = [("set", set), ("pets", try set.limited(toCategories: ["cats"]))].map { name, report in
+            ExcerptMaker.TestSet(name, report) { throw CancellationError() }
         }
-        let file = try ExcerptMaker(suites).files(for: request)[0]
+        let file = try ExcerptMaker(testSets).files(for: request)[0]
         #expect(file.text.contains("over all categories"))
         #expect(file.warnings.count == 1 && file.warnings[0].hasPrefix("pets "))
     }
@@ -153,16 +153,16 @@ struct ComparisonTableTests {
 
     @Test mutating func bundledResultsAreQuotedInOurUnitsOnTheirOwnTestSet() throws {
         request.quoted = [try Quotation(argument: "ConsistI2V:published")]
-        #expect(try rows(suites: ["folder", "msr-vtt"])[1].suffix(2) == ["–", "26.74"])
+        #expect(try rows(testSets: ["folder", "msr-vtt"])[1].suffix(2) == ["–", "26.74"])
         #expect(throws: RunnerError.self) { try rows() }
     }
 
     @Test mutating func aQuotedValueNeedsItsTestSetAndOurScale() throws {
         request.quoted = [try Quotation(argument: "A:clipsim=0.29")]
         #expect(try file(.markdown).warnings.count == 1)
-        #expect(throws: RunnerError.self) { try rows(suites: ["one", "two"]) }
+        #expect(throws: RunnerError.self) { try rows(testSets: ["one", "two"]) }
         request.quoted = [try Quotation(argument: "A:two/clipsim=29")]
-        #expect(try rows(suites: ["one", "two"])[1].suffix(2) == ["–", "29"])
+        #expect(try rows(testSets: ["one", "two"])[1].suffix(2) == ["–", "29"])
     }
 
     @Test func mistakesAreRefused() throws {

@@ -5,7 +5,7 @@ import HarnessTestSupport
 import I2VBenchKit
 import Testing
 
-@Testing.Suite("Videos side by side")
+@Suite("Videos side by side")
 struct GalleryTests {
     @Test("Lossless videos get copies that browsers play, and every path on the page leads to a file")
     func copies() throws {

@@ -8,7 +8,7 @@ import Store
 import Testing
 import TestSupport
 
-@Testing.Suite("Where numbers come from", .slow)
+@Suite("Where numbers come from", .slow)
 struct ProvenanceTests {
     private func explanation(_ bench: Bench, _ address: String, check: Bool = false) throws -> CellExplanation
     {
@@ -36,7 +36,7 @@ struct ProvenanceTests {
         let plan = try Reproduction(store: try bench.open(), run: 1)
         #expect(found.code.planHash == plan.planHash && found.code.version == I2VBenchVersion.text)
         #expect(found.generator.id == bench.generators[0].identity.id && found.generator.hash.count == 64)
-        #expect(found.suite.suite == "pattern" && found.suite.suiteHash == plan.plan.suite.hash)
+        #expect(found.testSet.testSet == "pattern" && found.testSet.testSetHash == plan.plan.testSet.hash)
         #expect(found.metric.version == metric.version)
         #expect(found.metric.weights.allSatisfy { $0.sha256.isEmpty == false })
         // The same row by its number, and one category of it.

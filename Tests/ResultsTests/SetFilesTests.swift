@@ -25,7 +25,7 @@ private struct ShiftedMeanOfSet: SetMetric {
     }
 }
 
-@Testing.Suite("What is made of cached features alone")
+@Suite("What is made of cached features alone")
 struct SetFilesTests {
     private func bench() throws -> Bench {
         let bench = try Bench()

@@ -6,7 +6,7 @@ import Store
 import Testing
 import TestSupport
 
-@Testing.Suite("Videos made together", .slow)
+@Suite("Videos made together", .slow)
 struct BatchTests {
     @Test("A store filled in batches is the store filled one by one", arguments: [2, 3, 100])
     func sameContents(batch: Int) throws {

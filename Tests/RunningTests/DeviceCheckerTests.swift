@@ -32,7 +32,7 @@ final class DeviceCheckerTests {
         _ runner: any GraphRunner, out: String = "out", rows: String? = nil, precision: Precision = .float32,
         metrics: [String] = ["subject_consistency"]
     ) throws -> [DeviceComparison] {
-        var configuration = RunConfiguration(.generate(suite: "demo", files: nil))
+        var configuration = RunConfiguration(.generate(testSet: "demo", files: nil))
         configuration.limit = 1
         configuration.metrics = metrics
         configuration.generatorOptions = ["frames": .integer(3)]

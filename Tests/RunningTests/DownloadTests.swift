@@ -8,7 +8,7 @@ import Store
 import TestSupport
 import Testing
 
-@Testing.Suite("Weights that an evaluation lacks")
+@Suite("Weights that an evaluation lacks")
 final class DownloadTests {
     private let folder = FileManager.default.temporaryDirectory.appendingPathComponent(
         "i2vbench weights " + UUID().uuidString)
@@ -53,7 +53,7 @@ final class DownloadTests {
     }
 
     @Test func areDownloadedForTheGenerator() throws {
-        evaluation.configuration = RunConfiguration(.generate(suite: "demo", files: nil))
+        evaluation.configuration = RunConfiguration(.generate(testSet: "demo", files: nil))
         evaluation.configuration.generatorWeights = "official"
         evaluation.configuration.limit = 1
         // The mirror does not have them.
@@ -113,7 +113,7 @@ final class DownloadTests {
 
     /// Has the evaluation generate one small video, and score it without a network.
     private func generate(with weights: String) {
-        evaluation.configuration = RunConfiguration(.generate(suite: "demo", files: nil))
+        evaluation.configuration = RunConfiguration(.generate(testSet: "demo", files: nil))
         evaluation.configuration.generatorWeights = weights
         evaluation.configuration.generatorOptions = ["frames": .integer(3), "steps": .integer(1)]
         evaluation.configuration.metrics = ["temporal_flickering"]
@@ -125,7 +125,8 @@ final class DownloadTests {
         evaluation.configuration.metrics = names
         evaluation.isOffline = true
         let command = try NeededWeights(
-            of: [evaluation.configuration], suites: evaluation.suites, locator: evaluation.locator
+            of: [evaluation.configuration], testSetRegistry: evaluation.testSetRegistry,
+            locator: evaluation.locator
         ).used(by: evaluation.plan().plan).command
         #expect(command.contains("motion_smoothness") && !command.contains("object_consistency"))
         #expect(!command.contains("overall_consistency"))

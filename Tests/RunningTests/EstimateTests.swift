@@ -10,11 +10,11 @@ import Store
 import Testing
 
 /// What is counted; how near it comes to the clock is the subject of `compare_estimates.py`.
-@Testing.Suite("The announced time")
+@Suite("The announced time")
 struct EstimateTests {
     private static func estimate(_ configuration: RunConfiguration, home: String) throws -> PlanEstimate {
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: home))
-        let resolved = try PlanResolver(suites: SuiteRegistry(), locator: locator).resolve(configuration)
+        let resolved = try PlanResolver(suites: TestSetRegistry(), locator: locator).resolve(configuration)
         return try PlanEstimate(resolved, store: nil)
     }
 
@@ -53,7 +53,7 @@ struct EstimateTests {
         try FileManager.default.createDirectory(atPath: images, withIntermediateDirectories: true)
         let image = RGBImage(width: 64, height: 64, pixels: [UInt8](repeating: 9, count: 12_288))
         try PNGWriter.write(image, to: images + "/a.png")
-        var configuration = RunConfiguration(.generate(suite: "folder", files: images))
+        var configuration = RunConfiguration(.generate(testSet: "folder", files: images))
         configuration.metrics = ["temporal_flickering"]
         configuration.generatorOptions = ["width": .integer(64), "height": .integer(64)]
         let memory = try ["demo", "synthetic"].map {
@@ -67,7 +67,7 @@ struct EstimateTests {
     func disk() throws {
         let bench = try Bench()
         let bytes = try [[64, 64], [64, 128], [128, 64], [128, 128]].map { widths in
-            var configuration = RunConfiguration(.generate(suite: "demo", files: nil))
+            var configuration = RunConfiguration(.generate(testSet: "demo", files: nil))
             (configuration.metrics, configuration.limit) = (["temporal_flickering"], 1)
             configuration.generators = zip(["a", "b"], widths).map { name, width in
                 var generator = ChosenGenerator("consisti2v")
@@ -95,7 +95,7 @@ struct EstimateTests {
 
     @Test("Making real clips takes time")
     func realClips() throws {
-        var configuration = RunConfiguration(.generate(suite: "demo", files: nil))
+        var configuration = RunConfiguration(.generate(testSet: "demo", files: nil))
         (configuration.metrics, configuration.onlyVariants) = (["fvd"], ["real clips"])
         configuration.limit = 2
         let estimate = try Self.estimate(configuration, home: Bench().folder)

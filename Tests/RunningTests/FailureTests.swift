@@ -7,7 +7,7 @@ import I2VBenchKit
 import Store
 import Testing
 
-@Testing.Suite("When something fails")
+@Suite("When something fails")
 struct FailureTests {
     @Test("A failed sample is recorded, counted, left behind, and tried again next time")
     func retry() throws {

@@ -8,7 +8,7 @@ import Media
 import Metrics
 import Testing
 
-@Testing.Suite("Memory")
+@Suite("Memory")
 struct MemoryTests {
     private let bench: Bench
 
@@ -55,13 +55,13 @@ struct MemoryTests {
         let image = RGBImage(width: 64, height: 64, pixels: [UInt8](repeating: 9, count: 12_288))
         try PNGWriter.write(image, to: images + "/a.png")
 
-        var configuration = RunConfiguration(.generate(suite: "folder", files: images))
+        var configuration = RunConfiguration(.generate(testSet: "folder", files: images))
         configuration.weights = "synthetic"
         configuration.metrics = metrics
         configuration.generators = [ChosenGenerator(model)]
         if let chunks { configuration.generatorOptions = ["chunks": .integer(chunks)] }
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: bench.folder))
-        let resolved = try PlanResolver(suites: SuiteRegistry(), locator: locator).resolve(configuration)
+        let resolved = try PlanResolver(suites: TestSetRegistry(), locator: locator).resolve(configuration)
         return try PlanEstimate(
             resolved, store: nil, others: [], jobs: nil, shared: .init(), triesDevice: false)
     }

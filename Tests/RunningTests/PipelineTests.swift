@@ -7,7 +7,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Testing.Suite("Generating while earlier videos are stored and scored", .slow)
+@Suite("Generating while earlier videos are stored and scored", .slow)
 struct PipelineTests {
     /// The test doubles compute on the CPU whatever the device is called.
     private static let gpu = Compute(device: Device(name: "gpu", runner: nil))

@@ -8,7 +8,7 @@ import Store
 import Testing
 import TestSupport
 
-@Testing.Suite("Doing what is missing", .slow)
+@Suite("Doing what is missing", .slow)
 struct ResumeTests {
     @Test("A run makes and scores every video once; the same plan again does nothing")
     func twice() throws {

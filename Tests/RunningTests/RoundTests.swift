@@ -5,7 +5,7 @@ import Store
 import TestSupport
 import Testing
 
-@Testing.Suite("Generating and scoring in rounds")
+@Suite("Generating and scoring in rounds")
 struct RoundTests {
     /// Two variants; the first half of the samples is of one category.
     private func rounds(samples: Int, batch: Int = 1, referenceVariantIndex: Int? = nil) -> GenerationRounds {

@@ -9,7 +9,7 @@ import Store
 import Tensor
 import Testing
 
-@Testing.Suite("Metrics of sets")
+@Suite("Metrics of sets")
 struct SetTests {
     @Test("Sets are evaluated from cached features, and again only when something changed")
     func evaluation() throws {
@@ -78,7 +78,7 @@ struct SetTests {
     func referencesUnderAProtocol() throws {
         let bench = try Bench(samples: 1)
         bench.sets = [MeanOfSet()]
-        let form = SuiteProtocol(frames: 2, width: 8, height: 8, framesPerSecond: 8)
+        let form = TestSetProtocol(frames: 2, width: 8, height: 8, framesPerSecond: 8)
         bench.reference = .videos(try realVideos(in: bench.folder), form)
         // The missing one leaves the run open, so that the second looks at all of them again.
         for _ in 0..<2 {

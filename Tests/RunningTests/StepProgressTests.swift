@@ -6,7 +6,7 @@ import I2VBenchKit
 import Synchronization
 import Testing
 
-@Testing.Suite("Progress within a video")
+@Suite("Progress within a video")
 struct StepProgressTests {
     private final class Recorder: NoteObserver {
         let reports = Mutex<[StepProgress]>([])
@@ -38,12 +38,12 @@ struct StepProgressTests {
 
     @Test func aRunReportsEveryStepFromTheStart() throws {
         let bench = try Bench()
-        var configuration = RunConfiguration(.generate(suite: "demo", files: nil))
+        var configuration = RunConfiguration(.generate(testSet: "demo", files: nil))
         configuration.limit = 2
         configuration.batch = .copies(6)
         configuration.metrics = ["temporal_flickering"]
         configuration.generatorOptions = ["frames": .integer(3), "steps": .integer(2)]
-        let plan = try PlanResolver(suites: SuiteRegistry(), locator: .standard).resolve(configuration)
+        let plan = try PlanResolver(suites: TestSetRegistry(), locator: .standard).resolve(configuration)
         let recorder = Recorder()
         _ = try Runner(plan, store: bench.open(), videoRoot: bench.folder + "/videos", observer: recorder)
             .run()

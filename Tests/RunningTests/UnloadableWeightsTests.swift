@@ -7,7 +7,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Testing.Suite("Weights that do not load", .slow)
+@Suite("Weights that do not load", .slow)
 final class UnloadableWeightsTests {
     enum Fault: CaseIterable {
         case noCheckpoint, truncated, missingTensor, otherShape

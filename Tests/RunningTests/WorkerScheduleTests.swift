@@ -4,7 +4,7 @@ import Testing
 import Workers
 
 /// Workers are simulated: a video takes one second.
-@Testing.Suite("The order in which workers get their videos")
+@Suite("The order in which workers get their videos")
 struct WorkerScheduleTests {
     private struct Simulation {
         var videos: [RunUnit] = []

@@ -386,7 +386,7 @@ struct ModelAssignmentTests {
     ])
     func otherOverlapsAreRejected(_ words: [String]) throws {
         try layout.write(["p/abb.mp4", "p/acc.mp4", "p/ccb.mp4", "p/tuned/abb.mp4"])
-        let error = try #require(#expect(throws: SuiteError.self) { try layout.read(words) })
+        let error = try #require(#expect(throws: TestSetError.self) { try layout.read(words) })
         for part in words.map({ layout.full(String($0.drop { $0 != "@" })) }) + ["abb.mp4"] {
             #expect(error.description.contains(part))
         }
@@ -491,7 +491,7 @@ struct InputPatternTests {
             #expect(try VideoSet(references: [layout.full(pattern)]).samples.map(\.id) == animals)
         }
         try layout.write(["out/B/cat/gt.mp4"], "another")
-        #expect(throws: SuiteError.self) {
+        #expect(throws: TestSetError.self) {
             try VideoSet(references: [layout.full("@out/{model}/{sample}/gt.mp4")])
         }
     }

@@ -19,7 +19,8 @@ struct CategoryTests {
     func everyRouteFindsTheSame(names: [String], categories: [String]) throws {
         for name in names { try data.write(name, to: "set/\(name).mp4") }
         #expect(
-            try TestSet(at: data.root + "/set", options: InputOptions()).samples.map(\.category) == categories
+            try TestSetFiles(at: data.root + "/set", options: InputOptions()).samples.map(\.category)
+                == categories
         )
         #expect(try data.scored().map(\.category) == categories)
 
@@ -35,7 +36,7 @@ struct CategoryTests {
             try data.write(category, to: "set/\(category)/rendered/a.mp4")
             try data.write("video,prompt\nrendered/a.mp4,it is \(category)", to: "set/\(category)/\(table)")
         }
-        let set = try TestSet(at: data.root + "/set", options: InputOptions())
+        let set = try TestSetFiles(at: data.root + "/set", options: InputOptions())
         #expect(
             data.rows(set.samples) == [
                 "fast/rendered/a.mp4|it is fast|fast", "slow/rendered/a.mp4|it is slow|slow",
@@ -49,7 +50,7 @@ struct CategoryTests {
         var options = InputOptions()
         options.exclude = ["slow"]
         #expect(
-            try TestSet(at: data.root + "/set", options: options).samples.map(\.category).sorted() == [
+            try TestSetFiles(at: data.root + "/set", options: options).samples.map(\.category).sorted() == [
                 "fast", "stated",
             ])
     }

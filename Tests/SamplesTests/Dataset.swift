@@ -39,7 +39,7 @@ final class Dataset: Sendable {
     func read(
         _ table: String, _ route: Route, ending: String = "csv", columns: [ColumnRole: String] = [:],
         naming: VideoRow.FormerNaming? = nil
-    ) throws -> TestSet {
+    ) throws -> TestSetFiles {
         let names: [Route: String] = [
             .data: "lists/a", .prompts: "lists/a", .asPrompts: "set/prompts", .asMetadata: "set/metadata",
         ]
@@ -51,7 +51,7 @@ final class Dataset: Sendable {
         options.needsPrompts = true
         if route == .data { options.table = "\(root)/\(file)" }
         if route == .prompts { options.prompts = "\(root)/\(file)" }
-        return try TestSet(at: "\(root)/\(route == .manifest ? file : "set")", options: options)
+        return try TestSetFiles(at: "\(root)/\(route == .manifest ? file : "set")", options: options)
     }
 
     /// The videos in `set` as `score` reads them.

@@ -26,6 +26,6 @@ import Testing
         for value in [.text("Sea"), .text("['sea']"), .list([.text("SEA")])] as [ManifestValue] {
             #expect(try record(value).scene(["label"]) == "sea")
         }
-        #expect(throws: SuiteError.self) { try record(.text("['sea', 'beach']")).scene(["label"]) }
+        #expect(throws: TestSetError.self) { try record(.text("['sea', 'beach']")).scene(["label"]) }
     }
 }

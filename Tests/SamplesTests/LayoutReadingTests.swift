@@ -19,7 +19,7 @@ struct LayoutReadingTests {
         var options = InputOptions()
         options.needsPrompts = true
         change(&options)
-        return try TestSet(at: "\(data.root)/\(path)", options: options).samples.map { sample in
+        return try TestSetFiles(at: "\(data.root)/\(path)", options: options).samples.map { sample in
             [sample.id, sample.category, sample.image?.fileName, sample.reference?.fileName, sample.prompt]
                 .map { $0 ?? "-" }.joined(separator: "|")
         }
@@ -31,7 +31,7 @@ struct LayoutReadingTests {
 
     /// Reads the set again with each option that the question names.
     private func followingAdvice() throws -> [[String]] {
-        let error = try #require(throws: SuiteError.self) { try read() }
+        let error = try #require(throws: TestSetError.self) { try read() }
         let readings = "\(error)".split(separator: "\n").map { line in
             line.matches(of: #/--include '([^']+)'/#).map { String($0.1) }
         }
@@ -64,7 +64,7 @@ struct LayoutReadingTests {
             try data.write(name, to: "set/\(name).jpg")
         }
         try data.write("it walks\nit flies\n", to: "set/prompts.txt")
-        let error = try #require(throws: SuiteError.self) { try read() }
+        let error = try #require(throws: TestSetError.self) { try read() }
         #expect("\(error)".hasSuffix("--include '*_frame1' --match order"))
     }
 
@@ -110,8 +110,8 @@ struct LayoutReadingTests {
             $0.prompts = data.root + "/set/{category}/{sample}/task.txt"
         }
         #expect(found == expected(id: "", reference: "ground_truth.mp4"))
-        #expect(throws: SuiteError.self) { try read("set/{category}/{sample}/*.jpg") }
-        #expect(throws: SuiteError.self) { try read("set/{sample}/first_frame.jpg") }
+        #expect(throws: TestSetError.self) { try read("set/{category}/{sample}/*.jpg") }
+        #expect(throws: TestSetError.self) { try read("set/{sample}/first_frame.jpg") }
     }
 
     @Test func aPatternChoosesTheLevelOfCategories() throws {
@@ -130,7 +130,7 @@ struct LayoutReadingTests {
     func headingsAreNoPrompts(list: String) throws {
         try data.write(to: "set/ball_drop_00.jpg", "set/ball_drop_01.jpg", "set/ice_melt_00.jpg")
         try data.write(list, to: "set/prompts.txt")
-        #expect(throws: SuiteError.self) { try read() }
+        #expect(throws: TestSetError.self) { try read() }
     }
 
     @Test(
@@ -155,7 +155,7 @@ struct LayoutReadingTests {
             try data.read("file,label,credit" + rows, route).samples.map(\.prompt) == [
                 "a red ball rolls", "a boat sails away",
             ])
-        #expect(throws: SuiteError.self) { try data.read("file,label,byline" + rows, route) }
+        #expect(throws: TestSetError.self) { try data.read("file,label,byline" + rows, route) }
     }
 
     @Test(arguments: ["ant", "ANT.MP4", "ant.mp4", "clips\\ant"], [Dataset.Route.manifest, .data, .prompts])
@@ -192,6 +192,6 @@ struct LayoutReadingTests {
     @Test(arguments: [("xlsx", "x"), ("csv", "video,prompt\nother.mp4,it moves\nthird.mp4,it rests")])
     func namedPromptsThatYieldNothingAreAnError(ending: String, text: String) throws {
         try data.write(to: "set/ant.mp4")
-        #expect(throws: SuiteError.self) { try data.scored(prompts: text, ending: ending) }
+        #expect(throws: TestSetError.self) { try data.scored(prompts: text, ending: ending) }
     }
 }

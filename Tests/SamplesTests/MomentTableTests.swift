@@ -13,12 +13,12 @@ struct MomentTableTests {
     }
 
     /// The ids and videos of the samples that have a row.
-    private func moments(_ set: TestSet) -> [String] {
+    private func moments(_ set: TestSetFiles) -> [String] {
         set.samples.filter { $0.prompt != nil }.map { "\($0.id) \($0.video?.fileName ?? "")" }.sorted()
     }
 
     private func expectQuestion(about table: String, _ route: Dataset.Route = .data) {
-        let error = #expect(throws: SuiteError.self) { try data.read(table, route) }
+        let error = #expect(throws: TestSetError.self) { try data.read(table, route) }
         #expect(error?.exitCode == 64)
     }
 
@@ -137,8 +137,8 @@ struct MomentTableTests {
 
     @Test func noUnitIsGuessedAndNoCellIsSkipped() throws {
         let table = "video,prompt,start,end\na.mkv,it runs,100,149\nb.mkv,it sits,soon,149"
-        #expect(throws: SuiteError.self) { try data.read(table, .data, columns: [.start: "start"]) }
-        #expect(throws: SuiteError.self) { try data.read(table, .data, columns: [.startFrame: "start"]) }
+        #expect(throws: TestSetError.self) { try data.read(table, .data, columns: [.start: "start"]) }
+        #expect(throws: TestSetError.self) { try data.read(table, .data, columns: [.startFrame: "start"]) }
     }
 
     @Test func listsGiveASampleForEachMoment() throws {

@@ -10,7 +10,7 @@ final class TestSetTableTests {
 
     private let data = Dataset()
 
-    private func rows(_ set: TestSet) -> [String] { data.rows(set.samples) }
+    private func rows(_ set: TestSetFiles) -> [String] { data.rows(set.samples) }
 
     @Test(arguments: Route.allCases, ["video,first_frame_path", "reference,image", "clip,start"])
     func everyColumnArrives(route: Route, files: String) throws {
@@ -73,7 +73,7 @@ final class TestSetTableTests {
             """
         let set = try data.read(json, route, ending: "json", columns: [.prompt: "sentences", .start: "none"])
         #expect(rows(set) == ["a.mp4|it grows|y", "b.mkv|it runs|x", "b.mkv|it sits|x"])
-        #expect(throws: SuiteError.self) {
+        #expect(throws: TestSetError.self) {
             try data.read(json, route, ending: "json", columns: [.prompt: "sentences"])
         }
     }
@@ -85,7 +85,7 @@ final class TestSetTableTests {
         if start == 5 {
             #expect(try data.read(table, route).warnings == [])
         } else {
-            #expect(throws: SuiteError.self) { try data.read(table, route) }
+            #expect(throws: TestSetError.self) { try data.read(table, route) }
         }
     }
 
@@ -117,7 +117,7 @@ final class TestSetTableTests {
         let table =
             "id,label,template,duration\n"
             + (0..<2000).map { "\($0),pushing the box \($0),Pushing [something] away,5000\n" }.joined()
-        #expect(throws: SuiteError.self) { try data.read(table, .data) }
+        #expect(throws: TestSetError.self) { try data.read(table, .data) }
 
         let stated = try data.read(table, .data, columns: [.prompt: "label", .category: "template"])
         #expect(stated.samples.map(\.id) == ["7", "1900"])
@@ -138,7 +138,7 @@ final class TestSetTableTests {
                 "cat/1.mp4|purrs|cat"
             ])
         try data.write(to: "set/dog/1.mp4")
-        #expect(throws: SuiteError.self) { try self.data.read("video,prompt\n1.mp4,barks", .data) }
+        #expect(throws: TestSetError.self) { try self.data.read("video,prompt\n1.mp4,barks", .data) }
     }
 
     @Test(arguments: [Route.data, .prompts]) func aClipIsNamedByItsVideoAndItsTimes(route: Route) throws {
@@ -195,10 +195,10 @@ final class TestSetTableTests {
         }
         var options = InputOptions()
         options.needsPrompts = true
-        let advice = try TestSet(at: "\(data.root)/set", options: options).warnings.joined()
+        let advice = try TestSetFiles(at: "\(data.root)/set", options: options).warnings.joined()
         options.prompts = String(try #require(advice.firstMatch(of: #/--prompts '(.+)'/#)).1)
 
-        let set = try TestSet(at: "\(data.root)/set", options: options)
+        let set = try TestSetFiles(at: "\(data.root)/set", options: options)
         #expect(
             rows(set) == [
                 "cat/images/a.jpg|it runs|cat", "cat/images/a.jpg|it sits|cat",
@@ -211,7 +211,7 @@ final class TestSetTableTests {
         try data.write(to: "set/a.png", "texts/a_1.txt", "texts/a_2.txt")
         var options = InputOptions()
         options.prompts = "\(data.root)/texts/{sample}_*.txt"
-        #expect(throws: SuiteError.self) { try TestSet(at: "\(data.root)/set", options: options) }
+        #expect(throws: TestSetError.self) { try TestSetFiles(at: "\(data.root)/set", options: options) }
     }
 
     @Test func aFolderThatARowNamesIsItsOwn() throws {
@@ -255,7 +255,7 @@ final class TestSetTableTests {
 
     @Test func aFaultInAUsedRowIsNamed() throws {
         try data.write(to: "set/a.mp4")
-        #expect(throws: SuiteError.self) { try self.data.read("video,prompt\na.mp4,one, two", .data) }
+        #expect(throws: TestSetError.self) { try self.data.read("video,prompt\na.mp4,one, two", .data) }
     }
 
     @Test func finishedVideosTakeTheTablesOfTestSets() throws {
@@ -274,7 +274,7 @@ final class TestSetTableTests {
     @Test func aCategoryOfRecordsNamesTheOtherColumns() throws {
         try data.write(to: "set/a.jpg")
         let json = #"[{"image": "a.jpg", "prompt": "runs", "category": {"main": "x"}, "domain": "y"}]"#
-        let error = #expect(throws: SuiteError.self) { try self.data.read(json, .data, ending: "json") }
+        let error = #expect(throws: TestSetError.self) { try self.data.read(json, .data, ending: "json") }
         #expect(error?.description.contains("domain") == true)
         #expect(
             try rows(data.read(json, .data, ending: "json", columns: [.category: "none"])) == [

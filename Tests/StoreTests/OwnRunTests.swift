@@ -45,7 +45,7 @@ struct OwnRunTests {
         try work(on: first, failing: false)
         let second = try register(margin: "2%")
 
-        #expect(try store.experiments().map(\.suites[0].run) == [first, second])
+        #expect(try store.experiments().map(\.testSets[0].run) == [first, second])
         #expect(second != first)
         #expect(try store.run(second).state == .finished)
         #expect(try store.units(run: second) == store.units(run: first))
@@ -78,7 +78,7 @@ struct OwnRunTests {
         let restored = try Store(path: scratch.folder + "/restored.sqlite")
         try restored.copy(.backup, from: scratch.store)
 
-        let run = try #require(try restored.lastExperiment()?.suites[0].run)
+        let run = try #require(try restored.lastExperiment()?.testSets[0].run)
         #expect(try restored.run(run).plan == Self.plan(margin: "2%"))
         #expect(try restored.rows("SELECT count FROM set_score WHERE run = \(run)") == ["2"])
     }
@@ -98,7 +98,7 @@ struct OwnRunTests {
         }
 
         let upgraded = try Store(path: scratch.store)
-        let runs = try upgraded.experiments().compactMap(\.suites[0].run)
+        let runs = try upgraded.experiments().compactMap(\.testSets[0].run)
         #expect(runs == [shared + 1, shared])
         #expect(try runs.map { try upgraded.run($0).plan } == ["1%", "2%"].map(Self.plan))
         #expect(try upgraded.rows("SELECT count(*) FROM run_score GROUP BY run") == ["4", "4"])

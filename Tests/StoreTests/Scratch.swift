@@ -32,7 +32,7 @@ func exampleRequest(planHash: String = "plan", prompt: String = "a fox") -> RunR
     }
     return RunRequest(
         planHash: planHash, plan: "{}",
-        suite: SuiteRecord(
+        testSet: TestSetRecord(
             name: "demo", version: "1", hash: "suite \(prompt)", title: "Demo", frames: 16, width: 64,
             height: 64,
             framesPerSecond: 8),

@@ -72,7 +72,7 @@ struct UnitTests {
         arguments: [
             Reason.about("a: b.mp4", .tooShort(for: "I3D", needed: 16, found: 3)),
             .noVideo(variantID: "A", number: 2),
-            .about("c", "words: more words"), .otherSamples(suite: "S"), .severalClips("a", "b"),
+            .about("c", "words: more words"), .otherSamples(testSet: "S"), .severalClips("a", "b"),
             .crashed(signal: "Aborted"), .changed(expected: "0a", found: "0b"),
             .leftOut(metric: "m", .plain(.notStatic)),
         ])

@@ -82,7 +82,7 @@ struct I2VBenchLayout: DatasetLayout {
     private func entriesOfTestSet(_ data: DatasetFiles) throws -> [DatasetEntry] {
         var options = InputOptions()
         options.columns = data.columns
-        let samples = try TestSet(at: data.root, options: options).samples
+        let samples = try TestSetFiles(at: data.root, options: options).samples
         let root = data.root.standardizedPath + "/"
         return samples.enumerated().compactMap { index, sample in
             guard let video = sample.reference ?? sample.video, let caption = sample.prompt, !caption.isEmpty
@@ -106,7 +106,7 @@ struct I2VBenchLayout: DatasetLayout {
         let written = try AnnotationRows.flattened(
             file, columns: required, holders: Columns.holders, text: "caption")
         let rows = try ManifestRoles.rows(written, columns: data.columns)
-        guard !rows.isEmpty else { throw SuiteError.empty(file: file, expected: "at least one video") }
+        guard !rows.isEmpty else { throw TestSetError.empty(file: file, expected: "at least one video") }
         let media = try data.mediaFolder()
         var entries = try rows.map { try entry($0, of: category, media: media, data) }
         try entries.requireUnique(file: file)
@@ -166,7 +166,7 @@ struct I2VBenchLayout: DatasetLayout {
         }
         let caption = try row.require(Columns.caption)
         guard !caption.text.allSatisfy(\.isWhitespace) else {
-            throw SuiteError.badField(
+            throw TestSetError.badField(
                 file: row.file, line: caption.line, column: caption.name, expected: "a caption for “\(name)”",
                 found: "an empty text")
         }
@@ -181,7 +181,7 @@ struct I2VBenchLayout: DatasetLayout {
         FileKind(path: name) == .video ? name.withoutEnding : name
     }
 
-    /// Words by file name. Throws: `SuiteError.unknownName` for a file that the annotations do not name.
+    /// Words by file name. Throws: `TestSetError.unknownName` for a file that the annotations do not name.
     private func addLabels(
         _ file: String, _ columns: [String], to entries: inout [DatasetEntry],
         _ set: (inout DatasetEntry, [String]) -> Void
@@ -196,7 +196,7 @@ struct I2VBenchLayout: DatasetLayout {
                 stem.parentFolder.isEmpty || entries[index].id.hasSuffix(stem)
             }
             guard found.count == 1 else {
-                throw SuiteError.unknownName(
+                throw TestSetError.unknownName(
                     file: file, line: row.line, kind: found.isEmpty ? "video" : "single video", name: name,
                     nearest: found.isEmpty
                         ? NearestNames.nearest(to: stem.fileName, in: places.keys.sorted())

@@ -51,7 +51,7 @@ struct MSRVTTLayout: DatasetLayout {
         let entries = try select(annotations.videos, split: data.dataset.split).map { video in
             let category = try video.record?.require(["category"])
             guard let captions = annotations.captions[video.id] else {
-                throw SuiteError.missingColumn(
+                throw TestSetError.missingColumn(
                     file: file, line: video.line, expected: "a sentence for every video", found: [video.id])
             }
             let paths = DatasetFiles.videoEndings.map { "\(prefix)\(video.id).\($0)" }
@@ -65,14 +65,14 @@ struct MSRVTTLayout: DatasetLayout {
         try entries.requireUnique(file: file)
         let known = Set(annotations.videos.map(\.id))
         if let stranger = annotations.captions.keys.filter({ !known.contains($0) }).min() {
-            throw SuiteError.unknownName(
+            throw TestSetError.unknownName(
                 file: file, line: 1, kind: "video in `sentences`", name: stranger,
                 nearest: NearestNames.nearest(to: stranger, in: known.sorted()))
         }
         guard !entries.isEmpty else {
             let split = data.dataset.split ?? "any"
             let numbers = Self.splits[split].map { " (video\($0.lowerBound) to video\($0.upperBound))" }
-            throw SuiteError.empty(
+            throw TestSetError.empty(
                 file: file, expected: "videos of the split “\(split)”", found: "none" + (numbers ?? ""))
         }
         return entries
@@ -107,7 +107,7 @@ struct MSRVTTLayout: DatasetLayout {
             let text = try sentence.require(["caption"]).text
             let written = try sentence.text(["sen_id"])?.text
             guard let number = written.flatMap({ Int($0) }) else {
-                throw SuiteError.badField(
+                throw TestSetError.badField(
                     file: document.file, line: sentence.line, column: "sen_id", expected: "a whole number",
                     found: written ?? "nothing")
             }

@@ -17,7 +17,7 @@ struct UCF101Layout: DatasetLayout {
         var lists = try annotationFiles(data)
         let classList = lists.firstIndex { $0.fileName.lowercased() == Self.classFile.lowercased() }
         guard classList != nil || data.givenAnnotations != nil else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: data.definition.id,
                 reason: "`dataset.annotations`: expected a \(Self.classFile) among them")
         }
@@ -28,7 +28,7 @@ struct UCF101Layout: DatasetLayout {
             let own = try Line.all(in: list).map { line in
                 let entry = try entry(line, list, numbers, prefix: prefix, data)
                 guard !known.contains(entry.id) else {
-                    throw SuiteError.badField(
+                    throw TestSetError.badField(
                         file: list, line: line.number, column: "clip", expected: "clips of no other list",
                         found: "\(entry.id) again")
                 }
@@ -38,7 +38,7 @@ struct UCF101Layout: DatasetLayout {
             entries += own
         }
         guard !entries.isEmpty else {
-            throw SuiteError.empty(file: lists.first ?? data.root, expected: "at least one clip")
+            throw TestSetError.empty(file: lists.first ?? data.root, expected: "at least one clip")
         }
         return entries
     }
@@ -53,13 +53,13 @@ struct UCF101Layout: DatasetLayout {
         var numbers: [String: Int] = [:]
         for line in try Line.all(in: file) {
             guard line.words.count == 2, let number = Int(line.words[0]) else {
-                throw SuiteError.syntax(
+                throw TestSetError.syntax(
                     file: file, line: line.number,
                     reason: "expected a number and a class, found “\(line.text)”")
             }
             let name = try data.category(line.words[1], file: file, line: line.number)
             guard numbers.updateValue(number, forKey: name) == nil else {
-                throw SuiteError.syntax(
+                throw TestSetError.syntax(
                     file: file, line: line.number, reason: "the class \(name) occurs twice")
             }
         }
@@ -71,19 +71,19 @@ struct UCF101Layout: DatasetLayout {
     ) throws -> DatasetEntry {
         let parts = line.words[0].split(separator: "/").map(String.init)
         guard line.words.count <= 2, parts.count == 2, FileKind(path: parts[1]) == .video else {
-            throw SuiteError.syntax(
+            throw TestSetError.syntax(
                 file: list, line: line.number,
                 reason: "expected Class/v_Class_gNN_cNN.avi, found “\(line.text)”")
         }
         let category = try data.category(parts[0], file: list, line: line.number)
         if let numbers {
             guard let number = numbers[category] else {
-                throw SuiteError.unknownName(
+                throw TestSetError.unknownName(
                     file: list, line: line.number, kind: "class of \(Self.classFile)", name: parts[0],
                     nearest: NearestNames.nearest(to: parts[0], in: numbers.keys.sorted()))
             }
             if line.words.count == 2, Int(line.words[1]) != number {
-                throw SuiteError.badField(
+                throw TestSetError.badField(
                     file: list, line: line.number, column: "class number",
                     expected: "\(number) for \(parts[0])",
                     found: line.words[1])
@@ -104,7 +104,7 @@ struct UCF101Layout: DatasetLayout {
         var text: String
         var words: [String]
 
-        /// Blank lines do not count. Throws: `SuiteError.unreadable`.
+        /// Blank lines do not count. Throws: `TestSetError.unreadable`.
         static func all(in file: String) throws -> [Line] {
             try ManifestText.lines(ManifestText.read(file)).enumerated().map { number, text in
                 let words = text.split(whereSeparator: \.isWhitespace).map(String.init)

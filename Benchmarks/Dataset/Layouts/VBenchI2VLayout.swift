@@ -19,7 +19,7 @@ struct VBenchI2VLayout: DatasetLayout {
             let type = try record.require(["type", "image_type"])
             let caption = try record.require(["caption", "prompt_en"])
             guard FileKind(path: name) == .image else {
-                throw SuiteError.badField(
+                throw TestSetError.badField(
                     file: file, line: record.line, column: "file_name", expected: "an image",
                     found: "“\(name)”")
             }
@@ -29,12 +29,12 @@ struct VBenchI2VLayout: DatasetLayout {
                 file: wanted, match: data.match(wanted), prompts: [caption.text], line: record.line)
         }
         try entries.requireUnique(file: file)
-        guard !entries.isEmpty else { throw SuiteError.empty(file: file, expected: "at least one image") }
+        guard !entries.isEmpty else { throw TestSetError.empty(file: file, expected: "at least one image") }
         return entries + Self.moving(entries, data.definition)
     }
 
-    /// The samples of the camera's movements, where the suite has a category for them.
-    private static func moving(_ entries: [DatasetEntry], _ definition: SuiteDefinition) -> [DatasetEntry] {
+    /// The samples of the camera's movements, where the test set has a category for them.
+    private static func moving(_ entries: [DatasetEntry], _ definition: TestSetDefinition) -> [DatasetEntry] {
         let category = definition.categories.first { $0.only?.contains("camera_motion") == true }
         guard let category else { return [] }
         return entries.filter { definition.computes("i2v_background", on: $0.category) }.flatMap { entry in

@@ -107,7 +107,7 @@ struct DistributionPageSimulation {
 
         var content = ReportContent(
             title: "Simulation",
-            suite: .init(
+            testSet: .init(
                 id: "folder", version: "1", title: "Simulation",
                 categories: [.init(name: "all", samples: samples.count)]),
             variants: Self.variants, metrics: Self.videoMetrics + setMetrics, scores: scores,

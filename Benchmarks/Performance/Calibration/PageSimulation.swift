@@ -105,7 +105,7 @@ struct PageSimulation {
 
         var content = ReportContent(
             title: "Simulation",
-            suite: .init(
+            testSet: .init(
                 id: "folder", version: "1", title: "Simulation",
                 categories: categories.map { .init(name: $0, samples: perCategory) }),
             variants: variants, metrics: Self.metrics, scores: scores,

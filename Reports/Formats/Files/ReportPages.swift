@@ -53,7 +53,7 @@ package final class ReportPages {
         if formats.contains(.csv) {
             try folder.write(CSVRenderer().render(report.content), as: CSVRenderer().fileName, in: .csv)
             try folder.write(TablesCSV().aggregates(report), as: "aggregates.csv", in: .csv)
-            if let events = report.events?.csv(testSet: report.content.suite.exportedName) {
+            if let events = report.events?.csv(testSet: report.content.testSet.exportedName) {
                 try folder.write(events, as: EventSummary.fileName, in: .csv)
             }
             let workbook = Workbook(report)

@@ -1,11 +1,11 @@
 import Analysis
 import Foundation
 
-/// The report of a sweep over all its suites: a first page, and the means of all suites in its details.
+/// The report of a sweep over all its test sets: a first page, and the means of all test sets in its details.
 package struct SweepDocument {
-    package struct Suite {
+    package struct TestSet {
         package var name: String
-        /// nil for a suite that has not been run yet.
+        /// nil for a test set that has not been run yet.
         package var pages: ReportPages?
 
         package init(_ name: String, _ pages: ReportPages?) {
@@ -15,17 +15,17 @@ package struct SweepDocument {
     }
 
     private struct Part {
-        var suite: String
+        var testSet: String
         var pages: ReportPages
 
         var context: ReportContext { pages.context }
-        var folder: String { SweepDocument.folder(ofSuite: suite) }
-        var status: SuiteStatus { context.content.provenance.suiteStatus ?? .current }
-        var name: String { context.withStatus(suite) }
+        var folder: String { SweepDocument.folder(ofTestSet: testSet) }
+        var status: TestSetStatus { context.content.provenance.testSetStatus ?? .current }
+        var name: String { context.withStatus(testSet) }
     }
 
-    /// The folder of a suite's report. It has the suite's name, unless a results folder uses that for something else.
-    package static func folder(ofSuite name: String) -> String {
+    /// The folder of a test set's report. It has the test set's name, unless a results folder uses that for something else.
+    package static func folder(ofTestSet name: String) -> String {
         ["videos", "shards"].contains(name) ? "\(name)-report" : name
     }
 
@@ -33,25 +33,28 @@ package struct SweepDocument {
     private let title: String
     private let parts: [Part]
     private let missing: [String]
-    /// By the name of a suite: the number of the paper's table that it fills.
+    /// By the name of a test set: the number of the paper's table that it fills.
     private let paperTables: [String: Int]
     /// False for a copy of the report in a folder without `table-N.md`.
     package var isBesidePaperTables = true
-    /// The variants of all suites, each once, and what they differ in.
+    /// The variants of all test sets, each once, and what they differ in.
     private let variants: [Variant]
     private let design: Design
 
-    /// With more values for a variant, the table gets a row for each suite and variant.
+    /// With more values for a variant, the table gets a row for each test set and variant.
     private static let mostColumns = 8
 
-    package init(title: String, command: String? = nil, _ suites: [Suite], paperTables: [String: Int] = [:]) {
+    package init(
+        title: String, command: String? = nil, _ testSets: [TestSet], paperTables: [String: Int] = [:]
+    ) {
         self.paperTables = paperTables
         self.title = title
         self.command = command
-        parts = suites.compactMap { suite in suite.pages.map { Part(suite: suite.name, pages: $0) } }
-        missing = suites.filter { $0.pages == nil }.map(\.name)
+        parts = testSets.compactMap { testSet in testSet.pages.map { Part(testSet: testSet.name, pages: $0) }
+        }
+        missing = testSets.filter { $0.pages == nil }.map(\.name)
 
-        // An outdated suite may have a variant of the same name with other settings.
+        // An outdated test set may have a variant of the same name with other settings.
         let ordered = parts.filter { $0.status != .outdated } + parts.filter { $0.status == .outdated }
         let all = ordered.flatMap(\.pages.report.content.variants).uniqued(by: \.id)
         variants = all.withShortTitles
@@ -61,42 +64,42 @@ package struct SweepDocument {
     /// `4 of 15 samples` for a trial; nil for whole test sets.
     package var trialPhrase: String? { parts.map(\.context.content).trialPhrase }
 
-    private var hasOneSuite: Bool { parts.count + missing.count == 1 }
+    private var hasOneTestSet: Bool { parts.count + missing.count == 1 }
 
-    /// nil if no suite has been run yet.
+    /// nil if no test set has been run yet.
     package var page: FirstPage? {
         guard !parts.isEmpty else { return nil }
-        if hasOneSuite { return parts[0].pages.firstPage }
+        if hasOneTestSet { return parts[0].pages.firstPage }
         let sources = parts.map { MainTable.Source(name: $0.name, context: $0.context) }
         var entries = zip(parts, sources).compactMap { part, source in
-            paperTables[part.suite].map { PaperReproduction.Entry(table: $0, source: source) }
+            paperTables[part.testSet].map { PaperReproduction.Entry(table: $0, source: source) }
         }
         entries += missing.compactMap { paperTables[$0] }.map { PaperReproduction.Entry(table: $0) }
         let reproduction = entries.isEmpty ? nil : PaperReproduction(entries)
 
         return FirstPage(
-            title: title, sources, design: design, names: parts.map(\.suite), missing: missing,
+            title: title, sources, design: design, names: parts.map(\.testSet), missing: missing,
             command: command, reproduction: reproduction)
     }
 
     /// Writes `report.md`, `details.md` and `report.html`, if they are among the formats. A file that would not change keeps
     /// its date.
     ///
-    /// The report of each suite has to be in its subfolder.
+    /// The report of each test set has to be in its subfolder.
     package func write(to folder: ReportFolder, formats: Set<ReportFormat> = ReportFormat.standard) throws {
         guard !formats.isDisjoint(with: [.markdown, .html]), let page else { return }
         let chart = page.chart
-        let featured = part(named: page.featuredSuite)
+        let featured = part(named: page.featuredTestSet)
         let animation = featured.pages.animation.map {
             FirstPage.Animation(path: "\(featured.folder)/\($0.path)", videos: $0.videos)
         }
         if formats.contains(.markdown) {
             let renderer = MarkdownRenderer()
             let name = MarkdownRenderer.detailsFileName
-            let links = links(details: name, page: renderer.fileName, ofSuite: name)
+            let links = links(details: name, page: renderer.fileName, ofTestSet: name)
             let text = page.markdown(chart: chart, animation: animation, links: links)
             try folder.writeIfChanged(text, as: renderer.fileName, in: .markdown)
-            let details = details { "\(Self.folder(ofSuite: $0))/\(renderer.fileName)" }
+            let details = details { "\(Self.folder(ofTestSet: $0))/\(renderer.fileName)" }
             try folder.writeIfChanged(renderer.renderDetails(details), as: name, in: .markdown)
         }
         // An edited page has taken a copy of its chart by now.
@@ -106,8 +109,8 @@ package struct SweepDocument {
                 try? Data(contentsOf: url.appendingPathComponent($0))
             }
             let name = renderer.fileName
-            let links = links(details: FirstPage.Links.detailsAnchor, page: name, ofSuite: name)
-            let details = details { "\(Self.folder(ofSuite: $0))/\(name)" }
+            let links = links(details: FirstPage.Links.detailsAnchor, page: name, ofTestSet: name)
+            let details = details { "\(Self.folder(ofTestSet: $0))/\(name)" }
             let body =
                 renderer.firstPage(page.document(chart: chart, animation: animation, links: links))
                 + renderer.part([.heading(1, "Details")] + details.blocks.dropFirst())
@@ -115,19 +118,19 @@ package struct SweepDocument {
         }
     }
 
-    /// The first page for a place outside the results folder; nil if no suite has been run yet.
+    /// The first page for a place outside the results folder; nil if no test set has been run yet.
     ///
-    /// - Parameter animate: returns a GIF of some videos of a suite; nil if they cannot be read.
+    /// - Parameter animate: returns a GIF of some videos of a test set; nil if they cannot be read.
     package func standalonePage(
-        named pageName: String, animate: (_ suite: String, SideBySide) throws -> [UInt8]?
+        named pageName: String, animate: (_ testSet: String, SideBySide) throws -> [UInt8]?
     )
         rethrows -> StandalonePage?
     {
         guard let page else { return nil }
         let chart = page.chart
-        let featured = part(named: page.featuredSuite)
+        let featured = part(named: page.featuredTestSet)
         let videos = featured.pages.firstPage.sideBySide
-        let gif = try videos.flatMap { try animate(featured.suite, $0) }
+        let gif = try videos.flatMap { try animate(featured.testSet, $0) }
         let animation = videos.flatMap {
             gif == nil ? nil : FirstPage.Animation(path: "videos.gif", videos: $0)
         }
@@ -139,7 +142,7 @@ package struct SweepDocument {
         if let chart { charts[chart.path] = chart }
 
         let name = MarkdownRenderer.detailsFileName
-        var links = links(details: name, page: name, ofSuite: name)
+        var links = links(details: name, page: name, ofTestSet: name)
         links.isStandalone = true
         return StandalonePage(page.document(chart: chart, animation: animation, links: links), name: pageName)
         {
@@ -148,30 +151,31 @@ package struct SweepDocument {
         }
     }
 
-    /// - Parameter name: nil on the page of a single suite.
+    /// - Parameter name: nil on the page of a single test set.
     private func part(named name: String?) -> Part { parts.first { $0.name == name } ?? parts[0] }
 
     /// - Parameters:
-    ///   - page: the name of a suite's first page.
-    ///   - ofSuite: the name of its details.
-    private func links(details: String, page: String, ofSuite: String) -> FirstPage.Links {
-        let only = hasOneSuite ? parts[0] : nil
+    ///   - page: the name of a test set's first page.
+    ///   - ofTestSet: the name of its details.
+    private func links(details: String, page: String, ofTestSet: String) -> FirstPage.Links {
+        let only = hasOneTestSet ? parts[0] : nil
         return FirstPage.Links(
-            details: only.map { "\($0.folder)/\(ofSuite)" } ?? details,
-            categories: { "\(part(named: $0).folder)/\(ofSuite)\(FirstPage.Links.categoriesAnchor)" },
-            suite: { "\(part(named: $0).folder)/\(page)" },
+            details: only.map { "\($0.folder)/\(ofTestSet)" } ?? details,
+            categories: { "\(part(named: $0).folder)/\(ofTestSet)\(FirstPage.Links.categoriesAnchor)" },
+            testSet: { "\(part(named: $0).folder)/\(page)" },
             files: only.map { [.reference("Videos, tables and scores", to: "\($0.folder)/\(page)")] } ?? [],
-            file: { suite, path in "\(part(named: suite).folder)/\(path)" },
-            publishedTable: { suite, table in
+            file: { testSet, path in "\(part(named: testSet).folder)/\(path)" },
+            publishedTable: { testSet, table in
                 let isMarkdown = page == MarkdownRenderer().fileName
-                let path = isMarkdown ? "tables/\(table).md" : "\(ofSuite)#comparison-with-published-results"
-                return "\(part(named: suite).folder)/\(path)"
+                let path =
+                    isMarkdown ? "tables/\(table).md" : "\(ofTestSet)#comparison-with-published-results"
+                return "\(part(named: testSet).folder)/\(path)"
             }, hasPaperTables: isBesidePaperTables)
     }
 
-    /// All means, all settings, and the main finding of each suite.
+    /// All means, all settings, and the main finding of each test set.
     ///
-    /// - Parameter link: the address of a suite's report, by the suite's name.
+    /// - Parameter link: the address of a test set's report, by the test set's name.
     package func details(link: (String) -> String) -> Document {
         let labels = parts.map(\.context.content.weightsLabel).filter { !$0.isEmpty }
         let notices = labels.uniqued { $0.map(\.plain) }.map(Block.notice)
@@ -187,12 +191,12 @@ package struct SweepDocument {
             ]
             guard let conclusion = conclusion(of: context)?.spans else {
                 return [
-                    .link(part.name, to: link(part.suite)),
+                    .link(part.name, to: link(part.testSet)),
                     .text(": \(facts.compactMap(\.self).joined(separator: "; "))."),
                 ]
             }
             return [
-                .link(part.name, to: link(part.suite)),
+                .link(part.name, to: link(part.testSet)),
                 .text(": \(facts.compactMap(\.self).joined(separator: "; ")). "),
             ] + conclusion
         }
@@ -208,11 +212,11 @@ package struct SweepDocument {
 
     /// The first problem, or else the largest effect.
     private func conclusion(of context: ReportContext) -> Finding? {
-        let findings = PageSuite(whole: context).outline
+        let findings = PageTestSet(whole: context).outline
         return findings.first { $0.part == .problems } ?? findings.max { $0.size < $1.size }
     }
 
-    /// The mean of every variant in every suite and metric; nil without any.
+    /// The mean of every variant in every test set and metric; nil without any.
     package var table: Table? {
         let columns = parts.flatMap { part in part.context.scoredMetrics.map { (part: part, metric: $0) } }
         guard !columns.isEmpty else { return nil }
@@ -236,11 +240,11 @@ package struct SweepDocument {
         } else {
             let metrics = columns.map(\.metric).uniqued(by: \.id)
             table.columns =
-                [.suites] + table.columns
+                [.testSets] + table.columns
                 + Table.numbers(metrics.map(\.titleWithUnit))
             for part in parts {
                 table.groupStarts.append(table.rows.count)
-                // Each suite rounds a metric as its own report does.
+                // Each test set rounds a metric as its own report does.
                 let own = metrics.map { metric in
                     part.context.scoredMetrics.first { $0.id == metric.id } ?? metric
                 }
@@ -254,7 +258,7 @@ package struct SweepDocument {
         }
         table.add(
             notes: CaveatText.merged(
-                parts.map { SuiteSentences(name: $0.suite, sentences: $0.context.caveatSentences()) }))
+                parts.map { TestSetSentences(name: $0.testSet, sentences: $0.context.caveatSentences()) }))
         return table.explained(parts[0].context.report.emphasisRule)
     }
 }

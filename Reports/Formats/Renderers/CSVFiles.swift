@@ -37,13 +37,13 @@ package struct CSVRenderer: Sendable {
             let variant = content.variants[variantIndices[score.video.variantID] ?? 0]
             let metric = content.metrics[metrics[score.metric] ?? 0]
             return [
-                content.suite.nameInPlan ?? content.suite.id, content.suite.version, variant.id,
+                content.testSet.nameInPlan ?? content.testSet.id, content.testSet.version, variant.id,
                 score.video.sample,
                 score.video.category,
                 score.video.seed.map(String.init) ?? "", metric.id, "\(metric.version)",
                 score.status.rawValue,
                 score.value.map(NumberFormat.exact) ?? "", metric.unit, variant.weights?.rawValue ?? "",
-                metric.weights?.rawValue ?? "", score.cause?.description ?? "", content.suite.exportedName,
+                metric.weights?.rawValue ?? "", score.cause?.description ?? "", content.testSet.exportedName,
             ]
         }
     }
@@ -92,7 +92,7 @@ package struct TablesCSV: Sendable {
                     group.summary.minimum, group.summary.maximum, group.interval?.lower,
                     group.interval?.upper,
                     group.interval?.level, set?.standardError,
-                ].map { $0.map(NumberFormat.exact) ?? "" } + [report.content.suite.exportedName]
+                ].map { $0.map(NumberFormat.exact) ?? "" } + [report.content.testSet.exportedName]
         }
         return CSVText.lines([columns] + rows)
     }

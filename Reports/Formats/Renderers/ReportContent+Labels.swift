@@ -47,12 +47,12 @@ extension ReportContent {
 
     /// The data behind the numbers: `Toy worlds (suite demo, version 1.2)`, or the name of a custom test set.
     var dataLabel: String {
-        switch suite.id {
-        case "folder": return "\(suite.title) (custom test set)"
+        switch testSet.id {
+        case "folder": return "\(testSet.title) (custom test set)"
         case "videos":
             let folders = variants.compactMap(\.folderName).uniqued()
-            return folders.isEmpty ? suite.title : "videos in \(SettingsSummary.list(folders))"
-        default: return "\(suite.title) (test set \(suite.id), version \(suite.version))"
+            return folders.isEmpty ? testSet.title : "videos in \(SettingsSummary.list(folders))"
+        default: return "\(testSet.title) (test set \(testSet.id), version \(testSet.version))"
         }
     }
 }
@@ -61,8 +61,8 @@ extension [ReportContent] {
     /// `4 of 15 samples` for a trial with `--limit` or `--skip`; nil for whole test sets.
     package var trialPhrase: String? {
         guard contains(where: { $0.samplesBeforeLimit != nil }) else { return nil }
-        let used = map(\.suite.samples).reduce(0, +)
-        let total = map { $0.samplesBeforeLimit ?? $0.suite.samples }.reduce(0, +)
+        let used = map(\.testSet.samples).reduce(0, +)
+        let total = map { $0.samplesBeforeLimit ?? $0.testSet.samples }.reduce(0, +)
         return "\(used) of \(CountText.text(total, "sample"))"
     }
 }

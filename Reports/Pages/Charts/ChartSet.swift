@@ -144,8 +144,8 @@ struct ChartSet {
         let content = report.content
         let isSet = content.setValues.contains { $0.metric == metric.id }
         let scored = content.variants.filter { mean($0, nil) != nil }
-        guard !isSet, !scored.isEmpty, content.suite.categories.count > 1 else { return nil }
-        let rows = (content.suite.categories.map(\.name) + [nil]).map { category in
+        guard !isSet, !scored.isEmpty, content.testSet.categories.count > 1 else { return nil }
+        let rows = (content.testSet.categories.map(\.name) + [nil]).map { category in
             CategoryChart.Row(
                 title: category.map(report.selection.title) ?? "All videos",
                 values: content.variants.map { mean($0, category).map { $0 * metric.scale } },

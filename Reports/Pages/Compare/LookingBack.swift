@@ -4,7 +4,7 @@ import Statistics
 /// What a co-author needs to know about two experiments whose shared videos are identical: a paired comparison of these would
 /// show only zeros, although the table may have changed.
 package struct LookingBack {
-    package struct Suite {
+    package struct TestSet {
         /// nil outside of a sweep.
         var name: String?
         /// nil for a test set that was added.
@@ -33,34 +33,36 @@ package struct LookingBack {
         package var after: String
     }
 
-    private let suites: [Suite]
+    private let testSets: [TestSet]
     /// Sentences about test sets that are not shown, or not current.
     private let notes: [String]
 
-    package init(_ suites: [Suite], notes: [String]) {
-        self.suites = suites
+    package init(_ testSets: [TestSet], notes: [String]) {
+        self.testSets = testSets
         self.notes = notes
     }
 
     package var markdown: String {
-        let count = suites.map(\.identicalVideos).reduce(0, +)
+        let count = testSets.map(\.identicalVideos).reduce(0, +)
         let shared = count == 1 ? "The one shared video is" : "All \(count) shared videos are"
         var texts = [
             Self.text([.paragraph([.text("\(shared) identical.")])] + notes.map { .paragraph([.text($0)]) })
         ]
-        for suite in suites { texts += Self.texts(of: suite) }
+        for testSet in testSets { texts += Self.texts(of: testSet) }
         return texts.joined(separator: "\n")
     }
 
     private static func text(_ blocks: [Block]) -> String { MarkdownRenderer().render(Document(blocks)) }
 
-    private static func texts(of suite: Suite) -> [String] {
-        func heading(_ title: String) -> Block { .heading(2, title + (suite.name.map { " (\($0))" } ?? "")) }
-        let after = FirstPage(suite.after).tableText
-        guard let before = suite.before else { return [text([heading("Added")]), after] }
+    private static func texts(of testSet: TestSet) -> [String] {
+        func heading(_ title: String) -> Block {
+            .heading(2, title + (testSet.name.map { " (\($0))" } ?? ""))
+        }
+        let after = FirstPage(testSet.after).tableText
+        guard let before = testSet.before else { return [text([heading("Added")]), after] }
 
-        let changes = suite.changes.map { [Span.text($0.text)] }
-        let verdicts = changedVerdicts(from: before, to: suite.after).map {
+        let changes = testSet.changes.map { [Span.text($0.text)] }
+        let verdicts = changedVerdicts(from: before, to: testSet.after).map {
             [Span.text("\($0.metric), \($0.variant) against \($0.baseline): \($0.before) → \($0.after)")]
         }
         return [
@@ -74,8 +76,8 @@ package struct LookingBack {
     }
 
     package static func changedVerdicts(from before: Report, to after: Report) -> [ChangedVerdict] {
-        let old = MainTable(whole: before).suites[0]
-        let new = MainTable(whole: after).suites[0]
+        let old = MainTable(whole: before).testSets[0]
+        let new = MainTable(whole: after).testSets[0]
         var found: [ChangedVerdict] = []
         for metric in new.metrics {
             guard let oldMetric = old.metrics.first(where: { $0.id == metric.id }) else { continue }

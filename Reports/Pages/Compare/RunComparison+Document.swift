@@ -5,7 +5,7 @@ import Statistics
 extension RunComparison {
     /// The comparison as blocks: all videos first, then every metric by category.
     package var document: Document {
-        func name(_ run: Report) -> String { "\(run.name) on \(run.content.suite.title)" }
+        func name(_ run: Report) -> String { "\(run.name) on \(run.content.testSet.title)" }
         var blocks: [Block] = [
             .heading(1, "Comparison of \(name(run)) with \(name(baselineRun))"), .paragraph([explanation]),
         ]

@@ -157,7 +157,7 @@ package struct SampleChoice {
             "Made with \($0.words)."
         }
         let ofRanking = Provenance.warning(rankingWeights).map { "Scored with \($0.words)." }
-        let status = context.content.provenance.suiteStatus?.caution.map { $0.withCapital + "." }
+        let status = context.content.provenance.testSetStatus?.caution.map { $0.withCapital + "." }
         return (sentences + [weights ?? ofRanking, status].compactMap(\.self)).joined(separator: " ")
     }
 }

@@ -7,12 +7,12 @@ extension SelectedResults {
         func shown(in context: ReportContext) -> [MetricInfo] {
             context.scoredMetrics.filter { layout.scope.metrics?.contains($0.id) ?? true }
         }
-        func perSuite(_ sentences: (ReportContext) -> [String]) -> [String] {
-            CaveatText.merged(parts.map { SuiteSentences(name: $0.name, sentences: sentences($0.context)) })
+        func perTestSet(_ sentences: (ReportContext) -> [String]) -> [String] {
+            CaveatText.merged(parts.map { TestSetSentences(name: $0.name, sentences: sentences($0.context)) })
         }
         var table = layout
         table.isPlain = true
-        var caption = perSuite { [$0.sizePhrase + "."] }
+        var caption = perTestSet { [$0.sizePhrase + "."] }
         if let scaling = parts.flatMap({ shown(in: $0.context) }).scaling {
             caption.append(scaling.hasPrefix("×") ? "Values \(scaling)." : "\(scaling.withCapital).")
         }
@@ -35,14 +35,14 @@ extension SelectedResults {
         if table.rows.joined().contains(where: { $0.remarks.count != nil }) {
             facts.append("(n=…): only so many videos have a value.")
         }
-        facts += perSuite { $0.unequalCounts + $0.caveatSentences(layout.scope, except: \.isProtocol) }
-        let details = perSuite { context in
+        facts += perTestSet { $0.unequalCounts + $0.caveatSentences(layout.scope, except: \.isProtocol) }
+        let details = perTestSet { context in
             context.caveatSentences(layout.scope) { !$0.isProtocol }
                 + context.missingDeviations(in: shown(in: context))
                 + context.missingBold(in: shown(in: context))
         }
         table.protocolNotes += details
-        table.setUpNotes = perSuite { $0.setUp(of: shown(in: $0)) }
+        table.setUpNotes = perTestSet { $0.setUp(of: shown(in: $0)) }
 
         table.note = []
         table.add(notes: facts + layout.note.map(\.plain))
@@ -57,7 +57,7 @@ extension ReportContext {
     var sizePhrase: String {
         let seeds = content.variants.map(\.seeds.count).max() ?? 0
         guard seeds > 1 else { return countPhrase + content.subsetPhrase }
-        let samples = CountText.text(content.suite.samples, "sample")
+        let samples = CountText.text(content.testSet.samples, "sample")
         let fewer = content.variants.filter { $0.competes && $0.seeds.count < seeds }
         let exceptions = fewer.grouped { max(1, $0.seeds.count) }.map { variants in
             "\(CountText.text(max(1, variants[0].seeds.count), "seed")) for \(Phrase.list(variants.map(\.title)))"

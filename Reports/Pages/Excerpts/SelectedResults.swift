@@ -2,7 +2,7 @@ import Analysis
 
 /// The reports of some test sets under one selection. Single tables and figures are taken from them.
 package struct SelectedResults {
-    package struct Suite {
+    package struct TestSet {
         /// As a caption prints it.
         package var name: String
         /// The name that the user has chosen instead.
@@ -30,21 +30,21 @@ package struct SelectedResults {
     let allVariants: [Variant]
     let wholeDesign: Design
     let selection: Selection
-    private let suites: [Suite]
+    private let testSets: [TestSet]
 
-    /// - Parameter suites: at least one, each with some of the selected variants.
-    package init(_ suites: [Suite], selection: Selection) {
-        parts = suites.map { suite in
+    /// - Parameter testSets: at least one, each with some of the selected variants.
+    package init(_ testSets: [TestSet], selection: Selection) {
+        parts = testSets.map { testSet in
             var own = selection
-            own.names.suite = suite.newName
+            own.names.testSet = testSet.newName
             return Part(
-                name: suite.newName ?? suite.name, context: ReportContext(suite.report.showing(own)),
-                quoted: suite.quoted)
+                name: testSet.newName ?? testSet.name, context: ReportContext(testSet.report.showing(own)),
+                quoted: testSet.quoted)
         }
         self.selection = selection
-        self.suites = suites
+        self.testSets = testSets
         allVariants = parts.flatMap(\.context.withAllVariants.content.variants).uniqued(by: \.id)
-        wholeDesign = Design(suites.flatMap(\.report.content.variants).uniqued(by: \.id)).showing(
+        wholeDesign = Design(testSets.flatMap(\.report.content.variants).uniqued(by: \.id)).showing(
             selection.withAllVariants
         ).withShownNames(of: allVariants)
     }
@@ -93,7 +93,7 @@ extension SelectedResults {
         }
         let documents = parts.map { document(ofTable: name, in: $0) }
         let found = zip(parts, documents).compactMap { part, document in
-            document.map { TableExcerpt.Part($0, suite: parts.count > 1 ? part.name : nil) }
+            document.map { TableExcerpt.Part($0, testSet: parts.count > 1 ? part.name : nil) }
         }
         var excerpt = TableExcerpt(found)
         excerpt.warnings = zip(parts, documents).filter { $1 == nil }.map { "\($0.0.name) has no such table" }
@@ -106,7 +106,8 @@ extension SelectedResults {
         let own = wholeDesign.variants.filter { $0.model == full.model }.map(\.id)
         var narrowed = selection
         narrowed.variants = allVariants.filter { own.contains($0.id) || !$0.competes }.map(\.id)
-        let ablated = suites.filter { suite in suite.report.content.variants.contains { own.contains($0.id) }
+        let ablated = testSets.filter { testSet in
+            testSet.report.content.variants.contains { own.contains($0.id) }
         }
         return SelectedResults(ablated, selection: narrowed)
     }
@@ -114,7 +115,7 @@ extension SelectedResults {
     private func document(ofTable name: String, in part: Part) -> Document? {
         let context = part.context
         if style.isPlain,
-            let table = CategorySection(context: context).plainTable(named: name, suite: part.name)
+            let table = CategorySection(context: context).plainTable(named: name, testSet: part.name)
         {
             return Document([.table(Self.completed(table, of: [part]))])
         }

@@ -7,11 +7,11 @@ package struct TableExcerpt: Excerpt {
         /// As Markdown prints it.
         var document: Document
         /// nil unless several test sets have a table each.
-        var suite: String?
+        var testSet: String?
 
-        init(_ document: Document, suite: String? = nil) {
+        init(_ document: Document, testSet: String? = nil) {
             self.document = document
-            self.suite = suite
+            self.testSet = testSet
         }
     }
 
@@ -81,7 +81,7 @@ package struct TableExcerpt: Excerpt {
 
     private func document(_ options: ExcerptOptions) -> Document {
         var document = Document(
-            parts.flatMap { ($0.suite.map { [.heading(2, $0)] } ?? []) + $0.document.blocks })
+            parts.flatMap { ($0.testSet.map { [.heading(2, $0)] } ?? []) + $0.document.blocks })
         let isAlone = document.tables.count == 1
         document.changeTables { table in
             Self.apply(options, to: &table, isAlone: isAlone)
@@ -103,7 +103,9 @@ package struct TableExcerpt: Excerpt {
             part.document.tables.map { original in
                 var table = original.standalone
                 if table.title.isEmpty { table.title = [.strong("Results.")] }
-                if let suite = part.suite, !table.isPlain { table.title.insert(.strong("\(suite): "), at: 0) }
+                if let testSet = part.testSet, !table.isPlain {
+                    table.title.insert(.strong("\(testSet): "), at: 0)
+                }
                 if !part.document.source.isEmpty { table.note += [" "] + part.document.source }
                 Self.apply(options, to: &table, isAlone: isAlone)
                 return table

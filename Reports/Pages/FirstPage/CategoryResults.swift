@@ -17,7 +17,7 @@ struct CategoryResults {
 
         var metric: MetricInfo
         /// nil for the scores of `variantID`.
-        var change: PageSuite.Change?
+        var change: PageTestSet.Change?
         var variantID: String
         var samples: [Sample]
         /// The categories that differ significantly from the rest.
@@ -35,7 +35,7 @@ struct CategoryResults {
         }
     }
 
-    let suite: PageSuite
+    let testSet: PageTestSet
     private var columns: [Column] = []
 
     /// With fewer samples, a category cannot be told from the rest.
@@ -44,21 +44,22 @@ struct CategoryResults {
     private static let mostColumns = 6
     private static let mark = "◆"
 
-    init(_ suite: PageSuite) {
-        self.suite = suite
-        let metrics = suite.metrics.filter(suite.context.videoMetrics.contains)
-        columns = metrics.flatMap { metric in suite.changes(in: metric).compactMap { column(metric, $0) } }
+    init(_ testSet: PageTestSet) {
+        self.testSet = testSet
+        let metrics = testSet.metrics.filter(testSet.context.videoMetrics.contains)
+        columns = metrics.flatMap { metric in testSet.changes(in: metric).compactMap { column(metric, $0) } }
         if columns.isEmpty {
-            columns = metrics.flatMap { metric in suite.competitorIDs.compactMap { column(metric, of: $0) } }
+            columns = metrics.flatMap { metric in testSet.competitorIDs.compactMap { column(metric, of: $0) }
+            }
         }
         columns = columns.map(onCommonSamples)
         let tests = columns.map(pValues)
         let count = Double(tests.reduce(0) { $0 + ($1.count == 2 && isSplitInTwo ? 1 : $1.count) })
         // The page has chosen its metrics among all. A single model has no other tests.
-        let shown = Double(metrics.count) / Double(max(1, suite.context.videoMetrics.count))
+        let shown = Double(metrics.count) / Double(max(1, testSet.context.videoMetrics.count))
         let share =
-            suite.context.report.ranking?.evidence.shares[.categories] ?? 1
-            / Double(suite.content.suiteCount)
+            testSet.context.report.ranking?.evidence.shares[.categories] ?? 1
+            / Double(testSet.content.testSetCount)
         for index in columns.indices {
             columns[index].pValues = tests[index].mapValues { $0 * count / (share * shown) }
             let column = columns[index]
@@ -70,11 +71,11 @@ struct CategoryResults {
     }
 
     /// With two categories, the test of one is also that of the other.
-    private var isSplitInTwo: Bool { suite.content.suite.categories.count == 2 }
+    private var isSplitInTwo: Bool { testSet.content.testSet.categories.count == 2 }
 
-    private func column(_ metric: MetricInfo, _ change: PageSuite.Change) -> Column? {
-        let aggregates = suite.context.aggregates
-        guard suite.test(change, metric)?.isWithheld == false else { return nil }
+    private func column(_ metric: MetricInfo, _ change: PageTestSet.Change) -> Column? {
+        let aggregates = testSet.context.aggregates
+        guard testSet.test(change, metric)?.isWithheld == false else { return nil }
         let paired = PairedScores(
             aggregates.compared(change.variant, metric.id), aggregates.compared(change.baseline, metric.id))
         let samples = paired.clusters.map {
@@ -85,18 +86,18 @@ struct CategoryResults {
     }
 
     private func column(_ metric: MetricInfo, of variantID: String) -> Column? {
-        let samples = suite.context.aggregates.compared(variantID, metric.id).grouped(by: \.video.sample).map
-        {
-            Column.Sample(
-                name: $0[0].video.sample, category: $0[0].video.category,
-                value: Summary($0.compactMap(\.value))?.mean ?? 0)
-        }
+        let samples = testSet.context.aggregates.compared(variantID, metric.id).grouped(by: \.video.sample)
+            .map {
+                Column.Sample(
+                    name: $0[0].video.sample, category: $0[0].video.category,
+                    value: Summary($0.compactMap(\.value))?.mean ?? 0)
+            }
         return samples.isEmpty ? nil : Column(metric: metric, variantID: variantID, samples: samples)
     }
 
     /// Variants that stopped early have different numbers of samples, but a row of the table has one N.
     private func onCommonSamples(_ column: Column) -> Column {
-        guard suite.content.isSequential(column.metric.id) else { return column }
+        guard testSet.content.isSequential(column.metric.id) else { return column }
         var common = column
         for other in columns where other.metric.id == column.metric.id {
             let names = Set(other.samples.map(\.name))
@@ -107,8 +108,8 @@ struct CategoryResults {
 
     /// By category, for those with enough independent samples. The test does not allow for stopping early.
     private func pValues(_ column: Column) -> [String: Double] {
-        guard !suite.content.isSequential(column.metric.id) else { return [:] }
-        let groups = suite.content.sampleGroups
+        guard !testSet.content.isSequential(column.metric.id) else { return [:] }
+        let groups = testSet.content.sampleGroups
         let units = column.samples.grouped { [$0.category, groups[$0.name] ?? $0.name] }
         let test = RankSumTest(units.map { Summary($0.map(\.value))?.mean ?? 0 })
         let members = Dictionary(grouping: units.indices) { units[$0][0].category }
@@ -139,7 +140,7 @@ struct CategoryResults {
         let others = mean(outside: category, in: column)
         return column.metric.size(
             of: (column.mean(in: category) ?? 0) - others,
-            from: suite.mean(column.variantID, column.metric) ?? 0
+            from: testSet.mean(column.variantID, column.metric) ?? 0
         )
     }
 
@@ -162,13 +163,13 @@ struct CategoryResults {
         let mean = column.mean(in: category) ?? 0
         let overall = column.mean(in: nil) ?? 0
         let place = category
-        let name = suite.name(metric)
+        let name = testSet.name(metric)
         var title =
-            "\(name.withCapital)\(suite.competitorIDs.count > 1 ? " of \(suite.labels[column.variantID])" : "") is "
+            "\(name.withCapital)\(testSet.competitorIDs.count > 1 ? " of \(testSet.labels[column.variantID])" : "") is "
             + "\(mean < overall ? "low" : "high") in the category \(place):"
         if let change = column.change {
             let subject =
-                change.step?.component.map { "Removing \($0)" } ?? suite.labels[change.variant]
+                change.step?.component.map { "Removing \($0)" } ?? testSet.labels[change.variant]
             let isLoss = metric.sign * mean < 0
             var verb = isLoss ? "lowers" : "raises"
             if metric.measuresQuality {
@@ -211,18 +212,18 @@ struct CategoryResults {
             return leads.map { ($0.contrast.reversed, $0.metric) }
                 + [finding.largeLosses].compactMap { $0.map { ($0.contrast, $0.metric) } }
         }
-        let candidates = losses.filter { suite.shows($0.0) }.flatMap { contrast, metric in
+        let candidates = losses.filter { testSet.shows($0.0) }.flatMap { contrast, metric in
             zip(contrast.baselines, contrast.variants).compactMap { baseline, variant in
                 column(
                     metric,
-                    PageSuite.Change(
-                        from: baseline, to: variant, step: suite.design.step(from: baseline, to: variant)))
+                    PageTestSet.Change(
+                        from: baseline, to: variant, step: testSet.design.step(from: baseline, to: variant)))
             }
         }
         func largestLoss(_ column: Column) -> Double {
             let loss = column.samples.map { -column.metric.sign * $0.value }.max() ?? 0
             return column.metric.size(
-                of: max(0, loss), from: suite.mean(column.variantID, column.metric) ?? 0)
+                of: max(0, loss), from: testSet.mean(column.variantID, column.metric) ?? 0)
         }
         var chosen = candidates.max { largestLoss($0) < largestLoss($1) }
         chosen?.showsLosses = true
@@ -242,14 +243,14 @@ struct CategoryResults {
 // MARK: - The table
 
 extension CategoryResults {
-    private var isOfOneModel: Bool { suite.competitorIDs.count == 1 }
+    private var isOfOneModel: Bool { testSet.competitorIDs.count == 1 }
 
     /// The leading column, those of its kind and one for each other model, in the order of the main table.
     private func shownColumns(beside leading: Column) -> [Column] {
         // A row has one N, so all columns need the same samples.
         let alike = columns.filter {
             isOfOneModel
-                || $0.metric == leading.metric && suite.haveSameBlock($0.variantID, leading.variantID)
+                || $0.metric == leading.metric && testSet.haveSameBlock($0.variantID, leading.variantID)
         }
         if isOfOneModel {
             guard !hasFewCategories else { return alike }
@@ -269,7 +270,7 @@ extension CategoryResults {
         }
         let ofItsKind = alike.filter { ($0.change?.step == nil) == (first.step == nil) }
         let preferred = [first] + ofItsKind.sorted { overallSize($0) > overallSize($1) }.compactMap(\.change)
-        let chosen = suite.selection(
+        let chosen = testSet.selection(
             of: alike.compactMap(\.change), preferring: preferred)
         let fitting = ([first] + chosen).uniqued().prefix(Self.mostColumns)
         return alike.filter { $0.change.map(fitting.contains) == true }
@@ -307,11 +308,11 @@ extension CategoryResults {
         let categories = Rows(order(in: leading))
         guard categories.first.count > 1 else { return nil }
         let metric = leading.metric
-        let variants = suite.variants.filter { suite.mean($0.id, metric) != nil }
+        let variants = testSet.variants.filter { testSet.mean($0.id, metric) != nil }
         func row(_ category: String?) -> CategoryChart.Row {
-            let means = variants.map { suite.context.grid[$0.id, metric, category]?.mean }
+            let means = variants.map { testSet.context.grid[$0.id, metric, category]?.mean }
             return CategoryChart.Row(
-                title: category.map(suite.context.report.selection.title) ?? "All",
+                title: category.map(testSet.context.report.selection.title) ?? "All",
                 values: means.map { mean in mean.map { $0 * metric.scale } }, isTotal: category == nil)
         }
 
@@ -324,9 +325,9 @@ extension CategoryResults {
         let explanation = mayBeChance ? "means over videos; the gaps may be chance" : "means over videos"
         return CategoryChart(
             title: metric.title + " by category",
-            subtitle: ChartSubtitle(explanation, labels: suite.chartLabels),
+            subtitle: ChartSubtitle(explanation, labels: testSet.chartLabels),
             axisTitle: metric.titleWithUnit, description: metric.title + " by category",
-            series: variants.map { suite.labels[$0.id] }, rows: rows, variants: variants.map(\.id))
+            series: variants.map { testSet.labels[$0.id] }, rows: rows, variants: variants.map(\.id))
     }
 
     /// Empty without categories, or without scores of single videos.
@@ -343,8 +344,8 @@ extension CategoryResults {
         let changes = shown.compactMap(\.change)
         let baselines = changes.map(\.baseline)
         let base =
-            (suite.reference == .previous
-            ? suite.competitorIDs.first : Set(baselines).count == 1 ? baselines[0] : nil)
+            (testSet.reference == .previous
+            ? testSet.competitorIDs.first : Set(baselines).count == 1 ? baselines[0] : nil)
             .flatMap { leading.change == nil ? nil : column(metric, of: $0) }.map(onCommonSamples)
         let all = [base].compactMap(\.self) + shown
         func row(_ category: String?) -> [Table.Cell] {
@@ -366,7 +367,7 @@ extension CategoryResults {
             note.append(.text("\(Self.mark) Significantly different from the other categories. "))
         }
         let showsEverything =
-            isOfOneModel && categories.omitted == 0 && shown.count == suite.context.videoMetrics.count
+            isOfOneModel && categories.omitted == 0 && shown.count == testSet.context.videoMetrics.count
         let further = showsEverything ? "a chart for each metric" : "every metric by category"
         if let details { note += ["The ", .reference("details", to: details), .text(" have \(further).")] }
         let table = Table(
@@ -386,14 +387,14 @@ extension CategoryResults {
                 .paragraph([.text("Even large gaps below may be chance: \(doubt)")]), .table(fitted(table)),
             ]
         }
-        let places = distinct.map { "\(suite.name($0.metric)) in \(Phrase.list($0.distinct))" }
+        let places = distinct.map { "\(testSet.name($0.metric)) in \(Phrase.list($0.distinct))" }
         let verdict =
             "Significantly different from the other categories: \(places.joined(separator: "; ")). Other gaps below may be chance."
         return [.paragraph([.text(verdict)]), .list(distinct.map(extremes)), .table(fitted(table))]
     }
 
     /// Whether a table of one model with a column for each category, and one for all, fits the page.
-    private var hasFewCategories: Bool { suite.content.suite.categories.count <= Self.mostColumns }
+    private var hasFewCategories: Bool { testSet.content.testSet.categories.count <= Self.mostColumns }
 
     /// A table with more metrics than fit side by side is turned, so that the categories are its columns.
     private func fitted(_ table: Table) -> Table {
@@ -411,7 +412,7 @@ extension CategoryResults {
 
     /// Where one model is strongest and weakest in a metric.
     private func extremes(in column: Column) -> [Span] {
-        let title = Span.strong(suite.name(column.metric).withCapital + ":")
+        let title = Span.strong(testSet.name(column.metric).withCapital + ":")
         let ties = order(in: column).grouped { text(column.mean(in: $0), in: column) }
         guard ties.count > 1 else {
             return [title, .text(" \(text(column.mean(in: nil), in: column)) in every category.")]
@@ -438,47 +439,48 @@ extension CategoryResults {
         if columns.contains(where: { !$0.pValues.isEmpty }) {
             return "no category differs significantly from the others."
         }
-        if suite.content.stopping != nil {
+        if testSet.content.stopping != nil {
             return "categories are not tested after stopping early."
         }
         return "the categories have too few samples for a test."
     }
 
-    private func title(of column: Column, beside changes: [PageSuite.Change]) -> String {
+    private func title(of column: Column, beside changes: [PageTestSet.Change]) -> String {
         if isOfOneModel {
             return column.metric.title + column.metric.direction.arrow
         }
-        return column.change.map { suite.title(of: $0, beside: changes) } ?? suite.labels[column.variantID]
+        return column.change.map { testSet.title(of: $0, beside: changes) }
+            ?? testSet.labels[column.variantID]
     }
 
     private func subject(_ leading: Column, base: Column?) -> String {
-        let name = suite.name(leading.metric).withCapital
+        let name = testSet.name(leading.metric).withCapital
         guard leading.change != nil else {
             return isOfOneModel
-                ? "Means by category, sorted by \(suite.name(leading.metric))." : "\(name) by category."
+                ? "Means by category, sorted by \(testSet.name(leading.metric))." : "\(name) by category."
         }
-        guard let base else { return "Differences in \(suite.name(leading.metric))." }
+        guard let base else { return "Differences in \(testSet.name(leading.metric))." }
         var others = "the differences from it"
-        if leading.change?.step?.component != nil, suite.design.fullModelAmongRivals == nil {
+        if leading.change?.step?.component != nil, testSet.design.fullModelAmongRivals == nil {
             others = "its change when one component is removed"
         }
-        if suite.reference == .previous {
+        if testSet.reference == .previous {
             others = "its change as the components are removed one after another"
         }
-        return "\(name) of \(suite.labels[base.variantID]), and \(others)."
+        return "\(name) of \(testSet.labels[base.variantID]), and \(others)."
     }
 
     private func conclusion(_ leading: Column, ordered: [String]) -> String {
-        guard !suite.isEmptyAblation else { return doubt.withCapital }
+        guard !testSet.isEmptyAblation else { return doubt.withCapital }
         let category = leading.isGain ? ordered[ordered.count - 1] : ordered[0]
         let extreme =
-            suite.largestChange(in: leading, startsSentence: true)
-            ?? "\(suite.name(leading.metric).withCapital) is \(leading.metric.sign > 0 ? "lowest" : "highest")"
+            testSet.largestChange(in: leading, startsSentence: true)
+            ?? "\(testSet.name(leading.metric).withCapital) is \(leading.metric.sign > 0 ? "lowest" : "highest")"
         return "\(extreme) in the category \(category), but this may be chance: \(doubt)"
     }
 }
 
-extension PageSuite {
+extension PageTestSet {
     /// Whether the model does not depend on the components, so that no change may be called an effect.
     var isEmptyAblation: Bool { content.variants.standInFacts.contains { $0.kind == .emptyAblation } }
 

@@ -4,13 +4,13 @@ import Statistics
 /// What each factor does. A variant's gains and losses are one finding.
 struct EffectFindings {
     private(set) var findings: [Finding] = []
-    private let suite: PageSuite
+    private let testSet: PageTestSet
 
-    init(_ suite: PageSuite) {
-        self.suite = suite
-        guard suite.design.variants.count > 1 else { return }
-        let factors = suite.testedFactors
-        let interactions = suite.isBlock ? [] : suite.interactionFindings
+    init(_ testSet: PageTestSet) {
+        self.testSet = testSet
+        guard testSet.design.variants.count > 1 else { return }
+        let factors = testSet.testedFactors
+        let interactions = testSet.isBlock ? [] : testSet.interactionFindings
         var hasEffects = !interactions.isEmpty
         for factor in factors {
             // A statement about the factor alone would mislead where its effect has a condition.
@@ -28,27 +28,29 @@ struct EffectFindings {
             let start = findings.count
             findings += effects
 
-            if let identical = suite.identicalVideos(along: factor) { findings.append(identical) }
-            if effects.isEmpty, conditions.isEmpty, let absence = suite.absence(of: factor) {
+            if let identical = testSet.identicalVideos(along: factor) { findings.append(identical) }
+            if effects.isEmpty, conditions.isEmpty, let absence = testSet.absence(of: factor) {
                 findings.append(absence)
             }
             // A significant loss leads to the same samples.
             let losers = effects.flatMap(\.leads).filter(\.metric.measuresQuality).map(\.contrast.reversed)
             if findings.count > start, effects.isEmpty || factor.kind == .component,
-                let large = suite.largeLosses(along: factor),
+                let large = testSet.largeLosses(along: factor),
                 !losers.contains(large.contrast)
             {
                 let last = findings.count - 1
                 findings[last].largeLosses = large
-                findings[last].remark = [suite.sentence(about: large, along: factor), findings[last].remark]
-                    .filter { !$0.isEmpty }.joined(separator: " ")
+                findings[last].remark = [
+                    testSet.sentence(about: large, along: factor), findings[last].remark,
+                ]
+                .filter { !$0.isEmpty }.joined(separator: " ")
             }
         }
-        findings += suite.confoundedComponents
+        findings += testSet.confoundedComponents
 
         // Several changes together can make a difference that none of them makes alone.
         if !hasEffects, factors.count > 1 { findings += winners(along: .variants) }
-        findings += interactions + suite.absenceOfInteractions(besides: interactions.count)
+        findings += interactions + testSet.absenceOfInteractions(besides: interactions.count)
     }
 
     private func finding(_ title: String, _ text: String, _ leads: [Lead], _ factor: Factor) -> Finding {
@@ -56,7 +58,7 @@ struct EffectFindings {
         let sizes = leads.filter { !$0.metric.measuresMotion }.map(\.size)
         var finding = Finding(
             kind: sizes.isEmpty ? .motion : .effect, size: sizes.max() ?? 0, title: title, text: text)
-        finding.metric = leads.map(\.metric).first(where: suite.metrics.contains)
+        finding.metric = leads.map(\.metric).first(where: testSet.metrics.contains)
         finding.factor = factor
         finding.leads = leads
         finding.claims = leads.map(\.claim)
@@ -75,18 +77,18 @@ extension EffectFindings {
     }
 
     private func removal(of factor: Factor, hasCondition: Bool) -> [Finding] {
-        let steps = suite.design.steps.filter { $0.factor == factor.name }
+        let steps = testSet.design.steps.filter { $0.factor == factor.name }
         let average = VariantContrast(steps)
         let pairs = steps.map { VariantContrast([$0]) }
         // The first pair starts from the full model. Their average can be significant when no pair is.
-        var candidates = (pairs.filter(suite.shows) + pairs + [average]).uniqued()
-        if suite.isFactorial { candidates.insert(average, at: 0) }
+        var candidates = (pairs.filter(testSet.shows) + pairs + [average]).uniqued()
+        if testSet.isFactorial { candidates.insert(average, at: 0) }
         let clauses = [Verdict.worse, .better, .lower, .higher].compactMap { verdict in
             candidates.map { clause($0, verdict) }.first { !$0.leads.isEmpty }
         }
         guard let first = clauses.first else { return [] }
 
-        let stiller = clauses.filter { suite.isOnlyStiller($0.leads) }.map(\.verdict)
+        let stiller = clauses.filter { testSet.isOnlyStiller($0.leads) }.map(\.verdict)
         let verdicts = clauses.map(\.verdict).filter { !stiller.contains($0) }
         let harms = verdicts.contains(.better)
         let isAboutMotion = clauses.allSatisfy {
@@ -100,7 +102,7 @@ extension EffectFindings {
         if isAboutMotion { verb = "changes the amount of motion" }
         if stiller.contains(.worse) { verb = harms ? "reduces motion, and does harm" : "reduces motion" }
         if stiller == [.better], isAboutMotion { verb = "increases motion" }
-        if suite.isFactorial, clauses.allSatisfy(\.removal.isPair) {
+        if testSet.isFactorial, clauses.allSatisfy(\.removal.isPair) {
             verb += " in some combinations"
         } else if hasCondition {
             verb += " on average"
@@ -109,11 +111,11 @@ extension EffectFindings {
 
         let sentences = clauses.grouped(by: \.removal).map { alike in
             let removal = alike[0].removal
-            if suite.isFactorial, !removal.isPair {
+            if testSet.isFactorial, !removal.isPair {
                 return
                     "Averaged over all combinations, it significantly \(alike.map(mainEffects).joined(separator: ", and "))."
             }
-            let context = suite.context(of: removal, along: factor)
+            let context = testSet.context(of: removal, along: factor)
             let rest = alike.dropFirst().map { ($0.verdict == .better ? ", but " : ", and ") + words($0) }
             return "Without it\(context), \(words(alike[0]))\(rest.joined())."
         }
@@ -126,7 +128,7 @@ extension EffectFindings {
 
     private func clause(_ removal: VariantContrast, _ verdict: Verdict) -> Clause {
         let isLoss = verdict == .worse || verdict == .lower
-        let leads = suite.leads(of: isLoss ? removal.reversed : removal)
+        let leads = testSet.leads(of: isLoss ? removal.reversed : removal)
         let hasDirection = verdict == .worse || verdict == .better
         return Clause(
             removal: removal, verdict: verdict,
@@ -144,8 +146,8 @@ extension EffectFindings {
             default: "lowers"
             }
         let texts = clause.leads.map(\.metric).map { metric in
-            let effect = suite.test(clause.removal.reversed, metric)?.difference
-            return "\(suite.name(metric)) (\(NumberFormat.signed(effect, of: metric)))"
+            let effect = testSet.test(clause.removal.reversed, metric)?.difference
+            return "\(testSet.name(metric)) (\(NumberFormat.signed(effect, of: metric)))"
         }
         return "\(verb) \(Phrase.list(texts, atMost: 2, of: "metric"))"
     }
@@ -154,10 +156,10 @@ extension EffectFindings {
         if clause.leads.allSatisfy(\.metric.measuresMotion) {
             let metric = clause.leads[0].metric
             return "the videos move significantly \(clause.verdict == .higher ? "more" : "less") "
-                + "(\(suite.name(metric)) \(suite.values(clause.removal, metric)))"
+                + "(\(testSet.name(metric)) \(testSet.values(clause.removal, metric)))"
         }
         let texts = clause.leads.map {
-            "\(suite.name($0.metric)) (\(suite.values(clause.removal, $0.metric)))"
+            "\(testSet.name($0.metric)) (\(testSet.values(clause.removal, $0.metric)))"
         }
         return Phrase.list(texts, atMost: 2, of: "metric")
             + " \(texts.count == 1 ? "is" : "are") significantly \(clause.verdict.words)"
@@ -166,20 +168,20 @@ extension EffectFindings {
     /// nil unless the effect is significantly larger than that of each other component: in its leading metric, and in all where
     /// another one has an effect or may have a larger one.
     private func largestEffect(_ effect: VariantContrast, in leading: MetricInfo) -> [Claim]? {
-        let others = suite.design.removals.filter { $0 != effect }
-        guard suite.labels.isAblation, !others.isEmpty,
-            let size = suite.test(effect, leading).map(leading.size)
+        let others = testSet.design.removals.filter { $0 != effect }
+        guard testSet.labels.isAblation, !others.isEmpty,
+            let size = testSet.test(effect, leading).map(leading.size)
         else { return nil }
-        let contested = suite.context.scoredMetrics.filter { metric in
-            others.compactMap { suite.test($0, metric) }.contains {
+        let contested = testSet.context.scoredMetrics.filter { metric in
+            others.compactMap { testSet.test($0, metric) }.contains {
                 $0.verdict.isDifference || $0.isTested && metric.size(of: $0) > size
             }
         }
 
         var claims: [Claim] = []
         for metric in ([leading] + contested).uniqued(by: \.id) {
-            let tests = others.flatMap(effect.excesses).compactMap { suite.test($0, metric) }
-            guard let own = suite.test(effect, metric), own.lead != 0, tests.count == 2 * others.count,
+            let tests = others.flatMap(effect.excesses).compactMap { testSet.test($0, metric) }
+            guard let own = testSet.test(effect, metric), own.lead != 0, tests.count == 2 * others.count,
                 tests.allSatisfy({ $0.lead == own.lead })
             else { return nil }
             claims.append(Claim(.largestEffect, effect, in: metric, tests: tests))
@@ -203,7 +205,7 @@ extension EffectFindings {
     }
 
     private func winners(along factor: Factor) -> [Finding] {
-        let metrics = suite.metrics.filter { !$0.measuresMotion }
+        let metrics = testSet.metrics.filter { !$0.measuresMotion }
         var open = metrics.compactMap { standing(in: $0, along: factor) }.sorted {
             $0.lead.size > $1.lead.size
         }
@@ -213,8 +215,8 @@ extension EffectFindings {
             findings.append(finding)
             open.removeAll { standing in
                 finding.leads.contains { $0.metric.id == standing.lead.metric.id }
-                    || suite.level(of: standing.lead.winner, in: factor)
-                        == suite.level(of: first.lead.winner, in: factor)
+                    || testSet.level(of: standing.lead.winner, in: factor)
+                        == testSet.level(of: first.lead.winner, in: factor)
             }
         }
         return findings + [motion(along: factor, beside: findings)].compactMap(\.self)
@@ -222,43 +224,45 @@ extension EffectFindings {
 
     /// The largest difference in motion; nil if there is none, or if the caveat of a finding gives one.
     private func motion(along factor: Factor, beside findings: [Finding]) -> Finding? {
-        let leads = suite.metrics.filter(\.measuresMotion).compactMap { largestLead(in: $0, along: factor) }
-        let isSaid = findings.flatMap(\.leads).contains { suite.lossOfMotion(behind: $0) != nil }
+        let leads = testSet.metrics.filter(\.measuresMotion).compactMap { largestLead(in: $0, along: factor) }
+        let isSaid = findings.flatMap(\.leads).contains { testSet.lossOfMotion(behind: $0) != nil }
         guard let lead = leads.first, !isSaid else { return nil }
-        let names = [lead.winner, lead.loser].map { suite.name(of: $0, along: factor) }
-        let values = suite.values(lead.contrast.reversed, lead.metric, separator: " against ")
+        let names = [lead.winner, lead.loser].map { testSet.name(of: $0, along: factor) }
+        let values = testSet.values(lead.contrast.reversed, lead.metric, separator: " against ")
         return finding(
             "\(names[0]) moves significantly more than \(names[1])",
-            "(\(suite.name(lead.metric)) \(values))\(suite.context(of: lead.winner, besides: factor)).",
+            "(\(testSet.name(lead.metric)) \(values))\(testSet.context(of: lead.winner, besides: factor)).",
             [lead],
             factor)
     }
 
     private func largestLead(in metric: MetricInfo, along factor: Factor) -> Lead? {
-        let leads = suite.pairs(along: factor).compactMap {
-            Lead($0, in: metric, test: suite.test($0, metric))
+        let leads = testSet.pairs(along: factor).compactMap {
+            Lead($0, in: metric, test: testSet.test($0, metric))
         }
         return leads.max { $0.size < $1.size }
     }
 
     private func standing(in metric: MetricInfo, along factor: Factor) -> Standing? {
-        let order = suite.bestFirst(in: metric).filter {
-            suite.level(of: $0, in: factor) != nil && suite.represents($0, in: factor)
+        let order = testSet.bestFirst(in: metric).filter {
+            testSet.level(of: $0, in: factor) != nil && testSet.represents($0, in: factor)
         }
         if let winner = order.first {
             // Another model competes with its best variant.
-            let rivals = order.filter(Set(suite.rivals(of: winner, along: factor)).contains).uniqued {
-                suite.level(of: $0, in: factor)
+            let rivals = order.filter(Set(testSet.rivals(of: winner, along: factor)).contains).uniqued {
+                testSet.level(of: $0, in: factor)
             }
-            let wins = rivals.compactMap { suite.lead(of: VariantContrast(winner, against: $0), in: metric) }
+            let wins = rivals.compactMap {
+                testSet.lead(of: VariantContrast(winner, against: $0), in: metric)
+            }
             let shown = wins.filter {
-                suite.hasVariant($0.loser) && !suite.context.aggregates.isDefective($0.loser)
+                testSet.hasVariant($0.loser) && !testSet.context.aggregates.isDefective($0.loser)
             }
 
             // That training got worse again matters more than that its start was bad.
-            let overLast = wins.first { $0.loser == suite.context.lastCheckpoint }
+            let overLast = wins.first { $0.loser == testSet.context.lastCheckpoint }
             let overNext = factor.kind == .model ? shown.first : nil
-            let overBaseline = wins.first { $0.loser == suite.content.statedBaseline }
+            let overBaseline = wins.first { $0.loser == testSet.content.statedBaseline }
             if let quoted = overBaseline ?? overLast ?? overNext ?? shown.last ?? wins.last {
                 return Standing(lead: quoted, rivals: rivals, wins: wins)
             }
@@ -269,36 +273,36 @@ extension EffectFindings {
     private func describe(_ standing: Standing, beside all: [Standing], along factor: Factor) -> Finding {
         let lead = standing.lead
         let best = standing.isBest ? all.filter { $0.isBest && $0.lead.winner == lead.winner } : []
-        let alike = suite.leads(of: lead.contrast).filter {
+        let alike = testSet.leads(of: lead.contrast).filter {
             $0.test.verdict == lead.test.verdict && !$0.metric.measuresMotion
         }
         let gains = best.isEmpty ? ([lead] + alike).uniqued(by: \.metric.id) : best.map(\.lead)
 
-        let winner = suite.name(of: lead.winner, along: factor)
+        let winner = testSet.name(of: lead.winner, along: factor)
         var title =
-            "\(winner) is significantly \(lead.test.verdict.words) than \(suite.name(of: lead.loser, along: factor))"
+            "\(winner) is significantly \(lead.test.verdict.words) than \(testSet.name(of: lead.loser, along: factor))"
         if standing.isBest { title = "\(winner) is significantly best" }
-        if standing.isBest, lead.loser == suite.context.lastCheckpoint {
+        if standing.isBest, lead.loser == testSet.context.lastCheckpoint {
             title = "\(winner), not the last checkpoint, is significantly best"
         }
 
-        let isOnlyStiller = suite.isOnlyStiller((alike + gains).uniqued(by: \.metric.id))
+        let isOnlyStiller = testSet.isOnlyStiller((alike + gains).uniqued(by: \.metric.id))
         if isOnlyStiller { title = "\(winner) reduces motion:" }
 
         let losses = losses(of: lead.winner, along: factor)
         // These titles do not say which of several rivals has lost.
         let namesLoser =
-            standing.isBest || isOnlyStiller && suite.rivals(of: lead.winner, along: factor).count > 1
+            standing.isBest || isOnlyStiller && testSet.rivals(of: lead.winner, along: factor).count > 1
         var text =
             (isOnlyStiller ? "it leads only in " : "in ")
             + quotes(gains, naming: namesLoser ? factor : nil)
-            + suite.context(of: lead.winner, besides: factor)
+            + testSet.context(of: lead.winner, besides: factor)
         let byRival = losses.grouped(by: \.winner)
         if let first = byRival.first {
             text +=
-                ", but \(suite.name(of: first[0].winner, along: factor)) is significantly better in \(quotes(first, naming: nil))"
+                ", but \(testSet.name(of: first[0].winner, along: factor)) is significantly better in \(quotes(first, naming: nil))"
             if byRival.count > 1 {
-                text += ", and others in \(suite.names(byRival.dropFirst().joined().map(\.metric)))"
+                text += ", and others in \(testSet.names(byRival.dropFirst().joined().map(\.metric)))"
             }
         }
 
@@ -310,19 +314,21 @@ extension EffectFindings {
                 tests: $0.wins.map(\.test))
         }
         let beaten = Set(standing.wins.map(\.loser))
-        let close = standing.rivals.filter { !beaten.contains($0) }.map { suite.name(of: $0, along: factor) }
+        let close = standing.rivals.filter { !beaten.contains($0) }.map {
+            testSet.name(of: $0, along: factor)
+        }
         if !close.isEmpty {
             result.remark =
-                "Any lead of \(winner) over \(Phrase.list(close, atMost: 1, of: suite.context.rowNoun)) is small or may be chance."
+                "Any lead of \(winner) over \(Phrase.list(close, atMost: 1, of: testSet.context.rowNoun)) is small or may be chance."
         }
         return result
     }
 
     /// In each metric, the largest lead of a rival over a winner.
     private func losses(of winner: String, along factor: Factor) -> [Lead] {
-        let contrasts = suite.rivals(of: winner, along: factor).map { VariantContrast($0, against: winner) }
-        let losses = suite.context.scoredMetrics.filter(\.measuresQuality).compactMap { metric in
-            contrasts.compactMap { suite.lead(of: $0, in: metric) }.max { $0.size < $1.size }
+        let contrasts = testSet.rivals(of: winner, along: factor).map { VariantContrast($0, against: winner) }
+        let losses = testSet.context.scoredMetrics.filter(\.measuresQuality).compactMap { metric in
+            contrasts.compactMap { testSet.lead(of: $0, in: metric) }.max { $0.size < $1.size }
         }
         return losses.sorted { $0.size > $1.size }
     }
@@ -332,9 +338,9 @@ extension EffectFindings {
     /// - Parameter factor: nil if the sentence has named the loser already.
     private func quotes(_ leads: [Lead], naming factor: Factor?) -> String {
         let texts = leads.map { lead in
-            let separator = factor.map { "; \(suite.name(of: lead.loser, along: $0)): " } ?? " against "
+            let separator = factor.map { "; \(testSet.name(of: lead.loser, along: $0)): " } ?? " against "
             return
-                "\(suite.name(lead.metric)) (\(suite.values(lead.contrast.reversed, lead.metric, separator: separator)))"
+                "\(testSet.name(lead.metric)) (\(testSet.values(lead.contrast.reversed, lead.metric, separator: separator)))"
         }
         return Phrase.list(texts, atMost: 2, of: "metric")
     }

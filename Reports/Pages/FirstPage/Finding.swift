@@ -66,8 +66,8 @@ package struct Finding {
     /// What the chart, the categories and the videos should show if this is the largest effect.
     var metric: MetricInfo?
     var factor: Factor?
-    /// nil on the page of a single suite.
-    var suite: String?
+    /// nil on the page of a single test set.
+    var testSet: String?
     /// What it asserts. The facts among them that have a text undermine it, and are always printed with it.
     package var claims: [Claim] = []
     /// The differences behind its claims.
@@ -78,7 +78,7 @@ package struct Finding {
     var notes: [Note] = []
 
     var spans: [Span] {
-        let place = suite.map { [Span.text($0 + ": ")] } ?? []
+        let place = testSet.map { [Span.text($0 + ": ")] } ?? []
         let rest = ([text, remark] + claims.compactMap(\.text)).filter { !$0.isEmpty }.joined(
             separator: " ")
         return place + [.strong(title.withSingleFullStops)]
@@ -104,9 +104,9 @@ package struct Finding {
         size = 0
     }
 
-    func placed(in suite: String?) -> Finding {
+    func placed(in testSet: String?) -> Finding {
         var finding = self
-        finding.suite = suite
+        finding.testSet = testSet
         return finding
     }
 
@@ -143,13 +143,13 @@ package struct Finding {
     }
 }
 
-// MARK: - Suites that agree
+// MARK: - Test sets that agree
 
 extension Finding {
-    /// Each finding once, for the first suite that has it. It names the others.
+    /// Each finding once, for the first test set that has it. It names the others.
     static func merged(_ findings: [Finding]) -> [Finding] {
         var groups: [[Finding]] = []
-        // “Best” and “matters most” may head a group only if all its suites show that much.
+        // “Best” and “matters most” may head a group only if all its test sets show that much.
         for finding in findings.filter({ !$0.isSuperlative }) + findings.filter(\.isSuperlative) {
             if let index = groups.firstIndex(where: { $0.allSatisfy(finding.agrees) }) {
                 groups[index].append(finding)
@@ -168,7 +168,7 @@ extension Finding {
     }
 
     private func agrees(with other: Finding) -> Bool {
-        guard suite != other.suite, kind == other.kind else { return false }
+        guard testSet != other.testSet, kind == other.kind else { return false }
         if kind == .undecided, !claims.isEmpty { return title == other.title && outcomes == other.outcomes }
         guard !leads.isEmpty else { return title == other.title && text == other.text }
         let contradicts = leads.contains { lead in
@@ -189,18 +189,18 @@ extension Finding {
             let scope =
                 Set(own.map(\.id)) == metrics
                 ? "" : " (\(Phrase.list(own.map(Phrase.name), atMost: 2, of: "metric")))"
-            return (other.suite ?? "") + scope
+            return (other.testSet ?? "") + scope
         }
         merged.text += " Likewise in \(Phrase.list(places, atMost: 3, of: "test set"))."
         if !merged.remark.isEmpty, Set(alike.map(\.remark)).count > 1 {
-            merged.remark = "\(merged.suite ?? ""): \(merged.remark)"
+            merged.remark = "\(merged.testSet ?? ""): \(merged.remark)"
         }
         merged.size = alike.map(\.size).max() ?? 0
 
         for other in alike.dropFirst() {
             for var claim in other.claims {
                 let isSaid = merged.claims.contains { $0.kind == claim.kind }
-                claim.text = isSaid ? nil : claim.text.map { "\(other.suite ?? ""): \($0)" }
+                claim.text = isSaid ? nil : claim.text.map { "\(other.testSet ?? ""): \($0)" }
                 merged.claims.append(claim)
             }
         }
@@ -208,7 +208,7 @@ extension Finding {
     }
 }
 
-extension PageSuite {
+extension PageTestSet {
     /// Its findings in the order of a page.
     var outline: [Finding] {
         Finding.outline(findings + [[self].videosWithEvents].compactMap(\.self), factors: design.factors)

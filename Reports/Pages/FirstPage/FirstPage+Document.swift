@@ -9,59 +9,59 @@ extension FirstPage {
         var videos: SideBySide
     }
 
-    /// The suite of the chart and the videos: that with the largest effect, or else with the most variants. nil if the paper's
-    /// tables show all suites.
+    /// The test set of the chart and the videos: that with the largest effect, or else with the most variants. nil if the paper's
+    /// tables show all test sets.
     private var featured: CategoryResults? {
-        func interest(_ suite: PageSuite) -> [Double] {
-            [effects(in: suite).first?.size ?? 0, Double(suite.competitorIDs.count)]
+        func interest(_ testSet: PageTestSet) -> [Double] {
+            [effects(in: testSet).first?.size ?? 0, Double(testSet.competitorIDs.count)]
         }
-        return categories.max { interest($0.suite).lexicographicallyPrecedes(interest($1.suite)) }
+        return categories.max { interest($0.testSet).lexicographicallyPrecedes(interest($1.testSet)) }
     }
 
     /// The largest first.
-    private func effects(in suite: PageSuite) -> [Finding] {
-        let own = findings.filter { $0.suite == suite.name && ($0.metric != nil || $0.kind == .saving) }
+    private func effects(in testSet: PageTestSet) -> [Finding] {
+        let own = findings.filter { $0.testSet == testSet.name && ($0.metric != nil || $0.kind == .saving) }
         return own.sorted { $0.size > $1.size }
     }
 
     private func leadingColumn(of results: CategoryResults) -> CategoryResults.Column? {
-        let metrics = effects(in: results.suite).compactMap(\.metric)
+        let metrics = effects(in: results.testSet).compactMap(\.metric)
         return results.leadingColumn(
-            preferring: metrics.first(where: results.suite.context.videoMetrics.contains))
+            preferring: metrics.first(where: results.testSet.context.videoMetrics.contains))
     }
 
-    /// nil on the page of a single suite.
-    var featuredSuite: String? { (featured?.suite ?? suites.upToDate[0]).name }
+    /// nil on the page of a single test set.
+    var featuredTestSet: String? { (featured?.testSet ?? testSets.upToDate[0]).name }
 
     var chart: Chart? {
         guard let featured else { return nil }
-        if featured.suite.competitorIDs.count == 1,
+        if featured.testSet.competitorIDs.count == 1,
             let byCategory = leadingColumn(of: featured).flatMap(featured.chart)
         {
-            return Chart(byCategory, path: PageSuite.chartPath)
+            return Chart(byCategory, path: PageTestSet.chartPath)
         }
-        return featured.suite.chart(for: effects(in: featured.suite))
+        return featured.testSet.chart(for: effects(in: featured.testSet))
     }
 
     package var sideBySide: SideBySide? {
         guard let featured else { return nil }
-        let hasRivals = featured.suite.design.fullModelAmongRivals != nil
+        let hasRivals = featured.testSet.design.fullModelAmongRivals != nil
         let own = findings.filter {
-            $0.suite == featured.suite.name && (!hasRivals || $0.factor?.kind == .component)
+            $0.testSet == featured.testSet.name && (!hasRivals || $0.factor?.kind == .component)
         }
         // Other pages show a typical sample of each category.
         let showsLoss =
-            featured.suite.design.steps.contains { $0.component != nil }
+            featured.testSet.design.steps.contains { $0.component != nil }
             || own.contains { $0.largeLosses != nil }
         let ofFinding = showsLoss ? featured.columnWithLargestLoss(among: own) : nil
-        return featured.suite.sideBySide(by: ofFinding ?? leadingColumn(of: featured))
+        return featured.testSet.sideBySide(by: ofFinding ?? leadingColumn(of: featured))
     }
 }
 
 // MARK: - The outline
 
 extension FirstPage {
-    /// With more suites, only the featured one and those with a significant category get a section.
+    /// With more test sets, only the featured one and those with a significant category get a section.
     private static let mostCategorySections = 4
 
     func markdown(chart: Chart?, animation: Animation?, links: Links) -> String {
@@ -69,19 +69,19 @@ extension FirstPage {
     }
 
     func document(chart: Chart?, animation: Animation?, links: Links) -> Document {
-        var blocks: [Block] = [.heading(1, title), .paragraph(Self.opening(suites))]
+        var blocks: [Block] = [.heading(1, title), .paragraph(Self.opening(testSets))]
         let (opening, later) = aroundTable(
             findings.filter { $0.part != .categories && !isBelowPaperTable($0) })
         if !opening.isEmpty { blocks.append(.list(opening.map(\.spans))) }
 
         if let reproduction {
-            blocks += reproduction.blocks(links) { suite in
-                findings.filter { $0.suite == suite && isBelowPaperTable($0) }.map { $0.placed(in: nil) }
+            blocks += reproduction.blocks(links) { testSet in
+                findings.filter { $0.testSet == testSet && isBelowPaperTable($0) }.map { $0.placed(in: nil) }
             }
         }
         blocks += tableBlocks(links)
         if !later.isEmpty { blocks.append(.list(later.map(\.spans))) }
-        blocks += suites.flatMap(\.totals).map(Block.paragraph)
+        blocks += testSets.flatMap(\.totals).map(Block.paragraph)
         blocks += mainEffects.flatMap(\.blocks)
 
         let isByCategory = chart?.drawing is CategoryChart
@@ -92,14 +92,14 @@ extension FirstPage {
 
         if let animation {
             let videos = animation.videos
-            blocks.append(Self.heading("Videos", of: featuredSuite))
+            blocks.append(Self.heading("Videos", of: featuredTestSet))
             blocks.append(
                 .figure(
                     path: animation.path,
                     alternative: "Videos side by side: " + videos.columns.joined(separator: "; "),
                     caption: [.text(videos.caption)]))
         }
-        var setUp = SetUp(suites, design: design, missing: missing, command: command)
+        var setUp = SetUp(testSets, design: design, missing: missing, command: command)
         setUp.isOfPaper = tables.isEmpty
         let onWeights = findings.filter { $0.claims.contains { $0.kind == .weights && $0.text != nil } }
         setUp.metricsWithStatedWeights = Set(onWeights.flatMap(\.leads).map(\.metric.id))
@@ -119,7 +119,7 @@ extension FirstPage {
             if finding.largeLosses != nil, let factor = finding.factor {
                 after.append(
                     Finding(kind: finding.kind, title: factor.name + ":", text: finding.remark).placed(
-                        in: finding.suite))
+                        in: finding.testSet))
                 finding.remark = ""
             }
             before.append(finding)
@@ -128,66 +128,69 @@ extension FirstPage {
     }
 
     private func isBelowPaperTable(_ finding: Finding) -> Bool {
-        guard finding.part == .answers, let suite = suites.first(where: { $0.name == finding.suite }) else {
+        guard finding.part == .answers, let testSet = testSets.first(where: { $0.name == finding.testSet })
+        else {
             return false
         }
-        return reproduction?.covers(suite.context) == true
+        return reproduction?.covers(testSet.context) == true
     }
 
-    private static func heading(_ text: String, of suite: String?) -> Block {
-        .heading(2, text + (suite.map { " (\($0))" } ?? ""))
+    private static func heading(_ text: String, of testSet: String?) -> Block {
+        .heading(2, text + (testSet.map { " (\($0))" } ?? ""))
     }
 
     /// Each table with its legend, then the caveats of them all.
     private func tableBlocks(_ links: Links) -> [Block] {
         var blocks: [Block] = []
         for table in tables {
-            let names = table.suites.compactMap(\.name)
-            if table.suites.count < suites.count || names.count == 1 {
+            let names = table.testSets.compactMap(\.name)
+            if table.testSets.count < testSets.count || names.count == 1 {
                 blocks.append(.heading(2, "Results on " + Phrase.list(names, atMost: 4, of: "test set")))
             }
             blocks.append(
                 table.measures.isEmpty
                     ? Self.noValues : .table(table.onPage(details: links.details, below: findings)))
         }
-        let caveats = tables.flatMap(\.suites).caveats(except: Self.isStatedElsewhere)
+        let caveats = tables.flatMap(\.testSets).caveats(except: Self.isStatedElsewhere)
         if !caveats.isEmpty { blocks.append(.paragraph([.text(caveats.joined(separator: " "))])) }
         return blocks
     }
 
-    /// - Parameter chart: that of the featured suite, if it is by category.
+    /// - Parameter chart: that of the featured test set, if it is by category.
     private func categoryBlocks(chart: Chart?, _ links: Links) -> [Block] {
         let divided = categories.filter {
-            $0.suite.content.suite.categories.count > 1 && leadingColumn(of: $0) != nil
+            $0.testSet.content.testSet.categories.count > 1 && leadingColumn(of: $0) != nil
         }
-        let featuredSuite = featuredSuite
+        let featuredTestSet = featuredTestSet
         var blocks: [Block] = []
         var others: [[Span]] = []
         for results in divided {
-            let suite = results.suite
-            let details = links.categories(suite.name)
+            let testSet = results.testSet
+            let details = links.categories(testSet.name)
             guard
-                divided.count <= Self.mostCategorySections || suite.name == featuredSuite
+                divided.count <= Self.mostCategorySections || testSet.name == featuredTestSet
                     || results.finding != nil
             else {
-                others.append([.reference(suite.name ?? "", to: details)])
+                others.append([.reference(testSet.name ?? "", to: details)])
                 continue
             }
             guard let leading = leadingColumn(of: results) else { continue }
             let section = results.blocks(led: leading, details: links.isStandalone ? nil : details)
             guard !section.isEmpty else { continue }
-            blocks += [Self.heading("By category", of: suite.name)] + section
+            blocks += [Self.heading("By category", of: testSet.name)] + section
 
             // An ablation has the chart of its effects, and the charts of the details leave no category out.
             let wantsChart =
-                !suite.labels.isAblation && suite.content.suite.categories.count <= CategoryResults.mostRows
-                && suite.variants.count == suite.content.variants.count
-            if let chart, suite.name == featuredSuite {
+                !testSet.labels.isAblation
+                && testSet.content.testSet.categories.count <= CategoryResults.mostRows
+                && testSet.variants.count == testSet.content.variants.count
+            if let chart, testSet.name == featuredTestSet {
                 blocks.append(.figure(path: chart.path, alternative: chart.description, caption: []))
-            } else if wantsChart, let own = suite.context.charts.categories[leading.metric.id] {
+            } else if wantsChart, let own = testSet.context.charts.categories[leading.metric.id] {
                 blocks.append(
                     .figure(
-                        path: links.file(suite.name, own.path), alternative: own.drawing.title, caption: []))
+                        path: links.file(testSet.name, own.path), alternative: own.drawing.title, caption: [])
+                )
             }
         }
         if !others.isEmpty, !links.isStandalone {
@@ -201,7 +204,7 @@ extension FirstPage {
 
 // MARK: - VBench
 
-extension PageSuite {
+extension PageTestSet {
     private struct Total {
         /// nil for VBench-I2V.
         var mode: VBenchDimension.Mode?

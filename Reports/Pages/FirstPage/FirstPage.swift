@@ -1,6 +1,6 @@
 import Analysis
 
-/// The first page of a report, for one suite or all suites of a sweep.
+/// The first page of a report, for one test set or all test sets of a sweep.
 ///
 /// The kind of experiment decides its outline, and the tests decide only its words. After any problem that invalidates the numbers:
 ///
@@ -15,15 +15,15 @@ package struct FirstPage {
     struct Links {
         /// The details of the page itself.
         var details: String
-        /// The tables by category, by the name of a suite; nil is the report's own.
+        /// The tables by category, by the name of a test set; nil is the report's own.
         var categories: (String?) -> String
-        /// The report of a suite, by its name.
-        var suite: (String) -> String = { $0 }
+        /// The report of a test set, by its name.
+        var testSet: (String) -> String = { $0 }
         /// Links to further files.
         var files: [Span] = []
-        /// A file of a suite's report, by the name of the suite and the path in its folder.
+        /// A file of a test set's report, by the name of the test set and the path in its folder.
         var file: (String?, String) -> String = { $1 }
-        /// A table with published values, by the names of its suite and of the table.
+        /// A table with published values, by the names of its test set and of the table.
         var publishedTable: (String?, String) -> String = { "tables/\($1).md" }
         /// Whether `table-N.md` are in the page's folder.
         var hasPaperTables = false
@@ -47,21 +47,21 @@ package struct FirstPage {
         }
     }
 
-    /// Of all suites together, as the terminal and `--table main` have it.
+    /// Of all test sets together, as the terminal and `--table main` have it.
     package let table: MainTable
     /// In the order of the outline.
     package let findings: [Finding]
     /// nil unless the plan fills tables of the paper.
     package let reproduction: PaperReproduction?
-    /// One for each group of suites with the same metrics and variants, unless the paper's tables show them.
+    /// One for each group of test sets with the same metrics and variants, unless the paper's tables show them.
     let tables: [MainTable]
     /// In the order of the plan.
-    let suites: [PageSuite]
-    /// Of the suites of `tables`.
+    let testSets: [PageTestSet]
+    /// Of the test sets of `tables`.
     let categories: [CategoryResults]
     let title: String
     let design: Design
-    /// Suites that have not been run yet.
+    /// Test sets that have not been run yet.
     let missing: [String]
     let command: String?
 
@@ -77,7 +77,7 @@ package struct FirstPage {
 
     /// - Parameters:
     ///   - sources: at least one.
-    ///   - names: of their suites in a sweep, without labels.
+    ///   - names: of their test sets in a sweep, without labels.
     init(
         title: String, _ sources: [MainTable.Source], design: Design, names: [String] = [],
         missing: [String] = [], command: String? = nil, reproduction: PaperReproduction? = nil
@@ -98,33 +98,33 @@ package struct FirstPage {
             ]
         }
         let all = groups.count == 1 ? [table] : groups.map { MainTable($0, design: $0[0].context.design) }
-        tables = all.filter { !isOfPaper($0.suites[0].context) }
-        suites = sources.compactMap { source in all.flatMap(\.suites).first { $0.name == source.name } }
+        tables = all.filter { !isOfPaper($0.testSets[0].context) }
+        testSets = sources.compactMap { source in all.flatMap(\.testSets).first { $0.name == source.name } }
         let namesOfPaper = sources.filter { isOfPaper($0.context) }.map(\.name)
-        categories = suites.upToDate.filter { !namesOfPaper.contains($0.name) }.map(
+        categories = testSets.upToDate.filter { !namesOfPaper.contains($0.name) }.map(
             CategoryResults.init)
 
         var lines: [Finding] = []
-        for suite in suites {
+        for testSet in testSets {
             // The paper's table says why its rows cannot be tested.
             let hasAnswers =
-                suites.upToDate.contains { $0.name == suite.name }
-                && (!namesOfPaper.contains(suite.name) || suite.hasTests)
-            lines += (hasAnswers ? suite.findings : suite.problems).map { $0.placed(in: suite.name) }
+                testSets.upToDate.contains { $0.name == testSet.name }
+                && (!namesOfPaper.contains(testSet.name) || testSet.hasTests)
+            lines += (hasAnswers ? testSet.findings : testSet.problems).map { $0.placed(in: testSet.name) }
         }
         lines = Finding.merged(lines)
-        lines += categories.compactMap { $0.finding?.placed(in: $0.suite.name) }
+        lines += categories.compactMap { $0.finding?.placed(in: $0.testSet.name) }
         let overall = [
-            Self.status(of: suites, names: names, missing: missing), reproduction?.finding,
+            Self.status(of: testSets, names: names, missing: missing), reproduction?.finding,
         ]
         .compactMap(\.self)
         findings = Finding.outline(
-            overall + lines + [suites.upToDate.videosWithEvents].compactMap(\.self),
+            overall + lines + [testSets.upToDate.videosWithEvents].compactMap(\.self),
             factors: design.factors)
     }
 
     /// Of each factorial ablation.
-    package var mainEffects: [MainEffects] { suites.upToDate.compactMap(MainEffects.init) }
+    package var mainEffects: [MainEffects] { testSets.upToDate.compactMap(MainEffects.init) }
 
     /// Whether the page has a caveat among its first lines, or in the title of a metric.
     static func isStatedElsewhere(_ caveat: Caveat) -> Bool {
@@ -153,11 +153,11 @@ package struct FirstPage {
     var tableDocument: Document {
         var document = Document([
             table.measures.isEmpty ? Self.noValues : .table(table.standalone),
-            .paragraph(Self.introduction(table.suites)),
+            .paragraph(Self.introduction(table.testSets)),
         ])
-        document.source = Self.introduction(table.suites)
-        // The rows of several suites have their statuses.
-        let status = table.suites.count == 1 ? table.suites[0].status : nil
+        document.source = Self.introduction(table.testSets)
+        // The rows of several test sets have their statuses.
+        let status = table.testSets.count == 1 ? table.testSets[0].status : nil
         return document.marked(status)
     }
 
@@ -166,17 +166,17 @@ package struct FirstPage {
     /// What `--table` calls the main table.
     package static let tableName = "main"
 
-    /// Says which suites are not current. It always leads the page.
-    private static func status(of suites: [PageSuite], names: [String], missing: [String]) -> Finding? {
+    /// Says which test sets are not current. It always leads the page.
+    private static func status(of testSets: [PageTestSet], names: [String], missing: [String]) -> Finding? {
         func sentence(_ names: [String]) -> String {
             Phrase.list(names, atMost: 2, of: "test set") + "."
         }
 
         var findings: [Finding] = []
-        for status in [SuiteStatus.outdated, .unfinished] {
-            // A suite with pending videos has a finding of its own, which counts them.
-            let concerned = suites.indices.filter {
-                suites[$0].status == status && (status == .outdated || suites[$0].pendingVideos == 0)
+        for status in [TestSetStatus.outdated, .unfinished] {
+            // A test set with pending videos has a finding of its own, which counts them.
+            let concerned = testSets.indices.filter {
+                testSets[$0].status == status && (status == .outdated || testSets[$0].pendingVideos == 0)
             }
             guard !concerned.isEmpty, let caution = status.caution else { continue }
             let text =
@@ -194,22 +194,23 @@ package struct FirstPage {
     }
 
     /// The first paragraph of the page: N, and what stands in for published models and networks.
-    static func opening(_ suites: [PageSuite]) -> [Span] {
-        let caveats = suites.caveats { !$0.isAboutStandIn }
-        return introduction(suites) + (caveats.isEmpty ? [] : [" ", .strong(caveats.joined(separator: " "))])
+    static func opening(_ testSets: [PageTestSet]) -> [Span] {
+        let caveats = testSets.caveats { !$0.isAboutStandIn }
+        return introduction(testSets)
+            + (caveats.isEmpty ? [] : [" ", .strong(caveats.joined(separator: " "))])
     }
 
     /// N, and a warning about demo or random weights.
-    static func introduction(_ suites: [PageSuite]) -> [Span] {
-        let counts = suites.map(\.content.suite.samples).sorted()
+    static func introduction(_ testSets: [PageTestSet]) -> [Span] {
+        let counts = testSets.map(\.content.testSet.samples).sorted()
         let samples = [counts[0], counts[counts.count - 1]].uniqued().map(String.init).joined(
             separator: " to ")
-        let trial = suites.map(\.content).trialPhrase.map { ", together \($0)" } ?? ""
+        let trial = testSets.map(\.content).trialPhrase.map { ", together \($0)" } ?? ""
         let size =
-            suites.count == 1
-            ? suites[0].context.countPhraseInFull
-            : "\(suites.count) test sets of N = \(samples) samples\(trial)"
-        let used = suites.flatMap(\.content.usedWeights)
+            testSets.count == 1
+            ? testSets[0].context.countPhraseInFull
+            : "\(testSets.count) test sets of N = \(samples) samples\(trial)"
+        let used = testSets.flatMap(\.content.usedWeights)
         let kinds = Provenance.warnings.filter(used.contains)
         guard !kinds.isEmpty else { return [.text(size + ".")] }
         let names = kinds.map { $0 == .synthetic && kinds.count > 1 ? "random synthetic weights" : $0.words }
@@ -223,13 +224,13 @@ package struct FirstPage {
     }
 }
 
-extension PageSuite {
-    var status: SuiteStatus? { content.provenance.suiteStatus }
+extension PageTestSet {
+    var status: TestSetStatus? { content.provenance.testSetStatus }
 }
 
-extension [PageSuite] {
-    /// Without the outdated suites, unless all are. Their findings and settings are those of another experiment.
-    var upToDate: [PageSuite] {
+extension [PageTestSet] {
+    /// Without the outdated test sets, unless all are. Their findings and settings are those of another experiment.
+    var upToDate: [PageTestSet] {
         let others = filter { $0.status != .outdated }
         return others.isEmpty ? self : others
     }

@@ -19,11 +19,11 @@ struct LargeLosses {
     private static let severeTypicalChanges = 30.0
 
     /// nil if there are none, if as many samples gain as much, or if the mean has a verdict of its own.
-    init?(_ contrast: VariantContrast, in metric: MetricInfo, of suite: PageSuite) {
+    init?(_ contrast: VariantContrast, in metric: MetricInfo, of testSet: PageTestSet) {
         guard contrast.isPair, metric.isRate != true,
-            let test = suite.test(contrast, metric), test.isTested, !test.verdict.isDifference
+            let test = testSet.test(contrast, metric), test.isTested, !test.verdict.isDifference
         else { return nil }
-        let changes = suite.pairedScores(contrast, metric).map {
+        let changes = testSet.pairedScores(contrast, metric).map {
             (sample: $0.sample, amount: -metric.sign * ($0.means.value - $0.means.baseline))
         }
         guard changes.count > 2 else { return nil }
@@ -43,7 +43,7 @@ struct LargeLosses {
     }
 }
 
-extension PageSuite {
+extension PageTestSet {
     /// The largest in any metric of quality.
     func largeLosses(along factor: Factor) -> LargeLosses? {
         let ofVideos = metrics.filter { context.videoMetrics.contains($0) && $0.measuresQuality }.usualFirst

@@ -12,7 +12,7 @@ package struct MainEffects {
     package let components: [String]
     /// For each component: the variants with it against those without it.
     let contrasts: [VariantContrast]
-    let suite: PageSuite
+    let testSet: PageTestSet
     private let metrics: [MetricInfo]
 
     package static let definition =
@@ -25,24 +25,24 @@ package struct MainEffects {
     ]
 
     /// nil unless the design is factorial and has values to average.
-    init?(_ suite: PageSuite) {
-        guard suite.isFactorial else { return nil }
-        let contrasts = suite.design.removals.map(\.reversed)
-        self.suite = suite
+    init?(_ testSet: PageTestSet) {
+        guard testSet.isFactorial else { return nil }
+        let contrasts = testSet.design.removals.map(\.reversed)
+        self.testSet = testSet
         self.contrasts = contrasts
-        components = suite.design.steps.compactMap(\.component).uniqued()
-        metrics = suite.metrics.filter { metric in
-            !suite.context.report.isNoise(metric) && contrasts.contains { suite.test($0, metric) != nil }
+        components = testSet.design.steps.compactMap(\.component).uniqued()
+        metrics = testSet.metrics.filter { metric in
+            !testSet.context.report.isNoise(metric) && contrasts.contains { testSet.test($0, metric) != nil }
         }
         if metrics.isEmpty { return nil }
     }
 
-    package var title: String { "Main effects" + (suite.name.map { " (\($0))" } ?? "") }
+    package var title: String { "Main effects" + (testSet.name.map { " (\($0))" } ?? "") }
 
     package var rows: [Row] {
         metrics.map { metric in
             let cells = contrasts.map { contrast in
-                NumberFormat.signed(suite.test(contrast, metric)?.difference, of: metric)
+                NumberFormat.signed(testSet.test(contrast, metric)?.difference, of: metric)
                     + mark(contrast, metric).suffix
             }
             return Row(metric: metric, cells: cells)
@@ -61,7 +61,7 @@ package struct MainEffects {
     var claims: [Claim] {
         metrics.flatMap { metric in
             contrasts.compactMap { contrast in
-                suite.test(contrast, metric).flatMap { Claim(contrast, in: metric, test: $0) }
+                testSet.test(contrast, metric).flatMap { Claim(contrast, in: metric, test: $0) }
             }
         }
     }
@@ -76,7 +76,7 @@ package struct MainEffects {
     }
 
     private func mark(_ contrast: VariantContrast, _ metric: MetricInfo) -> MainTable.Mark {
-        guard let test = suite.test(contrast, metric), test.isTested else { return .untested }
+        guard let test = testSet.test(contrast, metric), test.isTested else { return .untested }
         return switch test.verdict {
         case .better: .better
         case .worse: .worse

@@ -21,11 +21,11 @@ extension MainTable {
 
     /// `17 more metrics and 42 more variants are`; nil if the table has all.
     package var omitted: String? {
-        let metrics = suites.reduce(0) { $0 + $1.context.scoredMetrics.count } - measures.count
+        let metrics = testSets.reduce(0) { $0 + $1.context.scoredMetrics.count } - measures.count
         let hiddenVariants = variantCount - variants.count
         let parts = [
             metrics > 0 ? CountText.text(metrics, "more metric") : nil,
-            hiddenVariants > 0 ? CountText.text(hiddenVariants, "more \(suites[0].context.rowNoun)") : nil,
+            hiddenVariants > 0 ? CountText.text(hiddenVariants, "more \(testSets[0].context.rowNoun)") : nil,
         ].compactMap(\.self)
         guard !parts.isEmpty else { return nil }
         return Phrase.list(parts) + (max(0, metrics) + hiddenVariants == 1 ? " is" : " are")
@@ -44,16 +44,16 @@ extension MainTable {
     ///
     /// - Parameter isStated: whether the reader is told a caveat in another place.
     package func caveats(except isStated: (Caveat) -> Bool) -> [String] {
-        suites.caveats(except: isStated)
+        testSets.caveats(except: isStated)
     }
 
     /// Those whose videos a finding counts.
-    package var defectsInFindings: Set<ModelDefect> { Set(suites.flatMap(\.defectsNamedInDoubts)) }
+    package var defectsInFindings: Set<ModelDefect> { Set(testSets.flatMap(\.defectsNamedInDoubts)) }
 
     func boldLegend(of table: Table, except unranked: [Measure] = []) -> [String] {
         guard table.rows.joined().contains(where: { $0.emphasis == .best }) else { return [] }
         let meaning =
-            suites[0].context.report.bold == .ties ? "best, or not significantly worse" : "best value"
+            testSets[0].context.report.bold == .ties ? "best, or not significantly worse" : "best value"
         guard !unranked.isEmpty else { return ["Bold: \(meaning)."] }
         return ["Bold: \(meaning) (not marked for \(Phrase.names(unranked.map(\.metric))))."]
     }
@@ -64,8 +64,8 @@ extension MainTable {
     func markLegend(of measures: [Measure], unit: String, previous: String, isBrief: Bool = false) -> [String]
     {
         let used = Set(measures.flatMap { measure in variants.compactMap { mark(measure, $0) } })
-        let isSelected = suites[0].context.report.selection.variants != nil
-        let compared = markedSuites.filter { $0.competitorIDs.count > 1 && !$0.metrics.isEmpty }
+        let isSelected = testSets[0].context.report.selection.variants != nil
+        let compared = markedTestSets.filter { $0.competitorIDs.count > 1 && !$0.metrics.isEmpty }
         let margin = compared.first?.sharedMargin(of: measures.map(\.metric))
         let meanings: [Mark: String] = [
             .better: "significantly better", .worse: "significantly worse",
@@ -111,11 +111,11 @@ extension MainTable {
         } else if !untested.isEmpty {
             let reasons =
                 untested
-                .uniqued { [isNoise($0), !markedSuites[$0.source].confounds(in: $0.metric).isEmpty] }.map {
-                    markedSuites[$0.source].reasonForNoTest(in: $0.metric)
+                .uniqued { [isNoise($0), !markedTestSets[$0.source].confounds(in: $0.metric).isEmpty] }.map {
+                    markedTestSets[$0.source].reasonForNoTest(in: $0.metric)
                 }.uniqued()
             let areConfounded = untested.allSatisfy {
-                !markedSuites[$0.source].confounds(in: $0.metric).isEmpty
+                !markedTestSets[$0.source].confounds(in: $0.metric).isEmpty
             }
             let isStated =
                 areConfounded && isBesideDoubts
@@ -129,9 +129,9 @@ extension MainTable {
     /// A small change in FVD can be significant beside a large one that is not, because the test is of another distance.
     func testedDistances(of measures: [Measure]) -> [String] {
         func distance(_ measure: Measure) -> String? {
-            let suite = markedSuites[measure.source]
-            let changes = suite.competitorIDs.compactMap { suite.change(to: $0, in: measure.metric) }
-            return changes.compactMap { suite.test($0, measure.metric) }.first(where: \.isTested)?.kernel?
+            let testSet = markedTestSets[measure.source]
+            let changes = testSet.competitorIDs.compactMap { testSet.change(to: $0, in: measure.metric) }
+            return changes.compactMap { testSet.test($0, measure.metric) }.first(where: \.isTested)?.kernel?
                 .name
         }
         return measures.filter(\.metric.isFrechetDistance).grouped(by: distance).compactMap { alike in
@@ -151,15 +151,15 @@ extension MainTable {
 
     private func verdictsOnOtherSamples(in measures: [Measure]) -> String {
         let texts = measures.flatMap { measure -> [String] in
-            let suite = markedSuites[measure.source]
+            let testSet = markedTestSets[measure.source]
             let metric = measure.metric
             return variants.filter { mark(measure, $0) == .otherSamples }.compactMap { variant in
-                guard let change = suite.change(to: variant.id, in: metric),
-                    let test = suite.test(change, metric)
+                guard let change = testSet.change(to: variant.id, in: metric),
+                    let test = testSet.test(change, metric)
                 else { return nil }
                 let verdict = test.verdict.isDifference ? "significantly \(test.verdict.words)" : test.words
-                let values = suite.values(change.contrast.reversed, metric, separator: " against ")
-                return "\(labels[variant.id]) is \(verdict) in \(suite.name(metric)) (\(values))"
+                let values = testSet.values(change.contrast.reversed, metric, separator: " against ")
+                return "\(labels[variant.id]) is \(verdict) in \(testSet.name(metric)) (\(values))"
             }
         }
         return
@@ -168,20 +168,21 @@ extension MainTable {
     }
 }
 
-extension [PageSuite] {
+extension [PageTestSet] {
     func caveats(except isStated: (Caveat) -> Bool) -> [String] {
-        let found = map { suite -> SuiteSentences in
+        let found = map { testSet -> TestSetSentences in
             let metrics =
-                suite.metrics + suite.content.metrics.filter { !suite.context.scoredMetrics.contains($0) }
-            let scope = ResultScope(variants: suite.variants.map(\.id), metrics: metrics.map(\.id))
-            return SuiteSentences(
-                name: suite.name, sentences: suite.context.caveatSentences(scope, except: isStated))
+                testSet.metrics
+                + testSet.content.metrics.filter { !testSet.context.scoredMetrics.contains($0) }
+            let scope = ResultScope(variants: testSet.variants.map(\.id), metrics: metrics.map(\.id))
+            return TestSetSentences(
+                name: testSet.name, sentences: testSet.context.caveatSentences(scope, except: isStated))
         }
         return CaveatText.merged(found)
     }
 }
 
-extension PageSuite {
+extension PageTestSet {
     func claim(_ change: Change, _ metric: MetricInfo) -> Claim? {
         test(change, metric).flatMap { Claim(change.contrast, in: metric, test: $0) }
     }

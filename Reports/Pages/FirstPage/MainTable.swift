@@ -3,21 +3,21 @@ import Statistics
 
 /// The table of a page: its main metrics and variants, with a verdict in each cell.
 package struct MainTable {
-    /// The report of one suite.
+    /// The report of one test set.
     struct Source {
-        /// nil on the page of a single suite.
+        /// nil on the page of a single test set.
         var name: String?
         var context: ReportContext
 
         fileprivate func measures(_ metrics: [MetricInfo], at index: Int) -> [Measure] {
-            metrics.map { Measure(source: index, suite: name, metric: $0) }
+            metrics.map { Measure(source: index, testSet: name, metric: $0) }
         }
     }
 
-    /// One metric of one suite.
+    /// One metric of one test set.
     package struct Measure: Hashable {
         var source: Int
-        package var suite: String?
+        package var testSet: String?
         package var metric: MetricInfo
     }
 
@@ -30,9 +30,9 @@ package struct MainTable {
         case variantRows
     }
 
-    let suites: [PageSuite]
+    let testSets: [PageTestSet]
     /// The same with the variants that a selection hides. The marks come from these.
-    let markedSuites: [PageSuite]
+    let markedTestSets: [PageTestSet]
     package let measures: [Measure]
     package let variants: [Variant]
     package let labels: VariantLabels
@@ -45,8 +45,8 @@ package struct MainTable {
     var statedTexts: Set<String> = []
     /// Whether a finding or a caveat near it says which confounds have cost verdicts.
     package var isBesideDoubts = true
-    /// False below a heading that names its only suite.
-    private var namesSuites = true
+    /// False below a heading that names its only test set.
+    private var namesTestSets = true
 
     /// Pixels of a Markdown file on GitHub, by an estimate that is too high for most fonts.
     private static let width = 890.0
@@ -64,17 +64,17 @@ package struct MainTable {
         self.variants = variants
         self.labels = labels
         self.layout = layout
-        suites = sources.enumerated().map { index, source in
-            PageSuite(
+        testSets = sources.enumerated().map { index, source in
+            PageTestSet(
                 source.name, source.context, metrics: measures.filter { $0.source == index }.map(\.metric),
                 columns: variants, labels: labels)
         }
-        markedSuites = suites.map { suite in
-            guard suite.context.report.selection.variants != nil else { return suite }
-            let whole = suite.context.withAllVariants
+        markedTestSets = testSets.map { testSet in
+            guard testSet.context.report.selection.variants != nil else { return testSet }
+            let whole = testSet.context.withAllVariants
             let all = whole.content.variants
-            return PageSuite(
-                suite.name, whole, metrics: suite.metrics, columns: all,
+            return PageTestSet(
+                testSet.name, whole, metrics: testSet.metrics, columns: all,
                 labels: VariantLabels(all, whole.design))
         }
         variantCount = Set(sources.flatMap { $0.context.content.variants.map(\.id) }).count
@@ -103,7 +103,7 @@ package struct MainTable {
         return sources[0].context.report.selection.chosen(all, by: \.id)
     }
 
-    /// - Parameter design: of the variants of all suites.
+    /// - Parameter design: of the variants of all test sets.
     init(_ sources: [Source], design: Design) {
         let all = Self.variants(of: sources)
         let selection = sources[0].context.report.selection
@@ -132,7 +132,7 @@ package struct MainTable {
         self = narrowest
     }
 
-    /// The suites take turns, and metrics in which variants differ go first. So does dynamic degree, which tells whether
+    /// The test sets take turns, and metrics in which variants differ go first. So does dynamic degree, which tells whether
     /// consistency comes from standing still.
     private static func byPriority(_ candidates: [[Measure]], _ sources: [Source]) -> [Measure] {
         let differing = sources.map(\.context.differingMetrics)
@@ -190,18 +190,18 @@ extension MainTable {
 
     /// nil for the reference, for real videos and controls, and where there is nothing to compare with.
     package func mark(_ measure: Measure, _ variant: Variant) -> Mark? {
-        let suite = markedSuites[measure.source]
+        let testSet = markedTestSets[measure.source]
         let metric = measure.metric
-        guard suite.competitorIDs.count > 1, suite.hasVariant(variant.id),
-            suite.mean(variant.id, metric) != nil
+        guard testSet.competitorIDs.count > 1, testSet.hasVariant(variant.id),
+            testSet.mean(variant.id, metric) != nil
         else { return nil }
-        guard let change = suite.change(to: variant.id, in: metric) else {
-            return suite.reference == .best && !suite.hasBest(in: metric) ? .untested : nil
+        guard let change = testSet.change(to: variant.id, in: metric) else {
+            return testSet.reference == .best && !testSet.hasBest(in: metric) ? .untested : nil
         }
-        guard let claim = suite.claim(change, metric) else {
-            return suite.test(change, metric)?.isTested == true ? .undecided : .untested
+        guard let claim = testSet.claim(change, metric) else {
+            return testSet.test(change, metric)?.isTested == true ? .undecided : .untested
         }
-        guard !suite.meansContradictVerdict(on: change, in: metric) else { return .otherSamples }
+        guard !testSet.meansContradictVerdict(on: change, in: metric) else { return .otherSamples }
         return switch claim.kind {
         case .identical: .identical
         case .equivalent: .equivalent
@@ -214,9 +214,9 @@ extension MainTable {
     /// Those behind the marks.
     var claims: [Claim] {
         measures.flatMap { measure in
-            let suite = suites[measure.source]
-            let changes = suite.competitorIDs.compactMap { suite.change(to: $0, in: measure.metric) }
-            return changes.compactMap { suite.claim($0, measure.metric) }
+            let testSet = testSets[measure.source]
+            let changes = testSet.competitorIDs.compactMap { testSet.change(to: $0, in: measure.metric) }
+            return changes.compactMap { testSet.claim($0, measure.metric) }
         }
     }
 
@@ -235,25 +235,26 @@ extension MainTable {
         context(of: measure).grid[variant.id, measure.metric, category]
     }
 
-    func context(of measure: Measure) -> ReportContext { suites[measure.source].context }
+    func context(of measure: Measure) -> ReportContext { testSets[measure.source].context }
 
     package func report(of measure: Measure) -> Report { context(of: measure).report }
 
     /// The mean, in bold if it is the best, and its mark.
     package func cell(_ measure: Measure, _ variant: Variant) -> Table.Cell {
-        let suite = suites[measure.source]
-        // Nothing is missing where a suite does not run a variant.
-        guard let own = suite.context.variantsByID[variant.id] else { return Table.Cell("") }
-        var cell = suite.context.cell(measure.metric, own)
+        let testSet = testSets[measure.source]
+        // Nothing is missing where a test set does not run a variant.
+        guard let own = testSet.context.variantsByID[variant.id] else { return Table.Cell("") }
+        var cell = testSet.context.cell(measure.metric, own)
         // The marks say more than italics would.
         if cell.emphasis == .second { cell.emphasis = .none }
         cell.remarks.saturation = nil
         cell.remarks.isUntested = false
         if hasOneVariant {
-            cell.remarks.margin = suite.context.margin(measure.metric, own)
+            cell.remarks.margin = testSet.context.margin(measure.metric, own)
         }
         // The page begins with this N.
-        if variants.count == 1, suites.count == 1, cell.remarks.count == suite.context.videoCounts[own.id] {
+        if variants.count == 1, testSets.count == 1, cell.remarks.count == testSet.context.videoCounts[own.id]
+        {
             cell.remarks.count = nil
         }
         if !isUntested(measure) { cell.remarks.other = mark(measure, variant)?.suffix ?? "" }
@@ -264,8 +265,8 @@ extension MainTable {
         let metric = measure.metric
         let name = layout == .variantRows ? metric.shortTitle : metric.title
         let unit = metric.unit == "1" ? "" : " (\(metric.unit))"
-        let suite = measure.suite.map { $0 + ": " } ?? ""
-        return (namesSuites ? suite : "") + name + unit + metric.direction.arrow
+        let testSet = measure.testSet.map { $0 + ": " } ?? ""
+        return (namesTestSets ? testSet : "") + name + unit + metric.direction.arrow
             + (isUntested(measure) ? " °" : "")
             + (isNoise(measure) ? " (biased at this N)" : "")
     }
@@ -274,10 +275,12 @@ extension MainTable {
 
     /// `w/o FrameInit`, `also w/o T.Cond`; nil unless each variant removes one more component.
     package var headingsOfChain: [String]? {
-        guard suites.count == 1, let suite = suites.first, suite.reference == .previous else { return nil }
+        guard testSets.count == 1, let testSet = testSets.first, testSet.reference == .previous else {
+            return nil
+        }
         return variants.map { variant in
-            guard let place = suite.competitorIDs.firstIndex(of: variant.id), place > 0,
-                let component = suite.design.step(from: suite.competitorIDs[place - 1], to: variant.id)?
+            guard let place = testSet.competitorIDs.firstIndex(of: variant.id), place > 0,
+                let component = testSet.design.step(from: testSet.competitorIDs[place - 1], to: variant.id)?
                     .component
             else { return heading(of: variant) }
             return "\(place > 1 ? "also " : "")w/o \(component)"
@@ -293,7 +296,7 @@ extension MainTable {
         }
         guard !main.isEmpty, main != measures else { return self }
         var table = MainTable(
-            suites.map { Source(name: $0.name, context: $0.context) }, main, variants, labels, layout)
+            testSets.map { Source(name: $0.name, context: $0.context) }, main, variants, labels, layout)
         table.isBesideDoubts = isBesideDoubts
         return table
     }
@@ -310,7 +313,7 @@ extension MainTable {
         var table = Table("main", title: [], columns: [], rows: [])
         let keys = labels.keys
         guard layout != .variantRows else {
-            let needsNames = suites[0].context.report.selection.needsNames
+            let needsNames = testSets[0].context.report.selection.needsNames
             let hasKeys = labels.keysIdentify(variants) && !labels.isAblation && !needsNames
             let titles = hasKeys ? keys.map(\.title) : [keys.isEmpty ? "Model" : "Variant"]
             table.columns = titles.map { Table.Column($0) } + Table.numbers(measures.map(title))
@@ -355,7 +358,7 @@ extension MainTable {
     func onPage(details: String, below findings: [Finding]) -> Table {
         var table = self
         table.statedTexts = Set(findings.map { $0.text.withCapital })
-        table.namesSuites = suites.count > 1
+        table.namesTestSets = testSets.count > 1
         return table.table(
             legend: table.legend(hasVariantRows: layout == .variantRows), caveats: [], details: details)
     }
@@ -364,7 +367,7 @@ extension MainTable {
         var table = grid.explained(nil)
         let unranked = measures.filter { measure in !variants.contains { cell(measure, $0).emphasis == .best }
         }
-        let bold = boldLegend(of: table, except: suites.count == 1 ? unranked : [])
+        let bold = boldLegend(of: table, except: testSets.count == 1 ? unranked : [])
         let sentences = legend + bold + directions + caveats
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {

@@ -134,7 +134,7 @@ package struct ReproducedTable {
         published: Double
     ) -> Value? {
         let content = source.context.content
-        guard content.suite.id == column.suite ?? table.suite, content.followsPublishedProtocols else {
+        guard content.testSet.id == column.testSet ?? table.testSet, content.followsPublishedProtocols else {
             return nil
         }
         let candidates = content.variants.filter { variant in
@@ -195,7 +195,8 @@ extension ReproducedTable {
         guard !measured.isEmpty else { return [] }
         return rows.filter { $0.ours == nil }.compactMap { row in
             let contents = sources.map(\.context.content)
-            guard let content = contents.first(where: { $0.suite.id == row.column.suite ?? table.suite }),
+            guard
+                let content = contents.first(where: { $0.testSet.id == row.column.testSet ?? table.testSet }),
                 let metric = content.metrics.first(where: { $0.id == row.column.metric })
             else { return nil }
             let reason =
@@ -247,14 +248,14 @@ extension ReproducedTable {
         guard !links.isStandalone else { return [] }
         var spans: [Span] = []
         // Outdated results get no such file.
-        let isWritten = measured.contains { $0.source.context.content.provenance.suiteStatus != .outdated }
+        let isWritten = measured.contains { $0.source.context.content.provenance.testSetStatus != .outdated }
         if links.hasPaperTables, isWritten {
             let addition = table.isAblation ? "times" : "the paper's other models"
             spans += [.reference("Table \(number) with \(addition)", to: "table-\(number).md"), "."]
         }
 
         let byCategory = PublishedResults.bundled.tables.filter {
-            $0.source == table.source && $0.suite == table.suite
+            $0.source == table.source && $0.testSet == table.testSet
         }
         let entries = byCategory.compactMap { other -> [Span]? in
             guard let value = measured.first(where: { $0.metric.id == other.metric }) else { return nil }

@@ -2,7 +2,7 @@ import Analysis
 
 /// The end of the first page: what was varied, what failed, and how to repeat the run.
 struct SetUp {
-    let suites: [PageSuite]
+    let testSets: [PageTestSet]
     let design: Design
     let missing: [String]
     /// Whether the page compares all its test sets with the paper, and has named the settings and datasets that differ from it.
@@ -15,12 +15,12 @@ struct SetUp {
     /// In characters. Longer ones, which list many folders, are only in the details.
     private static let longestCommand = 400
 
-    /// - Parameter command: those of the sweeps, a line for each; nil for that of the first suite.
-    init(_ suites: [PageSuite], design: Design, missing: [String], command: String?) {
-        self.suites = suites
+    /// - Parameter command: those of the sweeps, a line for each; nil for that of the first test set.
+    init(_ testSets: [PageTestSet], design: Design, missing: [String], command: String?) {
+        self.testSets = testSets
         self.design = design
         self.missing = missing
-        let lines = (command ?? suites[0].content.provenance.command).split(whereSeparator: \.isNewline)
+        let lines = (command ?? testSets[0].content.provenance.command).split(whereSeparator: \.isNewline)
         let fits = lines.allSatisfy { $0.count <= Self.longestCommand }
         self.command = fits ? lines.joined(separator: "\n") : ""
     }
@@ -29,14 +29,14 @@ struct SetUp {
         let settings =
             isOfPaper
             ? SettingsSummary([], Design([]))
-            : SettingsSummary(suites.upToDate.flatMap(\.content.variants), design)
+            : SettingsSummary(testSets.upToDate.flatMap(\.content.variants), design)
         let facts: KeyValuePairs = [
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
             "Videos": videos, "Metrics": metrics, "Reference clips": referenceClips, "Cost": costs,
             "Tests": tests,
-            "Weight checks": suites.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
-            "Device checks": suites.flatMap { $0.content.provenance.deviceChecks ?? [] }.summary,
+            "Weight checks": testSets.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
+            "Device checks": testSets.flatMap { $0.content.provenance.deviceChecks ?? [] }.summary,
         ]
         let items = facts.filter { !$1.isEmpty }.map {
             [Span.strong($0 + ":"), .text(" \($1).".withSingleFullStops)]
@@ -58,7 +58,7 @@ struct SetUp {
             return false
         }
         return [VariantSetting.weights, "sampler", "steps", "text-guidance"].contains(row.name)
-            || row.values[0].origins.contains { $0 != .standard && $0 != .suite }
+            || row.values[0].origins.contains { $0 != .standard && $0 != .testSet }
     }
 
     private func listed(_ texts: [String], separator: String = "; ") -> String {
@@ -67,12 +67,15 @@ struct SetUp {
     }
 
     private func data(_ links: FirstPage.Links) -> [Span] {
-        let named = suites.compactMap { suite in
-            suite.name.map {
-                [Span.reference($0, to: links.suite($0)), .text(" (N = \(suite.content.suite.samples))")]
+        let named = testSets.compactMap { testSet in
+            testSet.name.map {
+                [
+                    Span.reference($0, to: links.testSet($0)),
+                    .text(" (N = \(testSet.content.testSet.samples))"),
+                ]
             }
         }
-        guard !named.isEmpty else { return [.strong("Data:"), .text(" \(suites[0].content.dataLabel).")] }
+        guard !named.isEmpty else { return [.strong("Data:"), .text(" \(testSets[0].content.dataLabel).")] }
         let entries = named + missing.map { [.text("\($0) (not run yet)")] }
         let rest = entries.count > Self.mostEntries ? " and \(entries.count - Self.mostEntries) more." : "."
         return [.strong("Test sets:"), " "] + entries.prefix(Self.mostEntries).joined(separator: [", "]) + [
@@ -80,12 +83,12 @@ struct SetUp {
         ]
     }
 
-    private func place(_ suite: PageSuite) -> String { suite.name.map { " in \($0)" } ?? "" }
+    private func place(_ testSet: PageTestSet) -> String { testSet.name.map { " in \($0)" } ?? "" }
 
     /// Which metrics were left out, and which the command below does not give on every machine.
     private var metrics: String {
-        let remarks = suites.flatMap { suite -> [String] in
-            let content = suite.content
+        let remarks = testSets.flatMap { testSet -> [String] in
+            let content = testSet.content
             let custom = content.metrics.filter {
                 $0.hasCustomWeights && !metricsWithStatedWeights.contains($0.id)
             }
@@ -94,43 +97,44 @@ struct SetUp {
             if !custom.isEmpty {
                 texts.append("\(Phrase.names(custom)) with custom weights, not the official files")
             }
-            return texts.map { $0 + place(suite) }
+            return texts.map { $0 + place(testSet) }
         }
         return listed(remarks)
     }
 
     private var referenceClips: String {
-        listed(suites.flatMap { suite in suite.content.referenceCuts.map { $0 + place(suite) } })
+        listed(testSets.flatMap { testSet in testSet.content.referenceCuts.map { $0 + place(testSet) } })
     }
 
     private var videos: String {
-        let gaps = suites.flatMap { suite -> [String] in
+        let gaps = testSets.flatMap { testSet -> [String] in
             func count(_ videos: Set<ReportContent.VideoKey>, _ verb: String) -> String? {
-                let groups = suite.content.failureGroups
+                let groups = testSet.content.failureGroups
                 guard let commonest = groups.first(where: { $0.videos.contains(where: videos.contains) })
                 else { return nil }
                 return
-                    "\(suite.fraction(videos.count)) \(verb)\(place(suite)) (\(Phrase.start(of: commonest.reason, words: 45)))"
+                    "\(testSet.fraction(videos.count)) \(verb)\(place(testSet)) (\(Phrase.start(of: commonest.reason, words: 45)))"
             }
-            let stopping = EarlyStopping(suite.context.report)
+            let stopping = EarlyStopping(testSet.context.report)
             return [
-                count(suite.failedVideos, "failed"), count(suite.videosLackingScores, "lacked a score"),
-                suite.pendingVideos > 0
-                    ? "\(suite.fraction(suite.pendingVideos)) are not scored yet\(place(suite))" : nil,
-                stopping.map { "\($0.usedVideos) of \($0.totalVideos) were used\(place(suite))" },
+                count(testSet.failedVideos, "failed"), count(testSet.videosLackingScores, "lacked a score"),
+                testSet.pendingVideos > 0
+                    ? "\(testSet.fraction(testSet.pendingVideos)) are not scored yet\(place(testSet))" : nil,
+                stopping.map { "\($0.usedVideos) of \($0.totalVideos) were used\(place(testSet))" },
             ].compactMap(\.self)
         }
-        let absent = suites.flatMap { suite in
-            suite.content.metrics.filter {
-                !suite.context.scoredMetrics.contains($0) && !suite.content.leftOutDefaults.contains($0.id)
+        let absent = testSets.flatMap { testSet in
+            testSet.content.metrics.filter {
+                !testSet.context.scoredMetrics.contains($0)
+                    && !testSet.content.leftOutDefaults.contains($0.id)
             }
         }
         let unscored = absent.uniqued(by: \.id).grouped { $0.unavailable == nil }.map { metrics in
             "no values for \(Phrase.names(metrics))"
                 + (metrics[0].unavailable == nil ? "" : " (weights missing)")
         }
-        let hasFailedSets = suites.flatMap(\.content.setGaps).contains(where: \.isFailure)
-        let forms = suites.flatMap(\.content.videoForms).uniqued()
+        let hasFailedSets = testSets.flatMap(\.content.setGaps).contains(where: \.isFailure)
+        let forms = testSets.flatMap(\.content.videoForms).uniqued()
         let form = forms.isEmpty ? [] : [Phrase.list(forms, atMost: 3, of: "format")]
         return listed(form + (gaps.isEmpty && !hasFailedSets ? ["no computation failed"] : gaps) + unscored)
     }
@@ -138,16 +142,16 @@ struct SetUp {
     /// Only where no finding has said it.
     private var costs: String {
         listed(
-            suites.filter(\.saving.isEmpty).compactMap { suite in
-                suite.context.costTradeOff.map { $0.summary { suite.labels[$0.id] } + place(suite) }
+            testSets.filter(\.saving.isEmpty).compactMap { testSet in
+                testSet.context.costTradeOff.map { $0.summary { testSet.labels[$0.id] } + place(testSet) }
             })
     }
 
     private var tests: String {
-        guard suites.contains(where: \.hasTests) else { return "" }
-        let method = suites.contains { $0.content.stopping != nil } ? "sequential, paired" : "paired"
+        guard testSets.contains(where: \.hasTests) else { return "" }
+        let method = testSets.contains { $0.content.stopping != nil } ? "sequential, paired" : "paired"
         let scope =
-            suites[0].content.suiteCount > 1
+            testSets[0].content.testSetCount > 1
             ? "comparisons, metrics and test sets" : "comparisons and metrics"
         return
             "\(method) by sample and seed. The chance of any false difference, over all \(scope), is at most "

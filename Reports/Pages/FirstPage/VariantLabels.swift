@@ -18,7 +18,7 @@ package struct VariantLabels {
 
     /// - Parameters:
     ///   - variants: with the names that tables show.
-    ///   - comparesModels: false for a sweep in which each suite has one model.
+    ///   - comparesModels: false for a sweep in which each test set has one model.
     init(_ variants: [Variant], _ design: Design, comparesModels: Bool = true) {
         names = FactorNames(variants, design)
         let varied = design.factors.filter { $0.levels.count > 1 && (comparesModels || $0.kind != .model) }

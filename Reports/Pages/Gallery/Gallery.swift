@@ -29,7 +29,7 @@ package struct Gallery: Sendable, Equatable {
         }
     }
 
-    /// In the suite's order.
+    /// In the test set's order.
     package var items: [Item]
     /// The number of videos that need a preview for browsers, but are beyond the budget for previews.
     package var omittedPreviews = 0
@@ -64,7 +64,7 @@ extension Gallery {
         let scores = Dictionary(grouping: content.scores.filter { $0.value != nil }, by: \.video)
         let scored = Set(scores.values.joined().map(\.metric))
         let metrics = content.metrics.filter { scored.contains($0.id) }
-        let categories = content.suite.categories.map(\.name)
+        let categories = content.testSet.categories.map(\.name)
         // A warning that all numbers share stands at the top of the page.
         let kinds = metrics.compactMap(\.weights).map { Provenance.warning([$0]) }
         let isMixed = Set(kinds).count > 1

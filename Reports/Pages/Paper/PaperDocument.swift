@@ -9,7 +9,7 @@ package struct PaperDocument: Sendable {
     private let results = PublishedResults.bundled
     private let withPublished: Bool
 
-    /// - Parameter withPublished: whether the papers' rows are printed even if no run is on the papers' suites.
+    /// - Parameter withPublished: whether the papers' rows are printed even if no run is on the papers' test sets.
     package init(_ runs: [Report], withPublished: Bool = true) {
         self.runs = runs.filter(\.content.followsPublishedProtocols)
         cheaper = runs.filter { !$0.content.followsPublishedProtocols }
@@ -19,14 +19,14 @@ package struct PaperDocument: Sendable {
     package var document: Document {
         let tables = tables
         let hasAblation = runs.contains(where: \.content.variants.variesPaperRows)
-        let notes = hasAblation ? runs.compactMap(\.content.suite.ablationRemark).uniqued() : []
+        let notes = hasAblation ? runs.compactMap(\.content.testSet.ablationRemark).uniqued() : []
         let blocks: [Block] =
             [.heading(1, "Tables in the layout of published papers"), .list(descriptions)]
             + (tables.isEmpty ? [.paragraph(["None of the tables has a metric of these experiments."])] : [])
         return Document(blocks + tables.map(Block.table) + notes.map { .paragraph([.text($0)]) })
     }
 
-    /// One table of the ConsistI2V paper, by its number there, with the notes of the runs' suites.
+    /// One table of the ConsistI2V paper, by its number there, with the notes of the runs' test sets.
     package func document(ofTable number: Int) -> Document {
         let published = results.tables.filter { $0.source == "consisti2v" && $0.number == "\(number)" }
         let tables = published.map {
@@ -35,7 +35,7 @@ package struct PaperDocument: Sendable {
         let isAblation = published.contains(where: \.isAblation)
         let notes =
             runs.flatMap(\.content.notes)
-            + (isAblation ? runs.compactMap(\.content.suite.ablationRemark) : [])
+            + (isAblation ? runs.compactMap(\.content.testSet.ablationRemark) : [])
         return Document(
             [.heading(1, "Table \(number)")] + tables.map { .table($0.block) }
                 + [.list(descriptions + notes.uniqued().map { [.text($0)] })]
@@ -48,7 +48,8 @@ package struct PaperDocument: Sendable {
             (results.sources.firstIndex { $0.id == table.source } ?? 0, Int(table.number) ?? 0)
         }
         let relevant = runs.flatMap { run in
-            results.relevant(toSuite: run.content.suite.id, metrics: Set(run.aggregates.all.map(\.metric)))
+            results.relevant(
+                toTestSet: run.content.testSet.id, metrics: Set(run.aggregates.all.map(\.metric)))
         }
         return results.tables.filter { relevant.contains($0.id) }.sorted { place($0) < place($1) }
             .map {
@@ -78,15 +79,15 @@ package struct PaperDocument: Sendable {
         return [
             .strong(run.name),
             .text(
-                ": \(content.suite.title), version \(content.suite.version), "
-                    + "\(CountText.text(content.suite.samples, "sample")); "),
+                ": \(content.testSet.title), version \(content.testSet.version), "
+                    + "\(CountText.text(content.testSet.samples, "sample")); "),
         ]
             + content.provenance.command.split(separator: "\n").map { [Span.code(String($0))] }
             .joined(separator: [", "])
     }
 }
 
-extension ReportContent.Suite {
+extension ReportContent.TestSet {
     /// The note on ablations without the sentence that is a caveat of their tables.
     var ablationRemark: String? {
         let caveat =

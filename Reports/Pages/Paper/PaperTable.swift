@@ -10,7 +10,7 @@ struct PaperTable {
     let table: PublishedTable
     let results: PublishedResults
     let rows: [PaperRow]
-    /// Whether our rows are of other suites than the paper's; they are printed where columns mean the same on any.
+    /// Whether our rows are of other test sets than the paper's; they are printed where columns mean the same on any.
     let isGuest: Bool
     private let rule: Report.EmphasisRule
     private let style: TableStyle
@@ -19,7 +19,7 @@ struct PaperTable {
     /// Ids of those that it shows.
     private let metrics: [String]
 
-    /// - Parameter withPublished: whether the paper's rows are printed even if no run is on the paper's suite.
+    /// - Parameter withPublished: whether the paper's rows are printed even if no run is on the paper's test set.
     init(
         _ table: PublishedTable, of results: PublishedResults, runs: [Report],
         withPublished: Bool = true
@@ -30,10 +30,10 @@ struct PaperTable {
         style = runs.first?.style ?? .full
         let selection = runs.first?.selection ?? Selection()
         self.selection = selection
-        let home = runs.filter { table.suites.isEmpty || table.suites.contains($0.content.suite.id) }
-        let isGuest = home.isEmpty && table.suite != nil && table.metric == nil
+        let home = runs.filter { table.testSets.isEmpty || table.testSets.contains($0.content.testSet.id) }
+        let isGuest = home.isEmpty && table.testSet != nil && table.metric == nil
         self.isGuest = isGuest
-        showsPublished = withPublished || !home.isEmpty && !table.suites.isEmpty
+        showsPublished = withPublished || !home.isEmpty && !table.testSets.isEmpty
         let metrics = (table.metric.map { [$0] } ?? table.columns.compactMap(\.metric)).filter {
             selection.metrics?.contains($0) ?? true
         }
@@ -60,26 +60,27 @@ struct PaperTable {
     /// With the caveats of all its runs.
     var block: Table {
         let runs = rows.flatMap(\.members).grouped(by: \.place)
-        let hasDistinctSuites = Set(runs.map(\.[0].run.content.suite.title)).count == runs.count
-        let suites = runs.map { members -> SuiteSentences in
+        let hasDistinctTestSets = Set(runs.map(\.[0].run.content.testSet.title)).count == runs.count
+        let testSets = runs.map { members -> TestSetSentences in
             let run = members[0].run
-            let suite = run.content.suite.id
-            let columns = table.columns.filter { isGuest || ($0.suite ?? suite) == suite }
+            let testSet = run.content.testSet.id
+            let columns = table.columns.filter { isGuest || ($0.testSet ?? testSet) == testSet }
             let shown = metrics.filter(([table.metric] + columns.map(\.metric)).contains)
             let scope = ResultScope(variants: members.map(\.variant.id), metrics: shown)
-            return SuiteSentences(
-                name: hasDistinctSuites ? run.content.suite.title : run.name,
+            return TestSetSentences(
+                name: hasDistinctTestSets ? run.content.testSet.title : run.name,
                 sentences: ReportContext(run).caveatSentences(scope))
         }
         var block = layout
-        block.add(notes: CaveatText.merged(suites))
+        block.add(notes: CaveatText.merged(testSets))
         return block
     }
 
     /// The paper's title names its own data. Rows of other data get a title that names theirs.
     private var title: String {
         guard isGuest, !rows.isEmpty else { return table.title }
-        let data = rows.flatMap(\.members).map(\.run.content.suite.title).uniqued().joined(separator: " and ")
+        let data = rows.flatMap(\.members).map(\.run.content.testSet.title).uniqued().joined(
+            separator: " and ")
         return "\(subject) on \(data)"
     }
 
@@ -123,7 +124,7 @@ extension PaperTable {
         }
         let theirs = showsPublished ? table.rows.map { published($0, columns: shown) } : []
         // The title of a table without data of its own names what it measures, which a part of its columns may not.
-        let isPart = table.suites.isEmpty && !shown.isEmpty && shown.count < table.columns.count
+        let isPart = table.testSets.isEmpty && !shown.isEmpty && shown.count < table.columns.count
         let caption = isPart ? Phrase.list(shown.map { table.columns[$0].title }) : title
         var result = Table(
             table.fileName, title: [.strong(caption + ".")],
@@ -144,8 +145,8 @@ extension PaperTable {
 
     private func measured(_ column: PublishedTable.Column, _ row: PaperRow) -> Measured? {
         guard let id = column.metric else { return nil }
-        let suite = column.suite ?? table.suite
-        return row.members.lazy.filter { isGuest || suite == nil || suite == $0.run.content.suite.id }
+        let testSet = column.testSet ?? table.testSet
+        return row.members.lazy.filter { isGuest || testSet == nil || testSet == $0.run.content.testSet.id }
             .compactMap {
                 measured(
                     id, $0, decimals: column.decimals, scale: column.scale ?? 1,
@@ -286,7 +287,7 @@ extension PaperTable {
     /// The paper's categories in its order, then others of ours, then nil for all of them.
     private func categories(_ metric: String, _ members: [PaperRow.Member]) -> [String?] {
         let ours = members.flatMap { member in
-            member.run.content.suite.categories.map(\.name).filter {
+            member.run.content.testSet.categories.map(\.name).filter {
                 member.result(in: metric, category: $0) != nil
             }
         }
@@ -307,10 +308,10 @@ extension PaperTable {
         let measured = found.joined().compactMap(\.self)
         /// `N = 32 videos of Toy worlds (version 1.2)`
         let runs = rows.flatMap(\.members).map { member in
-            let suite = member.run.content.suite
+            let testSet = member.run.content.testSet
             let count = CountText.text(member.videos, "video")
-            let clips = suite.protocolSettings.first { $0.name == ReportContent.Setting.referenceClips }
-            return "N = \(count) of \(suite.title) (version \(suite.version))"
+            let clips = testSet.protocolSettings.first { $0.name == ReportContent.Setting.referenceClips }
+            return "N = \(count) of \(testSet.title) (version \(testSet.version))"
                 + member.run.content.subsetPhrase
                 + (clips.map { ", \($0.name) \($0.value)" } ?? "")
         }.uniqued()
@@ -336,7 +337,7 @@ extension PublishedResults {
     }
 }
 
-/// A model in a paper's table: the variants of that title, at most one of each suite.
+/// A model in a paper's table: the variants of that title, at most one of each test set.
 struct PaperRow {
     struct Member {
         var run: Report
@@ -361,7 +362,7 @@ struct PaperRow {
 
         /// What another experiment may differ in.
         var conditions: String {
-            let settings = run.content.suite.protocolSettings.map { "\($0.name) \($0.value)" }
+            let settings = run.content.testSet.protocolSettings.map { "\($0.name) \($0.value)" }
             let weights = variant.weights.map { "made with \($0.words)" }
             return ([weights].compactMap(\.self) + settings).joined(separator: ", ")
         }
@@ -375,13 +376,13 @@ struct PaperRow {
         members.map { member in
             let content = member.run.content
             let weights = Provenance.warning([member.variant.namedWeights] + content.metrics.map(\.weights))
-            return "\(content.suite.title), N = \(member.videos)"
+            return "\(content.testSet.title), N = \(member.videos)"
                 + (weights.map { ", \($0.words)" } ?? "")
         }.joined(separator: "; ")
     }
 
-    /// The variants of all runs. Runs on different suites share the rows of variants with one title; a second run on
-    /// a suite has rows of its own, called after the run.
+    /// The variants of all runs. Runs on different test sets share the rows of variants with one title; a second run on
+    /// a test set has rows of its own, called after the run.
     static func rows(_ runs: [Report]) -> [PaperRow] {
         var rows: [PaperRow] = []
         for (number, run) in runs.enumerated() {
@@ -392,7 +393,7 @@ struct PaperRow {
                     rows[$0].members[0].variant.withShownTitle.title == title
                 }
                 let place = namesakes.first { place in
-                    !rows[place].members.contains { $0.run.content.suite.id == run.content.suite.id }
+                    !rows[place].members.contains { $0.run.content.testSet.id == run.content.testSet.id }
                 }
                 if let place {
                     rows[place].members.append(member)

@@ -12,8 +12,8 @@ struct CategorySection: ReportSection {
     }
 
     /// nil stands for all videos.
-    private var categories: [String?] { content.suite.categories.map(\.name) + [nil] }
-    private var isEmpty: Bool { videoMetrics.isEmpty || content.suite.categories.count < 2 }
+    private var categories: [String?] { content.testSet.categories.map(\.name) + [nil] }
+    private var isEmpty: Bool { videoMetrics.isEmpty || content.testSet.categories.count < 2 }
 
     var blocks: [Block] {
         guard !isEmpty else { return [] }
@@ -54,7 +54,7 @@ struct CategorySection: ReportSection {
     /// As a paper prints it: `categories` has a row for each category, and `categories-METRIC` one for each variant.
     ///
     /// - Returns: nil for any other name.
-    func plainTable(named name: String, suite: String) -> Table? {
+    func plainTable(named name: String, testSet: String) -> Table? {
         let metrics = videoMetrics.filter {
             name == "categories" || FileSlug.text("categories-\($0.id)") == name
         }
@@ -83,7 +83,7 @@ struct CategorySection: ReportSection {
         let subject = metrics.count == 1 ? metrics[0].plainColumn.title : "Results"
         let variant =
             variants.count == 1 && variants[0].id != Variant.unnamed ? " of \(variants[0].title)" : ""
-        table.title = [.strong("\(subject)\(variant) by category on \(suite).")]
+        table.title = [.strong("\(subject)\(variant) by category on \(testSet).")]
         return table
     }
 
@@ -99,7 +99,7 @@ struct CategorySection: ReportSection {
     private func table(
         _ name: String, _ series: [Series], countTitle: String = "Samples", isRanked: Bool = true
     ) -> Table {
-        let counts = content.suite.categories.map(\.samples) + [content.suite.samples]
+        let counts = content.testSet.categories.map(\.samples) + [content.testSet.samples]
         let rows = zip(categories, counts).map { category, count -> [Table.Cell] in
             let isBold = category == nil && !report.style.isPlain
             let keys = [category.map(report.selection.title) ?? "All", "\(count)"]

@@ -109,7 +109,7 @@ struct VideoSection: ReportSection {
     static let printedVideos = 48
 
     var blocks: [Block] {
-        let categories = content.suite.categories.map(\.name)
+        let categories = content.testSet.categories.map(\.name)
         let variantIDs = content.variants.map(\.id)
         func place(_ key: ReportContent.VideoKey) -> (Int, String, Int, UInt64) {
             (

@@ -75,7 +75,7 @@ struct DetailsPage {
 
     /// In all metrics and variants.
     private var allFindings: [Block] {
-        let findings = PageSuite(whole: context).outline.map(\.spans)
+        let findings = PageTestSet(whole: context).outline.map(\.spans)
         return findings.isEmpty ? [] : [.heading(2, "All findings"), .list(findings)]
     }
 

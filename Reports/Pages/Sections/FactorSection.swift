@@ -292,7 +292,8 @@ extension FactorSection {
     /// Which variants do what the paper's do. The paper's own rows are in the section of published results.
     private var comparisonWithPaper: [Block] {
         guard let table = content.published?.table(PublishedResults.TableID.ablation) else { return [] }
-        return agreement(with: table) + (content.suite.ablationRemark.map { [.paragraph([.text($0)])] } ?? [])
+        return agreement(with: table)
+            + (content.testSet.ablationRemark.map { [.paragraph([.text($0)])] } ?? [])
     }
 
     private func agreement(with table: PublishedTable) -> [Block] {

@@ -46,12 +46,12 @@ struct MissingSection: ReportSection {
         init(_ metric: String, _ facts: [String]) { (self.metric, self.facts) = (metric, facts) }
     }
 
-    /// The reason and its remedy. Only `score`, whose suite is `videos`, has options for prompts and images.
+    /// The reason and its remedy. Only `score`, whose test set is `videos`, has options for prompts and images.
     private func words(_ reason: Reason?) -> [String] {
         let remedy =
             switch reason {
-            case .lacks(.prompt)? where content.suite.id != "videos": "add prompts to the test set"
-            case .lacks(.firstFrame)? where content.suite.id != "videos": "add images to the test set"
+            case .lacks(.prompt)? where content.testSet.id != "videos": "add prompts to the test set"
+            case .lacks(.firstFrame)? where content.testSet.id != "videos": "add images to the test set"
             default: reason?.remedy ?? ""
             }
         return [reason?.matter ?? "", remedy]

@@ -93,7 +93,7 @@ package struct PeopleSection {
         guard content.metrics.contains(where: { metric in found.contains { $0.metric == metric.id } }) else {
             return []
         }
-        let categories = content.suite.categories.map(\.name).filter { category in
+        let categories = content.testSet.categories.map(\.name).filter { category in
             found.contains { $0.category == category }
         }
         return [.heading(3, "Which metrics agree with people"), .table(correlations(nil))]

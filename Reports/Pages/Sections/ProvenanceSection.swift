@@ -5,10 +5,14 @@ struct ProvenanceSection: ReportSection {
 
     var blocks: [Block] {
         let provenance = content.provenance
-        let settings = content.suite.protocolSettings.map { "\($0.name) \($0.value)" }.joined(separator: ", ")
+        let settings = content.testSet.protocolSettings.map { "\($0.name) \($0.value)" }.joined(
+            separator: ", ")
         let seeds = provenance.seeds.map { "\($0)" }.joined(separator: ", ")
         var facts: [[Span]] = [
-            [.strong("Test set: "), .code(content.suite.id), .text(", version \(content.suite.version)")],
+            [
+                .strong("Test set: "), .code(content.testSet.id),
+                .text(", version \(content.testSet.version)"),
+            ],
             [.strong("Protocol: "), .text(settings.isEmpty ? "as found in the files" : settings)],
             [.strong("Seeds: "), .text(seeds.isEmpty ? "none (finished videos)" : seeds)],
             [.strong("Code: "), .text(provenance.codeVersion)],

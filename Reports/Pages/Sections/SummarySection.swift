@@ -106,15 +106,15 @@ struct SubjectSection: ReportSection {
         return [
             .paragraph([
                 .text(CountText.text(content.variants.count, noun) + " on "),
-                .strong(content.suite.title), .text(" ("), .code(content.suite.id),
+                .strong(content.testSet.title), .text(" ("), .code(content.testSet.id),
                 .text(
-                    " \(content.suite.version)), \(CountText.text(scoredMetrics.count, "metric"))\(absent). "
+                    " \(content.testSet.version)), \(CountText.text(scoredMetrics.count, "metric"))\(absent). "
                         + "\(context.countPhraseInFull). \(failures) Scores of single videos are in "),
                 .code("scores.csv"), ", all data of this report in ", .code("report.json"),
                 ", and each table as a Markdown file in ", .code("tables/"), ".",
             ])
         ] + (files.isEmpty ? [] : [.list(files)])
-            + (content.suite.reading.map { [.paragraph([.text($0)])] } ?? [])
+            + (content.testSet.reading.map { [.paragraph([.text($0)])] } ?? [])
             + noteBlocks
     }
 

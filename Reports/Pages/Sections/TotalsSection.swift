@@ -67,7 +67,7 @@ struct TotalsSection: ReportSection {
         guard !found.isEmpty else { return [] }
         let dimensions = Set(VBenchTotals.dimensions.map(\.metric))
         let weights = content.metrics.filter { dimensions.contains($0.id) }.map(\.weights)
-        let isOwn = content.suite.id == PublishedResults.TableID.vbenchSuite
+        let isOwn = content.testSet.id == PublishedResults.TableID.vbenchTestSet
         let table = Table(
             "vbench-i2v-totals",
             "Weighted means of the nine dimensions (×100).",

@@ -5,7 +5,7 @@ struct UndecidedSection: ReportSection {
     let context: ReportContext
 
     var blocks: [Block] {
-        let rows = PageSuite(whole: context).comparableParts.flatMap(rows(of:))
+        let rows = PageTestSet(whole: context).comparableParts.flatMap(rows(of:))
         guard !rows.isEmpty else { return [] }
         let table = Table(
             "undecided", "What is ruled out.",
@@ -18,14 +18,14 @@ struct UndecidedSection: ReportSection {
         return [.heading(2, "Undecided comparisons"), .table(table)]
     }
 
-    private func rows(of suite: PageSuite) -> [[Table.Cell]] {
-        suite.testedFactors.flatMap { factor in
-            suite.openQuestions(along: factor).map { question in
+    private func rows(of testSet: PageTestSet) -> [[Table.Cell]] {
+        testSet.testedFactors.flatMap { factor in
+            testSet.openQuestions(along: factor).map { question in
                 let numbers = [
                     question.boundText, question.samples.map(String.init),
                     question.samplesNeeded.map(String.init), question.samplesToConfirm.map(String.init),
                 ]
-                let texts = [suite.name(of: factor), question.metric.titleWithUnit]
+                let texts = [testSet.name(of: factor), question.metric.titleWithUnit]
                 return (texts + numbers.map { $0 ?? NumberFormat.missing }).map { Table.Cell($0) }
             }
         }

@@ -16,6 +16,15 @@ extension ReportContent {
     public var rankedSystems: RankedSystems { rankedVariants }
 }
 
+extension ReportContent {
+    public typealias Suite = TestSet
+
+    public var suite: Suite {
+        get { testSet }
+        set { testSet = newValue }
+    }
+}
+
 extension Aggregates {
     /// The scores of one variant in one metric, in a category or in all.
     public func group(system: String, metric: String, category: String? = nil) -> Aggregate? {

@@ -12,7 +12,7 @@ package struct Selection: Sendable, Equatable {
         package var factors: [String: String] = [:]
         package var categories: [String: String] = [:]
         /// Of the report's test set.
-        package var suite: String?
+        package var testSet: String?
         /// By factor and level.
         package var levels: [String: [String: String]] = [:]
 
@@ -86,7 +86,7 @@ extension ReportContent {
         content.variants = selection.chosen(variants.withLabels, by: \.id).map {
             $0.renamed(by: selection.names).withShownTitle
         }
-        content.suite.title = selection.names.suite ?? suite.title
+        content.testSet.title = selection.names.testSet ?? testSet.title
         content.chosenCategories = chosenCategories.map(selection.title)
         if let ids = selection.metrics {
             content.metrics = ids.compactMap { id in metrics.first { $0.id == id } }
@@ -114,9 +114,11 @@ extension Report {
     /// The report of some categories, with their own means and tests. It needs only the stored scores of single videos.
     package func limited(toCategories names: [String]) throws -> Report {
         var part = content
-        part.suite.categories = names.flatMap { name in content.suite.categories.filter { $0.name == name } }
-        guard part.suite.categories.count < content.suite.categories.count else { return self }
-        part.chosenCategories = part.suite.categories.map(\.name)
+        part.testSet.categories = names.flatMap { name in
+            content.testSet.categories.filter { $0.name == name }
+        }
+        guard part.testSet.categories.count < content.testSet.categories.count else { return self }
+        part.chosenCategories = part.testSet.categories.map(\.name)
         part.hasRecordedFactors = true
 
         part.scores.removeAll { !names.contains($0.video.category) }

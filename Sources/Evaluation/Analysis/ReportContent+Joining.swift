@@ -76,7 +76,7 @@ extension ReportContent {
         let contents = withoutConflictingDefaults(contents)
         guard var joined = contents.first,
             contents.allSatisfy({
-                ($0.suite.id, $0.suite.samplesHash) == (joined.suite.id, joined.suite.samplesHash)
+                ($0.testSet.id, $0.testSet.samplesHash) == (joined.testSet.id, joined.testSet.samplesHash)
             })
         else { return nil }
         if contents.count > 1 { try joined.take(contents) }
@@ -113,7 +113,7 @@ extension ReportContent {
         hasRecordedFactors = false
         mainMetrics = contents.flatMap(\.mainMetrics).uniqued()
         videoForms = contents.flatMap(\.videoForms).uniqued()
-        provenance.suiteStatus = contents.compactMap(\.provenance.suiteStatus).first { $0 != .current }
+        provenance.testSetStatus = contents.compactMap(\.provenance.testSetStatus).first { $0 != .current }
         sequences = Self.sequences(of: contents)
         projectFolders = contents.flatMap(\.projectFolders).uniqued()
         for content in contents { storedVideos.merge(content.storedVideos) { first, _ in first } }

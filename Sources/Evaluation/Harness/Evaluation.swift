@@ -36,9 +36,9 @@ public struct Evaluation: Sendable {
         set { context.store = newValue }
     }
 
-    public var suites: SuiteRegistry {
-        get { context.suites }
-        set { context.suites = newValue }
+    package var testSetRegistry: TestSetRegistry {
+        get { context.testSetRegistry }
+        set { context.testSetRegistry = newValue }
     }
 
     /// Finds the weights of metrics and generators.
@@ -73,11 +73,13 @@ public struct Evaluation: Sendable {
     }
 
     public init(
-        _ configuration: RunConfiguration, folder: ResultFolder, suites: SuiteRegistry? = nil,
+        _ configuration: RunConfiguration, folder: ResultFolder,
+        suites testSetRegistry: TestSetRegistry? = nil,
         locator: WeightLocator = .standard
     ) throws {
         self.configuration = configuration
-        context = EvaluationContext(folder: folder, suites: try suites ?? SuiteRegistry(), locator: locator)
+        context = EvaluationContext(
+            folder: folder, testSetRegistry: try testSetRegistry ?? TestSetRegistry(), locator: locator)
     }
 
     /// Scores finished videos.
@@ -90,7 +92,7 @@ public struct Evaluation: Sendable {
     ///   - reference: real videos, or `.npz` files of statistics, that FVD, FID and their like compare with.
     ///   - weights: `official`, `demo`, `synthetic`, or a path.
     ///   - folder: where results go; `runs/` and the name of what is scored unless told otherwise.
-    /// - Throws: `SuiteError` where the suites that come with the library cannot be read.
+    /// - Throws: `TestSetError` where the test sets that come with the library cannot be read.
     public init(
         videos: String..., metrics: [MetricName]? = nil, prompts: String? = nil, images: String? = nil,
         reference: [String] = [], weights: String? = nil, folder: String? = nil

@@ -14,7 +14,7 @@ import Tensor
 
 /// Runs the plan whose only metrics and models are those of a table of scores. Its videos need not be on this machine.
 package struct ScoreImport {
-    private let suite: any Suite
+    private let testSet: any TestSet
     private let table: ScoreTable
     private let metrics: [RatedMetric]
     private let file: String
@@ -22,19 +22,19 @@ package struct ScoreImport {
     /// - Parameters:
     ///   - model: the name of the folder whose videos are the test set; nil for other test sets.
     ///   - lower: the metrics in which lower values are better.
-    /// - Throws: `SuiteError` for a table that cannot be read, `RunnerError.unknown` for a name in `lower` that is no metric.
-    package init(_ file: String, options: InputOptions, suite: any Suite, model: String?, lower: [String])
+    /// - Throws: `TestSetError` for a table that cannot be read, `RunnerError.unknown` for a name in `lower` that is no metric.
+    package init(_ file: String, options: InputOptions, testSet: any TestSet, model: String?, lower: [String])
         throws
     {
-        self.suite = suite
+        self.testSet = testSet
         self.file = file
         let ratings = try Ratings(file: file, options: options)
-        let videos = suite.samples.compactMap { sample -> ScoreTable.Video? in
+        let videos = testSet.samples.compactMap { sample -> ScoreTable.Video? in
             guard let model, let video = sample.video ?? sample.reference else { return nil }
             return ScoreTable.Video(model: model, sample: sample.id, index: 0, file: video)
         }
         table = try ScoreTable(
-            ratings, samples: suite.samples, videos: videos, onlyModel: videos.isEmpty ? nil : model)
+            ratings, samples: testSet.samples, videos: videos, onlyModel: videos.isEmpty ? nil : model)
         metrics = try RatedMetric.all(in: ratings, lower: lower)
         try metrics.require(lower)
     }
@@ -73,7 +73,7 @@ package struct ScoreImport {
     private static func noteOnHiddenMetrics(in store: Store, of folder: ResultFolder, by plan: RunPlan) throws
         -> Note?
     {
-        guard let run = try store.lastExperiment()?.suites.first?.run else { return nil }
+        guard let run = try store.lastExperiment()?.testSets.first?.run else { return nil }
         let hidden = try store.run(run).decodedPlan().metrics.map(\.id).filter {
             !plan.metrics.map(\.id).contains($0)
         }
@@ -95,16 +95,17 @@ package struct ScoreImport {
                 seeds: indices == [0] ? [] : indices.map(UInt64.init))
         }
         let scored = Set(table.entries.map(\.sample))
-        let places = suite.samples.enumerated().filter { scored.contains($1.id) }
+        let places = testSet.samples.enumerated().filter { scored.contains($1.id) }
         let plan = RunPlan(
-            suite: try RunPlan.SuiteReference(suite), selection: places.map(\.element.id), variants: variants,
+            testSet: try RunPlan.TestSetReference(testSet), selection: places.map(\.element.id),
+            variants: variants,
             seeds: [0], metrics: metrics.map(\.descriptor.info), weights: "none", encoding: "as found",
             arithmetic: "none",
             command: command, directory: FileManager.default.currentDirectoryPath)
         var resolved = ResolvedPlan(
-            plan: plan, suite: suite,
+            plan: plan, testSet: testSet,
             members: try places.map {
-                try SampleRecord($0.element, position: $0.offset, suite: suite, fromImage: true)
+                try SampleRecord($0.element, position: $0.offset, testSet: testSet, fromImage: true)
             },
             sources: variants.map { PlannedVariant($0, .files(VariantVideos($0.id, []))) }, metrics: [],
             features: FeatureExtractors { preconditionFailure("imported scores need no weights of \($0)") },
@@ -119,7 +120,7 @@ package struct ScoreImport {
         let units = try store.units(run: run)
         let entries = units.map(resolved.ratings.entries)
         let decoder = try GuardedDecoder(store)
-        let rate = resolved.plan.suite.settings.framesPerSecond
+        let rate = resolved.plan.testSet.settings.framesPerSecond
         let files = Parallel.map(units.count) { place in
             Result {
                 try entries[place].lazy.compactMap(\.file).first.map {

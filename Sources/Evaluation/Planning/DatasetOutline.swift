@@ -6,18 +6,18 @@ import Media
 
 /// Stands in for a public dataset that is not on this machine, so that `--dry-run` can count and estimate its work. It has as
 /// many samples as the release, with made-up inputs, and is never run.
-package struct DatasetOutline: Suite {
-    package let definition: SuiteDefinition
+package struct DatasetOutline: TestSet {
+    package let definition: TestSetDefinition
     package let samples: [Sample]
     /// Where the dataset was looked for; nil if no place was given.
     private let path: String?
 
     /// nil unless the task needs a dataset that is missing and whose size is known.
-    package init?(insteadOf task: RunConfiguration.Task, suites: SuiteRegistry) throws {
-        guard case .generate(let id, let path) = task, suites.ids.contains(id),
+    package init?(insteadOf task: RunConfiguration.Task, testSetRegistry: TestSetRegistry) throws {
+        guard case .generate(let id, let path) = task, testSetRegistry.ids.contains(id),
             path.flatMap(PathKind.init(at:)) == nil
         else { return nil }
-        let definition = try suites.definition(id)
+        let definition = try testSetRegistry.definition(id)
         guard let dataset = definition.dataset, let count = dataset.count ?? dataset.release,
             !definition.categories.isEmpty
         else { return nil }
@@ -27,7 +27,7 @@ package struct DatasetOutline: Suite {
     }
 
     /// Categories keep their share of the release, or get equal shares where it states none.
-    private static func samples(_ count: Int, of definition: SuiteDefinition) -> [Sample] {
+    private static func samples(_ count: Int, of definition: TestSetDefinition) -> [Sample] {
         let stated = definition.categories.map { $0.clips ?? 0 }
         let sizes = stated.reduce(0, +) >= count ? stated : stated.map { _ in count }
         let shares = SampleDraw.shares(of: count, among: sizes)

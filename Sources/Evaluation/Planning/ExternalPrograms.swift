@@ -68,7 +68,7 @@ public final class ExternalPrograms: Sendable {
     /// The judge that a name means on the command line: a program, an adapter's name, or a YAML file with `program` and its
     /// options. nil for anything else.
     ///
-    /// - Throws: `SuiteError` for a file that is no such YAML, `WorkerError`.
+    /// - Throws: `TestSetError` for a file that is no such YAML, `WorkerError`.
     func judge(_ name: String, timeLimit: Double, _ host: any PlanningHost) throws -> ExternalJudge? {
         guard let path = WorkerProgram.path(named: name) else { return nil }
         let program =
@@ -86,7 +86,7 @@ public final class ExternalPrograms: Sendable {
 
     /// Reads `program: NAME` and the options beside it.
     private static func program(settings file: String) throws -> WorkerProgram {
-        func wrong(_ line: Int, _ field: String, _ expected: String, _ found: String) -> SuiteError {
+        func wrong(_ line: Int, _ field: String, _ expected: String, _ found: String) -> TestSetError {
             .badField(file: file, line: line, column: field, expected: expected, found: found)
         }
         let root = try YAMLReader.compose(ManifestText.read(file), file: file)

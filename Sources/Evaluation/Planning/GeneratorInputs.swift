@@ -19,7 +19,8 @@ package struct GeneratorInputs {
     var warnings: [String] {
         get throws {
             guard !generating.isEmpty else { return [] }
-            return try ((resolved.suite as? FolderSuite)?.promptWarnings ?? []) + cutPrompts + imageWarnings
+            return try ((resolved.testSet as? FolderTestSet)?.promptWarnings ?? []) + cutPrompts
+                + imageWarnings
         }
     }
 
@@ -61,17 +62,17 @@ package struct GeneratorInputs {
     }
 
     private func read(_ sample: Sample) throws -> RGBImage {
-        try decoder?.firstFrame(of: sample, in: resolved.suite) ?? resolved.suite.firstFrame(of: sample)
+        try decoder?.firstFrame(of: sample, in: resolved.testSet) ?? resolved.testSet.firstFrame(of: sample)
     }
 
     /// Images that cannot be read, or that lose much when they are resized.
     private var imageWarnings: [String] {
         // Rendered images have one size, and are not cached.
-        let isRendered = resolved.suite.definition.source == .procedural
+        let isRendered = resolved.testSet.definition.source == .procedural
         let members = isRendered ? Array(resolved.members.prefix(1)) : resolved.members
         // A frame that is cut out of a video has a hash only if it could be read.
         let sizes = PlanningProgress.map(members, "reading input image") {
-            $0.imageHash == nil ? nil : InputImage(of: $0.sample, in: resolved.suite, read: read).pixels
+            $0.imageHash == nil ? nil : InputImage(of: $0.sample, in: resolved.testSet, read: read).pixels
         }
         let preparations = generating.compactMap(\.abilities?.firstFrame).uniqued()
         let losses = preparations.compactMap { preparation -> String? in

@@ -17,11 +17,11 @@ final class InputImage {
     }
 
     private let sample: Sample
-    private let suite: any Suite
+    private let testSet: any TestSet
     private let read: (Sample) throws -> RGBImage
 
-    init(of sample: Sample, in suite: any Suite, read: @escaping (Sample) throws -> RGBImage) {
-        (self.sample, self.suite, self.read) = (sample, suite, read)
+    init(of sample: Sample, in testSet: any TestSet, read: @escaping (Sample) throws -> RGBImage) {
+        (self.sample, self.testSet, self.read) = (sample, testSet, read)
     }
 
     private(set) lazy var pixels: Pixels? = {
@@ -32,7 +32,7 @@ final class InputImage {
             let image = try read(sample)
             return Pixels(hash: image.contentHash, width: image.width, height: image.height)
         }
-        guard let stamp = suite.stamp(ofInput: sample, by: I2VBenchVersion.text) else { return try? look() }
+        guard let stamp = testSet.stamp(ofInput: sample, by: I2VBenchVersion.text) else { return try? look() }
         return try? FileDigests.current.fact(stamp, find: look)
     }()
 }
@@ -43,17 +43,18 @@ extension SampleRecord {
     ///
     /// - Parameters:
     ///   - fromImage: whether videos are made from the sample's input image.
-    ///   - firstFrame: reads that image where it is not a file; the suite does unless told otherwise.
+    ///   - firstFrame: reads that image where it is not a file; the test set does unless told otherwise.
     package init(
-        _ sample: Sample, position: Int, suite: any Suite, fromImage: Bool,
+        _ sample: Sample, position: Int, testSet: any TestSet, fromImage: Bool,
         firstFrame: ((Sample) throws -> RGBImage)? = nil
     ) throws {
-        let input = fromImage ? InputImage(of: sample, in: suite, read: firstFrame ?? suite.firstFrame) : nil
-        try self.init(sample, position: position, suite: suite, input: input)
+        let input =
+            fromImage ? InputImage(of: sample, in: testSet, read: firstFrame ?? testSet.firstFrame) : nil
+        try self.init(sample, position: position, testSet: testSet, input: input)
     }
 
     /// - Parameter input: nil where the videos are finished.
-    init(_ sample: Sample, position: Int, suite: any Suite, input: InputImage?) throws {
+    init(_ sample: Sample, position: Int, testSet: any TestSet, input: InputImage?) throws {
         let imageHash: String? =
             if let image = sample.image { FileHash.identifying(imageAt: image) } else { input?.pixels?.hash }
         let videoHash = (input == nil ? sample.video : sample.reference).flatMap { try? FileHash.of($0) }
@@ -61,9 +62,9 @@ extension SampleRecord {
             sample.id, sample.category, sample.prompt, imageHash, videoHash, sample.scene,
         ]
         let labels = sample.objects.map(Optional.some) + (sample.labels?.fields ?? [])
-        // Arrays and folders of frames have the suite's rate.
+        // Arrays and folders of frames have the test set's rate.
         let hasRate = sample.video.map { MediaPath($0).canStateFrameRate } ?? true
-        let rate = input != nil || hasRate ? [] : ["\(suite.protocolSettings.framesPerSecond) fps"]
+        let rate = input != nil || hasRate ? [] : ["\(testSet.protocolSettings.framesPerSecond) fps"]
         self.init(
             position: position, sample: sample,
             hash: SHA256.hex(

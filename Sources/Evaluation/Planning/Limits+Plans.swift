@@ -28,10 +28,10 @@ extension Limits {
         }
     }
 
-    static func checkTexts(of suite: any Suite) throws {
-        try checkNames(suite.samples.map(\.category), of: "a category")
-        try checkNames(suite.finished?.importedModels.map(\.name) ?? [], of: "a model")
-        for sample in suite.samples + (suite.finished?.table.rows.map(\.found) ?? []) {
+    static func checkTexts(of testSet: any TestSet) throws {
+        try checkNames(testSet.samples.map(\.category), of: "a category")
+        try checkNames(testSet.finished?.importedModels.map(\.name) ?? [], of: "a model")
+        for sample in testSet.samples + (testSet.finished?.table.rows.map(\.found) ?? []) {
             try require(
                 sample.prompt?.utf8.count ?? 0, atMost: promptBytes, "bytes",
                 of: "the prompt of “\(sample.id)”",

@@ -20,22 +20,22 @@ extension PlanOption {
 
     private static let inputs: [PlanOption] = [
         PlanOption(
-            "reference", .list(.words), .references, isOfSuite: true, paths: .all, value: "paths",
+            "reference", .list(.words), .references, isOfTestSet: true, paths: .all, value: "paths",
             help: "Reference videos for FVD, FID, PSNR and similar metrics. For FVD and FID, an .npz file "
                 + "from `i2vbench stats build` works too (default: the test set's reference videos, if it has any)."
         ) { value, run in run.reference = value.texts },
         PlanOption(
-            "include", .list(.repeated), .files, isOfSuite: true, value: "pattern",
+            "include", .list(.repeated), .files, isOfTestSet: true, value: "pattern",
             help:
                 "Use only files whose name, folder or path matches a shell pattern, such as '*_pred'; can be "
                 + "repeated. Reference videos are not filtered."
         ) { value, run in run.input.include = value.texts },
         PlanOption(
-            "exclude", .list(.repeated), .files, isOfSuite: true, value: "pattern",
+            "exclude", .list(.repeated), .files, isOfTestSet: true, value: "pattern",
             help: "Skip files whose name, folder or path matches, such as '*_gt'; can be repeated."
         ) { value, run in run.input.exclude = value.texts },
         PlanOption(
-            "column", .list(.repeated), .files, isOfSuite: true, value: "role=header",
+            "column", .list(.repeated), .files, isOfTestSet: true, value: "role=header",
             help:
                 "What a column of a table means, as in category=dimension; can be repeated. Give its header, its number or none. "
                 + "Roles: \(columnRoles)."
@@ -51,15 +51,15 @@ extension PlanOption {
             }
         },
         PlanOption(
-            "key-column", .text, .files, isOfSuite: true, value: "column",
+            "key-column", .text, .files, isOfTestSet: true, value: "column",
             help: "Same as --column key=…: the column that names the files."
         ) { value, run in state(.key, value, in: &run) },
         PlanOption(
-            "prompt-column", .text, .files, isOfSuite: true, value: "column",
+            "prompt-column", .text, .files, isOfTestSet: true, value: "column",
             help: "Same as --column prompt=…."
         ) { value, run in state(.prompt, value, in: &run) },
         PlanOption(
-            "prompts", .text, .prompts, isOfSuite: true,
+            "prompts", .text, .prompts, isOfTestSet: true,
             paths: .besides([InputOptions.promptsInFileNames, VBenchPrompts.keyword]), value: "file",
             help:
                 "Prompts by file name: a CSV with the columns name and prompt, JSON, JSONL, YAML, or lines such as "
@@ -72,7 +72,7 @@ extension PlanOption {
             }
         },
         PlanOption(
-            "images", .text, .images, isOfSuite: true, paths: .besides(["none"]), value: "folder",
+            "images", .text, .images, isOfTestSet: true, paths: .besides(["none"]), value: "folder",
             help: "Folder of input images, matched by name, or none to ignore images in the videos' folders."
         ) { value, run in
             // The reader of plans rejects it for a test set, which has its own images.
@@ -89,16 +89,16 @@ extension PlanOption {
             help: "Metrics of a table of scores in which lower is better."
         ) { value, run in run.lowerMetrics = value.texts },
         PlanOption(
-            "categories", .list(.commas), .common, isOfSuite: true, value: "a,b",
+            "categories", .list(.commas), .common, isOfTestSet: true, value: "a,b",
             help: "Use only these categories."
         ) { value, run in run.categories = value.texts },
         PlanOption(
-            "limit", .integer(1...Int.max), .common, isOfSuite: true, value: "n",
+            "limit", .integer(1...Int.max), .common, isOfTestSet: true, value: "n",
             help:
                 "Maximum number of samples of each test set: a repeatable random part, in the proportions of its categories."
         ) { value, run in run.limit = value.integer },
         PlanOption(
-            "skip", .integer(0...Int.max), .common, isOfSuite: true, value: "n",
+            "skip", .integer(0...Int.max), .common, isOfTestSet: true, value: "n",
             help: "Skip the samples that --limit n selects, to confirm a result on others."
         ) { value, run in run.skip = value.integer },
     ]

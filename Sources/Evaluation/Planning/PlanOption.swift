@@ -51,7 +51,7 @@ package struct PlanOption: Sendable {
     package let kind: Kind
     package let group: Group
     /// Whether each test set of a plan may have its own value.
-    package let isOfSuite: Bool
+    package let isOfTestSet: Bool
     package let paths: Paths?
     /// False if it only says how the work is done.
     package let affectsResults: Bool
@@ -63,13 +63,13 @@ package struct PlanOption: Sendable {
     package var flag: String { "--" + name }
 
     init(
-        _ name: String, _ kind: Kind, _ group: Group, isOfSuite: Bool = false, paths: Paths? = nil,
+        _ name: String, _ kind: Kind, _ group: Group, isOfTestSet: Bool = false, paths: Paths? = nil,
         affectsResults: Bool = true, value: String? = nil, help: String, apply: @escaping Effect
     ) {
         self.name = name
         self.kind = kind
         self.group = group
-        self.isOfSuite = isOfSuite
+        self.isOfTestSet = isOfTestSet
         self.paths = paths
         self.affectsResults = affectsResults
         self.help = help

@@ -9,8 +9,8 @@ import Media
 extension PlanResolver {
     func addFacts(to plan: inout RunPlan, _ sources: RunSources, _ clips: PlannedClips) throws {
         let variants = clips.variants.variants
-        let altered = try alterations(of: sources.suite, about: sources.samples)
-        let caution = (sources.suite as? DatasetSuite)?.caution
+        let altered = try alterations(of: sources.testSet, about: sources.samples)
+        let caution = (sources.testSet as? DatasetTestSet)?.caution
         let others = ([caution] + variants.map(\.wrongStarts?.warning)).compactMap(\.self)
         plan.findings.notes += altered.map {
             Note.fact(ScoreFact(.alteredDataset, note: $0.withoutFullStop)).at(.warning)
@@ -44,7 +44,7 @@ extension PlanResolver {
             facts.append(ScoreFact(kind, metrics: metrics, note: note))
         }
 
-        guard let prescribed = plan.suite.clipStride else { return facts }
+        guard let prescribed = plan.testSet.clipStride else { return facts }
         let models = clips.variants.variants.filter(\.variant.competes)
         for alike in models.grouped(by: \.abilities?.frameStride) {
             guard let stride = alike[0].abilities?.frameStride, stride != Double(prescribed) else { continue }
@@ -57,12 +57,12 @@ extension PlanResolver {
         return facts
     }
 
-    /// How the copy of a dataset differs from its release; empty for other suites.
-    private func alterations(of suite: any Suite, about samples: [Sample]) throws -> [String] {
-        guard let dataset = suite as? DatasetSuite else { return [] }
+    /// How the copy of a dataset differs from its release; empty for other test sets.
+    private func alterations(of testSet: any TestSet, about samples: [Sample]) throws -> [String] {
+        guard let dataset = testSet as? DatasetTestSet else { return [] }
         let decoder = try host.guardedDecoder()
         return dataset.alterations(of: samples) { path in
-            func read() throws -> MediaProperties { try suite.decoder.head(of: path).properties }
+            func read() throws -> MediaProperties { try testSet.decoder.head(of: path).properties }
             return try decoder?.decode(path, content: FileHash.of(path), read) ?? read()
         }
     }

@@ -11,7 +11,7 @@ import Tensor
 
 /// Turns a configuration into a plan, in four steps: sources, variants, reference clips, and the plan itself.
 public struct PlanResolver: Sendable {
-    let suites: SuiteRegistry
+    let testSetRegistry: TestSetRegistry
     let locator: WeightLocator
     let programs: ExternalPrograms
     let host: any PlanningHost
@@ -23,15 +23,16 @@ public struct PlanResolver: Sendable {
     package var hasStandInGenerators = false
     /// - Parameter programs: those of the user's that have been asked already what they are.
     package init(
-        suites: SuiteRegistry, locator: WeightLocator, programs: ExternalPrograms, host: any PlanningHost
+        testSetRegistry: TestSetRegistry, locator: WeightLocator, programs: ExternalPrograms,
+        host: any PlanningHost
     ) {
-        self.suites = suites
+        self.testSetRegistry = testSetRegistry
         self.locator = locator
         self.programs = programs
         self.host = host
     }
 
-    /// - Throws: `RunnerError.unknown` with the nearest names, `SuiteError`, `GeneratorError` and
+    /// - Throws: `RunnerError.unknown` with the nearest names, `TestSetError`, `GeneratorError` and
     ///   `CheckpointError` for files of the user's that cannot be used. A metric whose official weights are missing or do not
     ///   load is no error: the plan says why it is unavailable.
     package func resolve(_ configuration: RunConfiguration) throws -> ResolvedPlan {
@@ -45,7 +46,7 @@ public struct PlanResolver: Sendable {
         for variant in variants.variants { try variant.abilities?.check(configuration.compute.precision) }
         let members = try members(of: sources, for: variants.variants)
         if variants.variants.contains(where: { $0.variant.kind == .generated }),
-            let warning = try warningAboutRenamed(members, of: sources.suite)
+            let warning = try warningAboutRenamed(members, of: sources.testSet)
         {
             sources.warnings.append(warning)
         }
@@ -54,10 +55,10 @@ public struct PlanResolver: Sendable {
         func completed(with metrics: [any Metric]) throws -> ResolvedPlan {
             var sources = sources
             sources.selection.metrics = metrics
-            let suite = try RunPlan.SuiteReference(
-                sources.suite, variants.settings, metrics: metrics.map(\.descriptor.id))
-            let clips = try clips(sources, variants, members, suiteHash: suite.hash, configuration)
-            let plan = try plan(of: suite, sources, members, clips, features, configuration)
+            let testSet = try RunPlan.TestSetReference(
+                sources.testSet, variants.settings, metrics: metrics.map(\.descriptor.id))
+            let clips = try clips(sources, variants, members, testSetHash: testSet.hash, configuration)
+            let plan = try plan(of: testSet, sources, members, clips, features, configuration)
             return try resolved(plan, sources, members, clips, features, configuration)
         }
         let result = try withMetrics(
@@ -72,21 +73,21 @@ public struct PlanResolver: Sendable {
         if let names = configuration.metrics { return try withChosenMetrics(metrics, names: names, draft) }
         if configuration.addsMainMetrics { return try withMainMetrics(beside: metrics, draft) }
         return try configuration.untilDecided.isEmpty
-            ? withMetricsOfSuite(metrics, draft) : draft.complete(metrics)
+            ? withMetricsOfTestSet(metrics, draft) : draft.complete(metrics)
     }
 
     private func members(of sources: RunSources, for variants: [PlannedVariant]) throws -> [SampleRecord] {
         try PlanningProgress.map(sources.selection.places, "reading input image") { place in
-            let input = sources.readInput.map { InputImage(of: place.sample, in: sources.suite, read: $0) }
+            let input = sources.readInput.map { InputImage(of: place.sample, in: sources.testSet, read: $0) }
             if let input { for variant in variants { try variant.check(input, of: place.sample) } }
             return try SampleRecord(
-                place.sample, position: place.position, suite: sources.suite, input: input)
+                place.sample, position: place.position, testSet: sources.testSet, input: input)
         }
     }
 
     /// What the database keeps of a run.
     private func plan(
-        of suite: RunPlan.SuiteReference, _ sources: RunSources, _ members: [SampleRecord],
+        of testSet: RunPlan.TestSetReference, _ sources: RunSources, _ members: [SampleRecord],
         _ clips: PlannedClips,
         _ features: FeatureExtractors, _ configuration: RunConfiguration
     ) throws -> RunPlan {
@@ -94,12 +95,12 @@ public struct PlanResolver: Sendable {
         var columns = try sources.selection.metrics.map { try Self.column($0, features) }
         clips.pairs?.mark(&columns)
         var plan = RunPlan(
-            configuration, suite, sources.samples, variants, columns, weights: sources.weights)
-        if suite.settings != sources.suite.protocolSettings {
-            plan.prescribed = sources.suite.protocolSettings
+            configuration, testSet, sources.samples, variants, columns, weights: sources.weights)
+        if testSet.settings != sources.testSet.protocolSettings {
+            plan.prescribed = sources.testSet.protocolSettings
         }
-        plan.suite.nameData(of: configuration)
-        plan.suite.chosenCategories = configuration.categories.uniqued().unlessEmpty
+        plan.testSet.nameData(of: configuration)
+        plan.testSet.chosenCategories = configuration.categories.uniqued().unlessEmpty
         plan.inputs.declaredGroups = sources.groups.unlessEmpty
         for option in sources.generators?.unusedOptions ?? [] { plan.removeFromCommand(option) }
 
@@ -113,7 +114,7 @@ public struct PlanResolver: Sendable {
 
         if columns.contains(where: \.readsImageWindow) {
             let windows = try clips.frames.imageWindows(
-                of: variants, members, in: sources.suite)
+                of: variants, members, in: sources.testSet)
             if windows.contains(where: { $0 != nil }) { plan.hashed.imageWindows = windows }
         }
         plan.hashed.cuts = clips.cuts
@@ -139,12 +140,12 @@ public struct PlanResolver: Sendable {
         let rated = try sources.ratings(in: plan)
         plan.findings.notes += rated.notes
         var resolved = ResolvedPlan(
-            plan: plan, suite: sources.suite, members: members, sources: clips.variants.variants,
+            plan: plan, testSet: sources.testSet, members: members, sources: clips.variants.variants,
             metrics: available, features: features, encoding: configuration.encoding,
             reference: reference.source)
         resolved.settingWarnings =
             (sources.generators?.warnings ?? []) + resolved.programWarnings + clips.frames.unusedOptions
-            + FrameOptionEffects(plan).unused + (try versionWarnings(for: sources.suite))
+            + FrameOptionEffects(plan).unused + (try versionWarnings(for: sources.testSet))
         resolved.clipWarnings =
             try (sources.warnings + plan.avoidableFacts).map(Note.warning) + foreseenDoubts(in: plan, clips)
         resolved.cutWarnings = referenceClips?.warnings ?? []
@@ -185,14 +186,14 @@ public struct PlanResolver: Sendable {
         return column
     }
 
-    /// After a suite's version was raised, the same command starts a new run. This says how to continue the old one.
-    private func versionWarnings(for suite: any Suite) throws -> [String] {
-        guard suite.definition.clipStride != nil else { return [] }
-        let versions = try host.storedVersions(ofTestSet: suite.id)
-        guard let earlier = versions.last, !versions.contains(suite.version) else { return [] }
+    /// After a test set's version was raised, the same command starts a new run. This says how to continue the old one.
+    private func versionWarnings(for testSet: any TestSet) throws -> [String] {
+        guard testSet.definition.clipStride != nil else { return [] }
+        let versions = try host.storedVersions(ofTestSet: testSet.id)
+        guard let earlier = versions.last, !versions.contains(testSet.version) else { return [] }
         return [
-            "the results folder has a run of \(suite.id) \(earlier), which keeps its protocol. This is a new run of "
-                + "version \(suite.version); to continue the old one, add --suite-version \(suite.id)@\(earlier)"
+            "the results folder has a run of \(testSet.id) \(earlier), which keeps its protocol. This is a new run of "
+                + "version \(testSet.version); to continue the old one, add --suite-version \(testSet.id)@\(earlier)"
         ]
     }
 
@@ -200,7 +201,7 @@ public struct PlanResolver: Sendable {
 
 extension RunConfiguration {
     /// Datasets keep the metrics of their protocols, and a run that stops early has no distribution metrics.
-    package var addsMainMetrics: Bool { metrics == nil && untilDecided.isEmpty && task.suite == "folder" }
+    package var addsMainMetrics: Bool { metrics == nil && untilDecided.isEmpty && task.testSet == "folder" }
 }
 
 extension Collection {

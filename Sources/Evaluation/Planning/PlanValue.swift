@@ -62,7 +62,7 @@ extension PlanValues {
 
     /// The defaults with these values, which have to be checked already.
     package var configuration: RunConfiguration {
-        var configuration = RunConfiguration(.generate(suite: "", files: nil))
+        var configuration = RunConfiguration(.generate(testSet: "", files: nil))
         configuration.apply(checked: self)
         return configuration
     }

@@ -101,15 +101,15 @@ package struct PlanWarnings {
             let which =
                 alike.count == samples.count
                 ? "" : " for \(alike.count) of \(samples.count) samples (\(Self.listed(alike.map(\.id))))"
-            let isScore = resolved.suite.finished != nil
+            let isScore = resolved.testSet.finished != nil
             let why = isScore ? reason.description : reason.descriptionForTestSet
             return Problem(metric: metric.id, text: "will be skipped\(which): \(why)", topic: .skip(reason))
         }
     }
 
-    /// A suite may compute a metric on some of its categories only, which is no problem.
+    /// A test set may compute a metric on some of its categories only, which is no problem.
     private func samples(meantFor metric: MetricInfo) -> [SampleRecord] {
-        resolved.members.filter { plan.suite.omits?[$0.category]?.contains(metric.id) != true }
+        resolved.members.filter { plan.testSet.omits?[$0.category]?.contains(metric.id) != true }
     }
 
     /// Generated videos that will be too short, too small or too few. Finished videos may differ from each other, and are told
@@ -119,7 +119,7 @@ package struct PlanWarnings {
         else {
             return []
         }
-        let demands = metric.demands(framesPerSecond: plan.suite.settings.framesPerSecond)
+        let demands = metric.demands(framesPerSecond: plan.testSet.settings.framesPerSecond)
         let samples = resolved.members.count { plan.lack(of: column, on: $0) == nil }
         let texts = zip(plan.variants, resolved.sources).compactMap { variant, source -> String? in
             guard samples > 0, let size = source.size else { return nil }
@@ -181,7 +181,7 @@ package struct PlanWarnings {
             guard let size = source.size else { return [] }
             let video = VideoMetadata(
                 width: size.width, height: size.height, frames: size.frames,
-                framesPerSecond: source.framesPerSecond ?? plan.suite.settings.framesPerSecond)
+                framesPerSecond: source.framesPerSecond ?? plan.testSet.settings.framesPerSecond)
             return Array(repeating: video, count: plan.selection.count * max(1, variant.seeds.count))
         }
         return MetricRegistry.advice(on: plan.metrics.map(\.id), for: videos)
@@ -193,9 +193,9 @@ package struct PlanWarnings {
         }
     }
 
-    /// Imported models in a suite; for scored folders, matching has told this already.
+    /// Imported models in a test set; for scored folders, matching has told this already.
     private var missingVideos: [String] {
-        guard resolved.suite.finished == nil else { return [] }
+        guard resolved.testSet.finished == nil else { return [] }
         return zip(plan.variants, resolved.sources).compactMap { variant, source in
             guard case .files(let videos) = source.producer else { return nil }
             let lacking = plan.selection.filter { videos.readable(of: [$0]).isEmpty }
@@ -207,7 +207,7 @@ package struct PlanWarnings {
 
     /// Reference videos that cannot be opened or are too short. Only a dry run takes the time for this.
     package static func ofReferenceVideos(_ resolved: ResolvedPlan) -> [String] {
-        let rate = resolved.plan.suite.settings.framesPerSecond
+        let rate = resolved.plan.testSet.settings.framesPerSecond
         let compared = resolved.plan.metrics.filter { $0.neededInputs.contains(.referenceSet) }
         let frames = compared.compactMap {
             try? MetricRegistry.metric($0.id).demands(framesPerSecond: rate).frames
@@ -239,7 +239,7 @@ package struct ComparisonFamily: Sendable {
     package static func all(of plan: RunPlan) -> [ComparisonFamily] {
         let design = Design(plan.variants)
         let models = design.variants.count
-        let needed = Evidence.samplesNeeded(for: design, suites: plan.invocation.suiteCount)
+        let needed = Evidence.samplesNeeded(for: design, testSetCount: plan.invocation.testSetCount)
         func family(_ factors: [String], _ count: Int) -> ComparisonFamily {
             ComparisonFamily(
                 factors: factors, comparisons: count, samplesNeeded: needed)

@@ -13,7 +13,7 @@ package struct PlannedDesign {
     init(_ planned: [PlannedVariant], _ configuration: RunConfiguration) throws {
         variants = planned
         if let name = configuration.baseline {
-            try markBaseline(name, mayBeAbsent: configuration.suiteCount > 1)
+            try markBaseline(name, mayBeAbsent: configuration.testSetCount > 1)
         }
         let guess = FactorGuess(variants.map(\.variant))
         for (index, variant) in guess.variants.enumerated() { variants[index].variant = variant }
@@ -21,7 +21,7 @@ package struct PlannedDesign {
         notes += guess.notes
     }
 
-    /// - Parameter mayBeAbsent: whether the variant may belong to another suite of the sweep.
+    /// - Parameter mayBeAbsent: whether the variant may belong to another test set of the sweep.
     private mutating func markBaseline(_ name: String, mayBeAbsent: Bool) throws {
         let designed = variants.map(\.variant).filter(\.competes)
         let found = Self.variants(called: name, among: designed)

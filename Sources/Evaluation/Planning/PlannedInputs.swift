@@ -19,7 +19,7 @@ package struct PlannedInputs {
         self.resolved = resolved
         self.clips = clips ?? resolved.pairs
         members = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0) })
-        own = resolved.suite.finishedVideos(of: resolved.members.map(\.sample))
+        own = resolved.testSet.finishedVideos(of: resolved.members.map(\.sample))
     }
 
     /// The sample that all variants share.
@@ -60,7 +60,7 @@ package struct PlannedInputs {
         var inputs = RecordedInputs(
             values, imagePath: sample.image.map(Self.fullPath), clipPath: clip.map(Self.fullPath))
         // Among finished videos, `video` is the one that is scored.
-        let ownClip = sample.reference ?? (resolved.suite.finished == nil ? sample.video : nil)
+        let ownClip = sample.reference ?? (resolved.testSet.finished == nil ? sample.video : nil)
         inputs.sourcePath = (ownClip ?? sample.image ?? clip).map(Self.fullPath)
         return inputs
     }
@@ -72,13 +72,13 @@ package struct PlannedInputs {
     /// - Parameter content: SHA-256 of its file.
     package func scored(_ unit: RunUnit, at path: String, content: String) -> ScoredFile {
         let isFound = resolved.plan.variants[unit.variantIndex].kind == .imported
-        // A custom generator tells the rate of its arrays; other people's have the suite's.
+        // A custom generator tells the rate of its arrays; other people's have the test set's.
         let rate = isFound ? nil : unit.file?.framesPerSecond
         let name = isFound ? path.withoutEnding : unit.sample
         return ScoredFile(
             content: content,
             assumedRate: MediaPath(path).canStateFrameRate
-                ? nil : rate ?? resolved.plan.suite.settings.framesPerSecond,
+                ? nil : rate ?? resolved.plan.testSet.settings.framesPerSecond,
             inputs: (unit.inputs ?? inputs(of: unit)).values,
             name: String(name.split(separator: "/").last ?? ""),
             sample: unit.sample, frames: resolved.plan.frameSelection(of: unit),
@@ -122,8 +122,8 @@ package struct PlannedInputs {
     }
 }
 
-extension Suite {
-    /// The samples as each of their finished videos has them; empty for a suite of inputs.
+extension TestSet {
+    /// The samples as each of their finished videos has them; empty for a test set of inputs.
     func finishedVideos(of samples: [Sample]) -> [VideoPlace: Sample] {
         let rows = finished?.table.completed(by: samples).rows ?? []
         return Dictionary(rows.map { (VideoPlace($0), $0.sample) }) { first, _ in first }

@@ -45,7 +45,7 @@ package struct PlannedVideos {
             let generator = try variant.generatorHash(arithmetic: plan.arithmetic)
             return resolved.members.flatMap { member in
                 (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
-                    // The suite's own clips are written for each sample; only generated videos are found by their keys.
+                    // The test set's own clips are written for each sample; only generated videos are found by their keys.
                     let key = GenerationKey(
                         generator: variant.kind == .generated ? generator : generator + member.hash,
                         sample: member, seed: seed.stored, encoding: plan.encoding)

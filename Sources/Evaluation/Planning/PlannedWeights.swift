@@ -133,7 +133,7 @@ private final class PlannedWeights: Sendable {
 
 extension RunConfiguration {
     /// The weights of the metrics' networks, as `WeightChoice` reads them.
-    package func metricWeights(on definition: SuiteDefinition) -> String {
+    package func metricWeights(on definition: TestSetDefinition) -> String {
         let standard = definition.weights.rawValue
         guard let weights else { return standard }
         let choice = WeightChoice(weights)

@@ -23,3 +23,12 @@ extension RunConfiguration {
         set { onlyVariants = newValue }
     }
 }
+
+extension RunConfiguration.Task {
+    /// Generates videos for a test set.
+    public static func generate(suite: String, files: String?) -> Self {
+        .generate(testSet: suite, files: files)
+    }
+
+    public var suite: String { testSet }
+}

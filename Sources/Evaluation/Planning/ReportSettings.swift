@@ -7,7 +7,7 @@ package struct ReportSettings: Sendable, Hashable, Codable {
     package var margins: Margins?
     /// nil for none.
     package var allowed: Allowances?
-    /// Whether published results are left out even on the paper's own suites.
+    /// Whether published results are left out even on the paper's own test sets.
     package var omitsPublished = false
 
     private enum CodingKeys: String, CodingKey { case margins, allowed, omitsPublished }

@@ -15,7 +15,7 @@ package struct PlannedVariant: Sendable {
         case generator(@Sendable () throws -> any VideoGenerator)
         /// Finished videos, matched to the samples.
         case files(VariantVideos)
-        /// The suite's own real clips, in frames.
+        /// The test set's own real clips, in frames.
         case reference(@Sendable (Sample) throws -> [RGBImage]?)
     }
 
@@ -87,9 +87,9 @@ package struct PlannedVariant: Sendable {
     }
 
     /// Size, length and frame rate of its videos, where they are known before they are made.
-    var videoForm: SuiteProtocol? {
+    var videoForm: TestSetProtocol? {
         guard let size, let framesPerSecond else { return nil }
-        return SuiteProtocol(
+        return TestSetProtocol(
             frames: size.frames, width: size.width, height: size.height, framesPerSecond: framesPerSecond)
     }
 
@@ -145,7 +145,7 @@ extension Variant {
     static let nameSetting = "system"
 
     /// Under which names its videos may be compared. Generated ones meet a named protocol if they have its form.
-    package func comparisonProtocols(_ form: SuiteProtocol?) -> [String]? {
+    package func comparisonProtocols(_ form: TestSetProtocol?) -> [String]? {
         switch kind {
         case .reference: return nil
         case .imported:
@@ -179,7 +179,7 @@ public struct ResolvedPlan: Sendable {
         set { boxedPlan = newValue }
     }
     @Boxed private var boxedPlan: RunPlan
-    package var suite: any Suite
+    package var testSet: any TestSet
     package var members: [SampleRecord]
     package var sources: [PlannedVariant]
     /// Those that can be computed.
@@ -208,13 +208,13 @@ public struct ResolvedPlan: Sendable {
     /// Whether some of them are too short, which a warning says before the first video.
     package var hasShortReferences = false
     package init(
-        plan: RunPlan, suite: any Suite, members: [SampleRecord], sources: [PlannedVariant],
+        plan: RunPlan, testSet: any TestSet, members: [SampleRecord], sources: [PlannedVariant],
         metrics: [any Metric], features: FeatureExtractors, encoding: VideoEncoding,
         reference: ReferenceSource = .none
     ) {
         precondition(sources.count == plan.variants.count, "every system has one source of videos")
         boxedPlan = plan
-        (self.suite, self.members, self.sources) = (suite, members, sources)
+        (self.testSet, self.members, self.sources) = (testSet, members, sources)
         (self.metrics, self.features, self.encoding) = (metrics, features, encoding)
         self.reference = reference
     }

@@ -11,14 +11,14 @@ import Workers
 public struct RunConfiguration: Sendable {
     /// Where the videos come from.
     public enum Task: Sendable {
-        case generate(suite: String, files: String?)
+        case generate(testSet: String, files: String?)
         case score(videos: [String], prompts: String?, images: String?)
 
-        /// Whether the videos belong to a suite's samples, generated or imported.
+        /// Whether the videos belong to a test set's samples, generated or imported.
         public var isGenerating: Bool { if case .generate = self { true } else { false } }
 
-        /// Id of the suite whose settings apply.
-        public var suite: String { if case .generate(let suite, _) = self { suite } else { "folder" } }
+        /// Id of the test set whose settings apply.
+        package var testSet: String { if case .generate(let testSet, _) = self { testSet } else { "folder" } }
     }
 
     public var task: Task
@@ -26,20 +26,20 @@ public struct RunConfiguration: Sendable {
     public var generators = [ChosenGenerator(ConsistI2VGenerator.id)]
     /// Files of imported models.
     package var importedModels: [String] = []
-    /// Folders and patterns of finished videos that are matched with the suite's samples, as `score` takes them.
+    /// Folders and patterns of finished videos that are matched with the test set's samples, as `score` takes them.
     package var folders: [String] = []
     /// The variant that the others are compared with, by any of its names; nil for the usual one.
     package var baseline: String?
     /// The variants of each model that lack some of its components; nil for the model as it is.
     public var ablations: AblationRows?
-    /// Names of the variants to run; empty for all. The suite's real clips are kept if set metrics need them.
+    /// Names of the variants to run; empty for all. The test set's real clips are kept if set metrics need them.
     package var onlyVariants: [String] = []
-    /// Real videos (files, folders, patterns) or `.npz` statistics for set metrics; empty for the suite's own real
+    /// Real videos (files, folders, patterns) or `.npz` statistics for set metrics; empty for the test set's own real
     /// clips.
     public var reference: [String] = []
     /// Whether the reference clips of a test set of videos are scored too, as the variant "real clips".
     package var scoresRealClips = false
-    /// The annotation file of a dataset; nil for those that its suite looks for.
+    /// The annotation file of a dataset; nil for those that its test set looks for.
     public var annotations: String?
     /// Which of the user's own files are used, and which columns of their tables.
     public var input = InputOptions()
@@ -53,12 +53,12 @@ public struct RunConfiguration: Sendable {
     package var lowerMetrics: [String] = []
     /// Which frames are scored: frame rates, crops, alignment and conditioning frames.
     public var frames = FrameOptions()
-    /// Metric ids, or prefixes of several ids (`isim` for `isim_…`); nil for the suite's metrics.
+    /// Metric ids, or prefixes of several ids (`isim` for `isim_…`); nil for the test set's metrics.
     public var metrics: [String]?
     /// Some of these metrics. Each model stops once its comparisons in them are decided; empty to use all samples.
     public var untilDecided: [String] = []
     public var seeds: [UInt64] = [0]
-    /// `official`, `demo`, `synthetic[:SALT]` or a path; nil for the suite's.
+    /// `official`, `demo`, `synthetic[:SALT]` or a path; nil for the test set's.
     public var weights: String?
     /// Weights of the generator, if different.
     public var generatorWeights: String?
@@ -71,7 +71,7 @@ public struct RunConfiguration: Sendable {
     public var encoding = VideoEncoding.standard
     package var compute = Compute()
     public var negativePrompt: String?
-    /// Options that override the suite's sampler settings. Each applies to every generator that has it.
+    /// Options that override the test set's sampler settings. Each applies to every generator that has it.
     public var generatorOptions = GeneratorOptionValues()
     /// Further settings of all generators, over those above and the weakest first. Lists of values are factors.
     package var settings: [GivenSetting] = []
@@ -94,8 +94,8 @@ public struct RunConfiguration: Sendable {
     public var directory: String?
     /// The folder of the report below that of the store, in a sweep.
     package var reportFolder: String?
-    /// The number of suites in that sweep.
-    package var suiteCount = 1
+    /// The number of test sets in that sweep.
+    package var testSetCount = 1
     /// The text of a sweep's plan file.
     package var planText: String?
     /// The values in that file that may be paths.

@@ -80,7 +80,7 @@ struct StoppingPlanner {
             throw Self.rejection(
                 "at least two models or variants with the same protocol",
                 found: models.joined(separator: ", "),
-                "Add a model to compare with, or run “\(plan.invocation.reportFolder ?? plan.suite.id)” without this option."
+                "Add a model to compare with, or run “\(plan.invocation.reportFolder ?? plan.testSet.id)” without this option."
             )
         }
         resolved.plan.hashed.stopping = rule

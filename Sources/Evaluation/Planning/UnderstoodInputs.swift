@@ -72,14 +72,14 @@ package struct UnderstoodInputs: Sendable {
         let plan = resolved.plan
         let samples = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0.sample) })
         let videos = resolved.sources.enumerated().flatMap {
-            FramePlanner.videos(of: $1, at: $0, samples: plan.selection, plan.suite.settings)
+            FramePlanner.videos(of: $1, at: $0, samples: plan.selection, plan.testSet.settings)
         }
         var misfits: [String] = []
         for video in videos {
             let selection = plan.hashed.frames?.selection(of: video.address) ?? FrameSelection()
             guard selection.crop == nil, selection.referenceCrop == nil, selection.referenceFit == nil,
                 let path = clips.file(at: video.place), let sample = samples[video.address.sample],
-                !clips.isPreparedBySuite(sample),
+                !clips.isPreparedByTestSet(sample),
                 let own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
                 let theirs = try reader.header(of: path), own.size != theirs.size
             else { continue }

@@ -92,7 +92,7 @@ public struct InputOptions: Sendable, Hashable {
     }
 
     /// The error for patterns that leave nothing.
-    package func nothingSelected(in place: String, of excluded: [Sample]) -> SuiteError {
+    package func nothingSelected(in place: String, of excluded: [Sample]) -> TestSetError {
         let patterns = include.map { "--include \($0)" } + exclude.map { "--exclude \($0)" }
         let example = excluded.first?.file ?? place
         return .definition(

@@ -192,10 +192,10 @@ extension LiveView {
                 let experiment = try ExperimentResults(in: store, experiment: last)
                 let latest = experiment.leadingRun.id
                 let title = HTMLText.escaped("\(experiment.title) (\(folder)@\(last.id))")
-                let suites = HTMLText.escaped(experiment.statusText)
+                let testSets = HTMLText.escaped(experiment.statusText)
                 let note = results.shards.map { ". " + HTMLText.escaped($0.note) } ?? ""
                 sweeps.append(
-                    "<li><a href=\"sweep?run=\(number):\(latest)\">\(title)</a>: \(suites)\(note)</li>")
+                    "<li><a href=\"sweep?run=\(number):\(latest)\">\(title)</a>: \(testSets)\(note)</li>")
             }
             for run in try store.runs().reversed() {
                 let units = try store.units(run: run.id)
@@ -204,12 +204,12 @@ extension LiveView {
                     failed: units.count { $0.status == .failed })
                 let title = ExperimentName.of(run: run.id, in: try store.experiment(with: run.id), at: folder)
                 let state = Self.state(of: run, isUnmerged: results.shards != nil)
-                let status = last?.suites.first { $0.run == run.id }?.status.label ?? "earlier"
+                let status = last?.testSets.first { $0.run == run.id }?.status.label ?? "earlier"
                 let name = "\(number):\(run.id)"
                 rows.append(
                     """
                     <tr><td><a href="run?run=\(name)">\(HTMLText.escaped(title))</a></td>\
-                    <td>\(HTMLText.escaped(Self.suiteTitle(of: run)))</td><td>\(state)</td>\
+                    <td>\(HTMLText.escaped(Self.testSetTitle(of: run)))</td><td>\(state)</td>\
                     <td>\(bar)</td><td>\(HTMLText.escaped(run.started))</td><td>\(status)</td></tr>
                     """)
                 options.append("<option value=\"\(name)\">\(HTMLText.escaped(title))</option>")
@@ -263,13 +263,13 @@ extension LiveView {
         }
         let renderer = try HTMLRenderer(title: "", anchors: "report?run=\(place.name)")
         let summary = renderer.part(
-            Document(status.report.overview).marked(status.report.content.provenance.suiteStatus).blocks)
+            Document(status.report.overview).marked(status.report.content.provenance.testSetStatus).blocks)
         let record = status.record
         let ended = record.finished.map { ", ended " + HTMLText.escaped($0) } ?? ""
         return Self.page(
-            Self.suiteTitle(of: record),
+            Self.testSetTitle(of: record),
             """
-            <p><a href="./">All runs</a></p><h1>\(HTMLText.escaped(Self.suiteTitle(of: record)))</h1>
+            <p><a href="./">All runs</a></p><h1>\(HTMLText.escaped(Self.testSetTitle(of: record)))</h1>
             <p>\(HTMLText.escaped(Self.reference(place)))</p>
             <div data-live><p>\(Self.state(of: record, isUnmerged: place.note != nil)), started \(HTMLText.escaped(record.started))\
             \(place.note.map { ". " + HTMLText.escaped($0) } ?? ended + ".")</p>
@@ -286,7 +286,7 @@ extension LiveView {
         return try ReportPages(status.report).html(gallery: status.gallery)
     }
 
-    /// All suites of the sweep that a store holds; nil if it holds none.
+    /// All test sets of the sweep that a store holds; nil if it holds none.
     private func sweep(_ place: Place) throws -> String? {
         let results = try ExperimentResults(in: place.store)
         guard results.isSweep else { return nil }
@@ -299,10 +299,10 @@ extension LiveView {
         return Self.page(results.title, "<p><a href=\"./\">All runs</a></p><div data-live>\(body)</div>")
     }
 
-    /// Custom test sets, and suites that a plan has named, go by their names.
-    private static func suiteTitle(of run: RunRecord) -> String {
-        let name = (try? run.decodedPlan())?.suiteName ?? run.suite.name
-        return name == run.suite.name ? run.suite.title : name
+    /// Custom test sets, and test sets that a plan has named, go by their names.
+    private static func testSetTitle(of run: RunRecord) -> String {
+        let name = (try? run.decodedPlan())?.testSetName ?? run.testSet.name
+        return name == run.testSet.name ? run.testSet.title : name
     }
 
     private func comparison(_ first: String?, _ second: String?) throws -> String? {

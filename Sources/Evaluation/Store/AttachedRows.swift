@@ -190,7 +190,7 @@ struct AttachedRows {
                 """)
     }
 
-    /// Makes the last experiment of the other store the last one here. A suite that has no run there keeps the one that it has here.
+    /// Makes the last experiment of the other store the last one here. A test set that has no run there keeps the one that it has here.
     func copyLastExperiment() throws {
         try copy("recorded_experiment", where: "theirs.id = \(Self.theirLastExperiment)")
         let experiment = database.lastInsertedRowID

@@ -1,11 +1,11 @@
 /// What a command was asked to evaluate. A results folder stands for its last experiment.
 package struct ExperimentRecord: Sendable {
-    package struct Suite: Sendable, Equatable {
-        /// Its name in a sweep; nil for the only suite of `score` or `run`.
+    package struct TestSet: Sendable, Equatable {
+        /// Its name in a sweep; nil for the only test set of `score` or `run`.
         package var name: String?
         /// nil if it has not been run.
         package var run: Int64?
-        package var status: SuiteStatus
+        package var status: TestSetStatus
         /// The number of the ConsistI2V paper's table that it fills.
         package var paperTable: Int?
     }
@@ -24,20 +24,20 @@ package struct ExperimentRecord: Sendable {
     package var started: String
     /// Seconds since 1970. It orders the experiments of a results folder and of its shards.
     package var requested: Double
-    /// The position of the suite that the last command ended with.
-    package var lastSuite: Int
+    /// The position of the test set that the last command ended with.
+    package var lastTestSet: Int
     /// In the order of the plan; never empty.
-    package var suites: [Suite]
+    package var testSets: [TestSet]
 
-    package var isSweep: Bool { suites[0].name != nil }
+    package var isSweep: Bool { testSets[0].name != nil }
 
-    /// nil if none of its suites has the run.
-    package func status(of run: Int64) -> SuiteStatus? { suites.first { $0.run == run }?.status }
+    /// nil if none of its test sets has the run.
+    package func status(of run: Int64) -> TestSetStatus? { testSets.first { $0.run == run }?.status }
 }
 
 /// An experiment, ready to be recorded.
 package struct ExperimentRequest: Sendable, Hashable {
-    /// The resolved plan of a suite, with all its variants.
+    /// The resolved plan of a test set, with all its variants.
     package struct Version: Sendable, Hashable {
         /// Covers the plan and the weights of its metrics, and stays the same when the project moves.
         package var key: String
@@ -57,9 +57,9 @@ package struct ExperimentRequest: Sendable, Hashable {
         }
     }
 
-    package struct Suite: Sendable, Hashable {
+    package struct TestSet: Sendable, Hashable {
         var name: String?
-        /// The first one that has a run counts. Empty if the suite was not resolved.
+        /// The first one that has a run counts. Empty if the test set was not resolved.
         var versions: [Version]
         var paperTable: Int?
 
@@ -75,21 +75,21 @@ package struct ExperimentRequest: Sendable, Hashable {
     /// As in `ExperimentRecord`.
     package var folder = "."
     var command: String
-    var suites: [Suite]
-    var lastSuite: Int
+    var testSets: [TestSet]
+    var lastTestSet: Int
 
-    package init(command: String, suites: [Suite], lastSuite: Int) {
+    package init(command: String, testSets: [TestSet], lastTestSet: Int) {
         self.command = command
-        self.suites = suites
-        self.lastSuite = lastSuite
+        self.testSets = testSets
+        self.lastTestSet = lastTestSet
     }
 }
 
 /// The experiment that a run is recorded with.
 package enum ExperimentRole: Sendable, Hashable {
-    /// The run is an experiment of one suite.
+    /// The run is an experiment of one test set.
     case alone
-    case suite(of: ExperimentRequest, hasAllVariants: Bool)
+    case testSet(of: ExperimentRequest, hasAllVariants: Bool)
     /// The process that has started this one records it.
     case worker
 }

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Records the experiment of a run, in the transaction that registers the run.
 ///
-/// A request continues the last experiment if it has the same results folder, and the same suites with the same plans and
+/// A request continues the last experiment if it has the same results folder, and the same test sets with the same plans and
 /// `AnalysisSettings`. Earlier experiments and their runs are never written to.
 ///
 /// No experiment starts while another process works on the last one. So the last experiment is a command's own until it closes the store.
@@ -17,7 +17,7 @@ struct ExperimentRecorder {
         var generators = "[]"
         var run: Int64?
         var coverage = Coverage.outdated
-        /// nil if the suite was not resolved.
+        /// nil if the test set was not resolved.
         var analysis: AnalysisSettings?
         var paperTable: Int?
         /// The plan that the run is to get; nil if it keeps its own.
@@ -40,7 +40,7 @@ struct ExperimentRecorder {
     func record(_ run: Int64, of request: RunRequest) throws -> Int64 {
         switch request.role {
         case .worker: return run
-        case .suite(let experiment, let hasAllVariants):
+        case .testSet(let experiment, let hasAllVariants):
             let recorded = try record(
                 experiment, run: run, plan: request.plan, coverage: hasAllVariants ? .all : .some)
             store.claims?.joinExperiment()
@@ -53,7 +53,8 @@ struct ExperimentRecorder {
             let experiment = ExperimentRequest(
                 command: try String.fetchOne(
                     database, sql: "SELECT json_extract(?, '$.command')", arguments: [request.plan]) ?? "",
-                suites: [.init(name: try text(Schema.suiteOfRun, of: run), versions: [version])], lastSuite: 0
+                testSets: [.init(name: try text(Schema.testSetOfRun, of: run), versions: [version])],
+                lastTestSet: 0
             )
             return try record(experiment, run: run, plan: request.plan, coverage: .all)
         }
@@ -66,14 +67,14 @@ struct ExperimentRecorder {
     private func record(_ experiment: ExperimentRequest, run: Int64, plan: String, coverage: Coverage) throws
         -> Int64
     {
-        let name = try text(Schema.suiteOfRun, of: run)
-        if try hasRecorded(experiment, suite: name, run: run, plan: plan, coverage) { return run }
+        let name = try text(Schema.testSetOfRun, of: run)
+        if try hasRecorded(experiment, testSet: name, run: run, plan: plan, coverage) { return run }
 
         let last = try lastEntries()
-        var entries = try experiment.suites.map(entry)
+        var entries = try experiment.testSets.map(entry)
         if try isLast(experiment) {
             // Another command may since have run a test set that this one has not resolved.
-            for index in entries.indices where experiment.suites[index].versions.isEmpty {
+            for index in entries.indices where experiment.testSets[index].versions.isEmpty {
                 entries[index] = last[index]
             }
         }
@@ -108,7 +109,7 @@ struct ExperimentRecorder {
         return own
     }
 
-    /// Whether an earlier suite of the command has recorded this request as the last experiment.
+    /// Whether an earlier test set of the command has recorded this request as the last experiment.
     private func isLast(_ experiment: ExperimentRequest) throws -> Bool {
         guard let recorded = store.recordedRequest.withLock({ $0 }), recorded.request == experiment else {
             return false
@@ -116,11 +117,12 @@ struct ExperimentRecorder {
         return try recorded.experiment == database.number("SELECT \(Schema.lastExperiment)", [])
     }
 
-    /// Whether an earlier suite of the command has recorded this one as it is. Reading all suites for each would take quadratic time.
+    /// Whether an earlier test set of the command has recorded this one as it is. Reading all test sets for each would take quadratic time.
     private func hasRecorded(
-        _ experiment: ExperimentRequest, suite name: String?, run: Int64, plan: String, _ coverage: Coverage
+        _ experiment: ExperimentRequest, testSet name: String?, run: Int64, plan: String, _ coverage: Coverage
     ) throws -> Bool {
-        guard try isLast(experiment), let position = experiment.suites.firstIndex(where: { $0.name == name })
+        guard try isLast(experiment),
+            let position = experiment.testSets.firstIndex(where: { $0.name == name })
         else { return false }
 
         let row = try Row.fetchOne(
@@ -149,40 +151,42 @@ struct ExperimentRecorder {
     private static func haveSamePlan(_ old: Entry, _ new: Entry) -> Bool {
         guard old.name == new.name else { return false }
         if old.key == new.key { return true }
-        // A suite without results is not resolved until it is selected.
+        // A test set without results is not resolved until it is selected.
         if old.run == nil { return old.key == nil || new.key == nil }
         // Migrated experiments have no keys.
         return old.key == nil && old.run == new.run && new.coverage == .all
     }
 
-    /// A suite with the best run that the store has for it.
-    private func entry(of suite: ExperimentRequest.Suite) throws -> Entry {
+    /// A test set with the best run that the store has for it.
+    private func entry(of testSet: ExperimentRequest.TestSet) throws -> Entry {
         for coverage in [Coverage.all, .some] {
-            for version in suite.versions {
-                if let run = try run(of: version, named: suite.name, coverage) {
-                    return try entry(of: suite, version, run, coverage)
+            for version in testSet.versions {
+                if let run = try run(of: version, named: testSet.name, coverage) {
+                    return try entry(of: testSet, version, run, coverage)
                 }
             }
         }
-        guard let name = suite.name else { return try entry(of: suite, suite.versions.first, nil, .outdated) }
+        guard let name = testSet.name else {
+            return try entry(of: testSet, testSet.versions.first, nil, .outdated)
+        }
         let earlier = try database.number(
-            "SELECT id FROM run WHERE \(Schema.suiteOfRun) = ? ORDER BY requested DESC, id DESC LIMIT 1",
+            "SELECT id FROM run WHERE \(Schema.testSetOfRun) = ? ORDER BY requested DESC, id DESC LIMIT 1",
             [name])
-        return try entry(of: suite, suite.versions.first, earlier, .outdated)
+        return try entry(of: testSet, testSet.versions.first, earlier, .outdated)
     }
 
     private func entry(
-        of suite: ExperimentRequest.Suite, _ version: ExperimentRequest.Version?, _ run: Int64?,
+        of testSet: ExperimentRequest.TestSet, _ version: ExperimentRequest.Version?, _ run: Int64?,
         _ coverage: Coverage
     ) throws -> Entry {
         var entry = Entry(
-            name: suite.name, key: version?.key,
+            name: testSet.name, key: version?.key,
             generators: try CanonicalJSON.text(version?.generators ?? []),
             run: run, coverage: coverage, analysis: try version.map { try AnalysisSettings(plan: $0.plan) })
-        entry.paperTable = suite.paperTable
+        entry.paperTable = testSet.paperTable
         guard let run, let known = try text("plan", of: run) else { return entry }
 
-        // New settings also apply to a suite that the command does not work on. Its metrics remain those that the run has.
+        // New settings also apply to a test set that the command does not work on. Its metrics remain those that the run has.
         if coverage == .all, let version,
             try entry.analysis?.agrees(with: AnalysisSettings(plan: known)) == false
         {
@@ -203,7 +207,7 @@ struct ExperimentRecorder {
                     SELECT id FROM run WHERE id IN (
                         SELECT id FROM run WHERE plan_hash = :plan AND :coverage = 'all'
                         UNION SELECT run FROM recorded_suite WHERE plan_key = :key AND coverage = :coverage)
-                    AND \(Schema.suiteOfRun) IS :name AND NOT EXISTS (
+                    AND \(Schema.testSetOfRun) IS :name AND NOT EXISTS (
                         SELECT value FROM json_each(:columns) EXCEPT
                         SELECT metric || ' ' || version || ' ' || weights FROM run_metric WHERE run_metric.run = run.id)
                     ORDER BY state = 'finished' AND :coverage = 'all' DESC, requested DESC, id DESC
@@ -237,7 +241,7 @@ struct ExperimentRecorder {
                 into: "recorded_experiment",
                 [
                     "name": experiment.name, "command": experiment.command, "plan": experiment.plan,
-                    "last_suite": experiment.lastSuite, "started": date.formatted(.iso8601),
+                    "last_suite": experiment.lastTestSet, "started": date.formatted(.iso8601),
                     "requested": date.timeIntervalSince1970, "folder": experiment.folder,
                 ])
             let id = database.lastInsertedRowID
@@ -250,7 +254,7 @@ struct ExperimentRecorder {
             """,
             [
                 "name": experiment.name, "command": experiment.command, "plan": experiment.plan,
-                "last": experiment.lastSuite,
+                "last": experiment.lastTestSet,
             ])
     }
 

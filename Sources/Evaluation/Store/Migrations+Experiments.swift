@@ -1,7 +1,7 @@
 extension Migrations {
     /// Earlier formats recorded no experiments, so they are inferred here, once.
     ///
-    /// Every run of `score` or `run` is one. The last requested sweep has the last run of each of its suites. Nothing tells which
+    /// Every run of `score` or `run` is one. The last requested sweep has the last run of each of its test sets. Nothing tells which
     /// earlier runs of a sweep belonged together, so they are in no experiment.
     static let experiments = """
         CREATE TABLE recorded_experiment (

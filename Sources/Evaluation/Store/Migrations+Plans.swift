@@ -138,7 +138,7 @@ private struct EarlierPlan: Decodable {
     /// A value of which only its presence matters.
     struct Present: Decodable { init(from decoder: any Decoder) {} }
 
-    var suite: TestSet
+    var testSet: TestSet
     var selection: [String]
     var variants: [EarlierVariant]
     var metrics: [Metric]
@@ -157,15 +157,15 @@ private struct EarlierPlan: Decodable {
     var planText: String?
 
     private enum CodingKeys: String, CodingKey {
-        case suite, selection, variants, metrics, arithmetic, metricArithmetic, facts, designNotes,
-            datasetWarnings, frameNotes, wrongStarts, misnamedSamples, defaultMetrics, omittedMetrics,
-            command, words, planText
+        case testSet = "suite", selection, variants, metrics, arithmetic, metricArithmetic, facts,
+            designNotes, datasetWarnings, frameNotes, wrongStarts, misnamedSamples, defaultMetrics,
+            omittedMetrics, command, words, planText
     }
 
     func invocation(hasUnlikeVideos: Bool) -> (command: String, words: [String]) {
         let recorded = words ?? ShellWords(parsing: command)?.words ?? []
         let earlier = EarlierCommand(
-            recorded, testSet: suite.id, importedModels: variants.filter(\.isImported).map(\.name),
+            recorded, testSet: testSet.id, importedModels: variants.filter(\.isImported).map(\.name),
             hasUnlikeModels: hasUnlikeVideos && variants.count(where: \.isGenerated) > 1)
         guard let present = earlier?.present else { return (command, recorded) }
         return (present.text, ["i2vbench"] + present.arguments)

@@ -62,7 +62,7 @@ enum Migrations {
 }
 
 extension Migrations {
-    /// No table changes. The views that are made anew know the settings of variants and the suites of a sweep.
+    /// No table changes. The views that are made anew know the settings of variants and the test sets of a sweep.
     static let settings = ""
 
     /// No table changes. The views that are made anew know the factors of finished videos, and the baseline.

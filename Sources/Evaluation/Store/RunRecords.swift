@@ -4,8 +4,8 @@ package struct RunRequest: Sendable, Hashable {
     package var planHash: String
     /// The plan as JSON.
     package var plan: String
-    package var suite: SuiteRecord
-    /// The samples that the run covers, in the suite's order.
+    package var testSet: TestSetRecord
+    /// The samples that the run covers, in the test set's order.
     package var samples: [SampleRecord]
     /// The variants, in the order of the plan.
     package var variants: [Variant]
@@ -24,11 +24,11 @@ package struct RunRequest: Sendable, Hashable {
     var availableColumns: [String] { metrics.filter { $0.unavailable == nil }.map(\.column) }
 
     package init(
-        planHash: String, plan: String, suite: SuiteRecord, samples: [SampleRecord],
+        planHash: String, plan: String, testSet: TestSetRecord, samples: [SampleRecord],
         variants: [Variant], encoding: String, arithmetic: String, metrics: [MetricInfo], codeVersion: String,
         machine: String
     ) {
-        (self.planHash, self.plan, self.suite) = (planHash, plan, suite)
+        (self.planHash, self.plan, self.testSet) = (planHash, plan, testSet)
         (self.samples, self.variants, self.encoding) = (samples, variants, encoding)
         (self.arithmetic, self.metrics, self.codeVersion) = (arithmetic, metrics, codeVersion)
         self.machine = machine
@@ -45,7 +45,7 @@ package struct RunRecord: Sendable, Hashable, Codable {
     package var planHash: String
     /// The plan as JSON.
     package var plan: String
-    package var suite: SuiteRecord
+    package var testSet: TestSetRecord
     /// Version of the program.
     package var codeVersion: String
     /// Processor, cores, memory and operating system as JSON.
@@ -57,13 +57,13 @@ package struct RunRecord: Sendable, Hashable, Codable {
     package var finished: String?
 
     private enum CodingKeys: String, CodingKey {
-        case id, planHash, plan, suite, codeVersion, machine, state, started, finished
+        case id, planHash, plan, testSet = "suite", codeVersion, machine, state, started, finished
     }
 
 }
 
 /// One version of a test set.
-package struct SuiteRecord: Sendable, Hashable, Codable {
+package struct TestSetRecord: Sendable, Hashable, Codable {
     package var name: String
     package var version: String
     /// SHA-256 over the samples and the protocol.

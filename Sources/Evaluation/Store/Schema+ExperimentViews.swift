@@ -1,11 +1,11 @@
 extension Schema {
     static let lastExperiment = "(SELECT max(id) FROM recorded_experiment)"
 
-    /// Of a row of `run`: its suite's name in a sweep.
-    static let suiteOfRun = "json_extract(plan, '$.reportFolder')"
+    /// Of a row of `run`: its test set's name in a sweep.
+    static let testSetOfRun = "json_extract(plan, '$.reportFolder')"
 
-    /// The one definition of `SuiteStatus`, for the program and for the views.
-    static let suitesWithStatus = """
+    /// The one definition of `TestSetStatus`, for the program and for the views.
+    static let testSetsWithStatus = """
         SELECT experiment, position, name, generators, run, coverage, analysis, paper_table, CASE
             WHEN run.id IS NULL THEN 'not run'
             WHEN coverage = 'outdated' THEN 'outdated'
@@ -26,16 +26,16 @@ extension Schema {
         SELECT experiment, position, coalesce(entry.name, suite.name) AS suite, entry.run, status AS suite_status,
             CASE WHEN status <> 'outdated' THEN json_extract(analysis, '$.baseline') END AS baseline,
             CASE WHEN status <> 'outdated' THEN json_extract(analysis, '$.margins') END AS margins
-        FROM (\(suitesWithStatus)) AS entry
+        FROM (\(testSetsWithStatus)) AS entry
         LEFT JOIN run ON run.id = entry.run
         LEFT JOIN suite ON suite.id = run.suite;
 
         -- A run is current if it has the plan of a suite of the last experiment. Runs outside of that have no `suite_status`.
         CREATE VIEW IF NOT EXISTS runs AS
         WITH shown AS MATERIALIZED (
-            SELECT run, status FROM (\(suitesWithStatus)) WHERE experiment = \(lastExperiment)
+            SELECT run, status FROM (\(testSetsWithStatus)) WHERE experiment = \(lastExperiment)
         ), listed AS MATERIALIZED (
-            SELECT run.id AS run, coalesce(\(suiteOfRun), suite.name) AS suite,
+            SELECT run.id AS run, coalesce(\(testSetOfRun), suite.name) AS suite,
                 coalesce(json_extract(plan, '$.suite.dataName'), suite.title) AS title, state, started, finished,
                 json_extract(run.plan, '$.command') AS command
             FROM run JOIN suite ON suite.id = run.suite

@@ -49,27 +49,28 @@ extension Store {
                 ExperimentRecord(
                     id: row["id"], name: row["name"], command: row["command"], plan: row["plan"],
                     folder: row["folder"], started: row["started"], requested: row["requested"],
-                    lastSuite: row["last_suite"],
-                    suites: try suites(of: row["id"]))
+                    lastTestSet: row["last_suite"],
+                    testSets: try testSets(of: row["id"]))
             }
         }
     }
 
-    private func suites(of experiment: Int64) throws -> [ExperimentRecord.Suite] {
+    private func testSets(of experiment: Int64) throws -> [ExperimentRecord.TestSet] {
         try fetch(
-            "SELECT name, run, status, paper_table FROM (\(Schema.suitesWithStatus)) WHERE experiment = ? ORDER BY position",
+            "SELECT name, run, status, paper_table FROM (\(Schema.testSetsWithStatus)) WHERE experiment = ? ORDER BY position",
             arguments: [experiment]
         ) { row in
-            ExperimentRecord.Suite(
-                name: row["name"], run: row["run"], status: SuiteStatus(rawValue: row["status"]) ?? .outdated,
+            ExperimentRecord.TestSet(
+                name: row["name"], run: row["run"],
+                status: TestSetStatus(rawValue: row["status"]) ?? .outdated,
                 paperTable: row["paper_table"])
         }
     }
 
-    /// By the name of every suite that a sweep has ever run here: its last requested run.
-    package func lastRunsOfSuites() throws -> [String: Int64] {
+    /// By the name of every test set that a sweep has ever run here: its last requested run.
+    package func lastRunsOfTestSets() throws -> [String: Int64] {
         let runs = try fetch(
-            "SELECT id, \(Schema.suiteOfRun) AS name FROM run WHERE name IS NOT NULL ORDER BY requested, id"
+            "SELECT id, \(Schema.testSetOfRun) AS name FROM run WHERE name IS NOT NULL ORDER BY requested, id"
         ) { ($0["name"] as String, $0["id"] as Int64) }
         return Dictionary(runs) { _, later in later }
     }

@@ -39,7 +39,7 @@ extension Store {
         try fetch(
             """
             WITH entry AS MATERIALIZED (
-                SELECT * FROM (\(Schema.suitesWithStatus)) WHERE experiment IN (SELECT value FROM json_each(?))
+                SELECT * FROM (\(Schema.testSetsWithStatus)) WHERE experiment IN (SELECT value FROM json_each(?))
             ), used AS MATERIALIZED (
                 SELECT path FROM entry JOIN run_video USING (run) JOIN video ON video.id = run_video.video
                 UNION

@@ -3,7 +3,7 @@ internal import GRDB
 internal import Synchronization
 
 extension Store {
-    /// Records a plan, its experiment and all videos that it needs, in one transaction. The same plan of a suite goes on
+    /// Records a plan, its experiment and all videos that it needs, in one transaction. The same plan of a test set goes on
     /// from its last run, unless that had other weights or settings for its metrics, or its videos were replaced with other bytes.
     ///
     /// Videos that another run has already generated are shared. A finished run keeps its videos, scores, state and times.
@@ -58,7 +58,7 @@ extension Store {
             into: "run",
             [
                 "plan_hash": request.planHash, "plan": request.plan,
-                "suite": try Self.identifier(request.suite, in: database),
+                "suite": try Self.identifier(request.testSet, in: database),
                 "code_version": request.codeVersion, "machine": request.machine, "state": "running",
                 "started": now(),
             ])
@@ -88,13 +88,14 @@ extension Store {
         try fetch("SELECT id FROM run ORDER BY requested DESC, id DESC") { $0["id"] }
     }
 
-    private static func identifier(_ suite: SuiteRecord, in database: Database) throws -> Int64 {
+    private static func identifier(_ testSet: TestSetRecord, in database: Database) throws -> Int64 {
         try database.identifier(
             in: "suite",
             [
-                "hash": suite.hash, "name": suite.name, "version": suite.version, "title": suite.title,
-                "frames": suite.frames, "width": suite.width, "height": suite.height,
-                "frames_per_second": suite.framesPerSecond,
+                "hash": testSet.hash, "name": testSet.name, "version": testSet.version,
+                "title": testSet.title,
+                "frames": testSet.frames, "width": testSet.width, "height": testSet.height,
+                "frames_per_second": testSet.framesPerSecond,
             ])
     }
 
@@ -164,7 +165,7 @@ extension Store {
                 WITH computed AS (
                     SELECT run, metric, status, metric || ' ' || version || ' ' || weights AS name FROM run_metric)
                 SELECT id, state FROM run
-                WHERE plan_hash = :plan AND \(Schema.suiteOfRun) IS json_extract(:text, '$.reportFolder')
+                WHERE plan_hash = :plan AND \(Schema.testSetOfRun) IS json_extract(:text, '$.reportFolder')
                 AND json_extract(plan, '$.earlierColumns') IS NULL
                 -- A finished run gets no further metrics.
                 AND (state <> 'finished' OR NOT EXISTS (
@@ -246,7 +247,7 @@ extension Store {
         return found
     }
 
-    /// The samples of a run, in the suite's order.
+    /// The samples of a run, in the test set's order.
     package func samples(run: Int64) throws -> [SampleRecord] {
         try fetch(
             """
@@ -315,7 +316,7 @@ extension Store {
     private static func run(_ row: Row) -> RunRecord {
         RunRecord(
             id: row["id"], planHash: row["plan_hash"], plan: row["plan"],
-            suite: SuiteRecord(
+            testSet: TestSetRecord(
                 name: row["suite_name"], version: row["suite_version"], hash: row["suite_hash"],
                 title: row["title"], frames: row["frames"], width: row["width"], height: row["height"],
                 framesPerSecond: row["frames_per_second"]),

@@ -312,7 +312,8 @@ extension StudyResults {
                 let mean = own.reduce(0, +) / Double(own.count)
                 return (clip.category, Point(sample: sample, people: mean, metric: sign * value))
             }
-            let categories = content.suite.categories.count > 1 ? content.suite.categories.map(\.name) : []
+            let categories =
+                content.testSet.categories.count > 1 ? content.testSet.categories.map(\.name) : []
             return ([nil] + categories.map(Optional.some)).compactMap { category in
                 correlation(
                     metric.id, category,

@@ -23,7 +23,7 @@ package struct DatasetArchive: Sendable {
 package struct FetchedArchive: Sendable {
     /// What the archive's SHA-256 was compared with.
     package enum Verification: String, Sendable, Codable {
-        /// The hash that comes with the suite.
+        /// The hash that comes with the test set.
         case pinned
         /// The hash that the hub reports. This detects a damaged transfer, but not a changed copy.
         case hub

@@ -173,9 +173,9 @@ public struct GeneratorSetup: Sendable {
     package var locator: WeightLocator
     /// Size of a model with synthetic weights; nil for the full size. Ignored for other weights.
     package var size: GeneratorSize?
-    /// Size, length and frame rate that a suite prescribes, if any.
+    /// Size, length and frame rate that a test set prescribes, if any.
     package var format: VideoFormat?
-    /// Options that a suite prescribes for all generators. Unknown ones are ignored.
+    /// Options that a test set prescribes for all generators. Unknown ones are ignored.
     package var prescribed: GeneratorOptionValues
     /// Options of the user. They override everything else, and unknown ones are an error.
     package var options: GeneratorOptionValues
@@ -197,9 +197,9 @@ public struct GeneratorSetup: Sendable {
     /// Maximum width of formats for demo-size models.
     package static let demoWidth = 64
 
-    /// Settings in this order, later over earlier: what fits the model, the suite's protocol and sampler, the user's.
+    /// Settings in this order, later over earlier: what fits the model, the test set's protocol and sampler, the user's.
     ///
-    /// - Parameter isDemoSize: whether the model has one size only, which then goes before the suite's.
+    /// - Parameter isDemoSize: whether the model has one size only, which then goes before the test set's.
     func settings<Settings: GeneratorSettings>(over base: Settings, isDemoSize: Bool) -> Settings {
         var settings = base
         if let format, !isDemoSize || format.width <= Self.demoWidth { settings.format = format }

@@ -52,7 +52,7 @@ package struct MediaPath: Sendable, Hashable {
     /// False if other paths may lead to other parts of the same file.
     package var isWholeFile: Bool { video == nil && moment == nil }
 
-    /// Whether the format can state a frame rate. Arrays and folders of frames have that of the suite. The name tells, so
+    /// Whether the format can state a frame rate. Arrays and folders of frames have that of the test set. The name tells, so
     /// that files which are known are not read again.
     package var canStateFrameRate: Bool {
         PathKind(at: file) != .folder

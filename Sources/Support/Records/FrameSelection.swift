@@ -162,7 +162,7 @@ extension FrameCrop: CustomStringConvertible {
 
 /// A `FrameSelection` for one pair of files: the frame of the reference video that each frame of the video is compared with.
 ///
-/// Frames of the reference are counted within the clip that the suite's protocol takes from it.
+/// Frames of the reference are counted within the clip that the test set's protocol takes from it.
 package struct FramePairing: Sendable, Hashable {
     package let selection: FrameSelection
     /// Frames of the reference video per frame of the video.

@@ -9,3 +9,7 @@ extension Reason {
         .noVideo(variantID: system, number: number)
     }
 }
+
+extension Reason {
+    public static func otherSamples(suite: String) -> Reason { .otherSamples(testSet: suite) }
+}

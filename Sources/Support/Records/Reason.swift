@@ -59,8 +59,8 @@ public enum Reason: Error, Sendable, Hashable {
     indirect case leftOut(metric: String, Reason)
     /// The video has fewer frames than a metric or network reads; nil where that is named beside the reason.
     case tooShort(for: String?, needed: Int, found: Int)
-    /// The suite, by its title, computes the metric on other categories.
-    case otherSamples(suite: String)
+    /// The test set, by its title, computes the metric on other categories.
+    case otherSamples(testSet: String)
     /// Two of the real clips that fit the video's name.
     case severalClips(String, String)
     /// Only the user can say which real frames the video is compared with. The text has the evidence and the options.
@@ -115,7 +115,7 @@ public enum Reason: Error, Sendable, Hashable {
             "\(metric) has no value: \(reason.matter)\(reason.remedy == nil ? "." : "")"
         case .tooShort(let reader, let needed, let found):
             Self.tooShortText(for: reader, needed: needed, found: found...found)
-        case .otherSamples(let suite): "\(suite) has other samples for it"
+        case .otherSamples(let testSet): "\(testSet) has other samples for it"
         case .severalClips(let one, let other): "several real clips fit, such as \(one) and \(other)"
         case .crashed(let signal):
             "skipped, because it crashed the program before (\(signal)). Replace the file, or retry it with --retry-crashed."
@@ -194,7 +194,7 @@ extension Reason {
         case .leftOut(let metric, let reason): ["left out", metric] + reason.parts
         case .tooShort(let reader, let needed, let found):
             ["too short", reader ?? "", "\(needed)", "\(found)"]
-        case .otherSamples(let suite): ["other samples", suite]
+        case .otherSamples(let testSet): ["other samples", testSet]
         case .severalClips(let one, let other): ["several clips", one, other]
         case .openQuestion(let text): ["open question", text]
         case .crashed(let signal): ["crashed", signal]
@@ -221,7 +221,7 @@ extension Reason {
             guard let needed = Int(rest[1]), let found = Int(rest[2]) else { return nil }
             self = .tooShort(for: rest[0].isEmpty ? nil : rest[0], needed: needed, found: found)
         case ("other", 1): self = .other(rest[0])
-        case ("other samples", 1): self = .otherSamples(suite: rest[0])
+        case ("other samples", 1): self = .otherSamples(testSet: rest[0])
         case ("several clips", 2): self = .severalClips(rest[0], rest[1])
         case ("open question", 1): self = .openQuestion(rest[0])
         case ("crashed", 1): self = .crashed(signal: rest[0])

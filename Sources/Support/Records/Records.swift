@@ -4,7 +4,7 @@ import Hashing
 
 /// One row of a test set: something to generate or score.
 package struct Sample: Sendable, Hashable, Codable {
-    /// Stable id, unique in the suite. Seeds are derived from it.
+    /// Stable id, unique in the test set. Seeds are derived from it.
     package var id: String
     package var category: String
     package var prompt: String?
@@ -104,7 +104,7 @@ package enum CameraMovement: String, Sendable, Codable, CaseIterable {
 /// A sample with its position in the test set and the hashes of its files.
 @dynamicMemberLookup
 package struct SampleRecord: Sendable, Hashable {
-    /// Position in the suite.
+    /// Position in the test set.
     package var position: Int
     package var sample: Sample
     /// SHA-256 over everything that scores depend on.
@@ -124,7 +124,7 @@ package struct SampleRecord: Sendable, Hashable {
     package subscript<Value>(dynamicMember field: KeyPath<Sample, Value>) -> Value { sample[keyPath: field] }
 }
 
-/// One variant in the tables: a generator with its settings, another model's videos, or a suite's real videos.
+/// One variant in the tables: a generator with its settings, another model's videos, or a test set's real videos.
 public struct Variant: Sendable, Codable, Hashable {
     /// The id of a single folder of videos that nobody has named.
     package static let unnamed = "videos"
@@ -135,7 +135,7 @@ public struct Variant: Sendable, Codable, Hashable {
         case generated
         /// Finished files.
         case imported
-        /// The suite's own real clips, for comparison.
+        /// The test set's own real clips, for comparison.
         case reference
     }
 
@@ -157,7 +157,7 @@ public struct Variant: Sendable, Codable, Hashable {
     /// Comparison protocols that the videos fit: `native` for their original format, and ids of others. nil
     /// for the original format only.
     public var protocols: [String]?
-    /// Whether these are the suite's real videos, which are not ranked; nil for no.
+    /// Whether these are the test set's real videos, which are not ranked; nil for no.
     public var isReal: Bool?
     /// In reports: SHA-256 over the videos, to distinguish variants with the same name.
     public var contents: String?
@@ -209,7 +209,7 @@ extension Variant {
         Variant(id: name, generator: .external(settings), seeds: seeds)
     }
 
-    /// The real clips of a suite.
+    /// The real clips of a test set.
     package static let reference = Variant(
         id: "real clips",
         generator: GeneratorIdentity(id: "reference", version: 1, settings: [:], weights: []),

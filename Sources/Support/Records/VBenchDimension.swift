@@ -36,7 +36,7 @@ package struct VBenchDimension: Sendable, Hashable {
     package static let longVideoSeconds = 5.0
     package static let usualClipSeconds = 2
     /// The title of a set of videos whose prompts come from VBench's list.
-    package static let suiteTitle = "VBench"
+    package static let testSetTitle = "VBench"
 
     package static let flickering = VBenchDimension("temporal_flickering", .quality, lower: 0.6293)
 

@@ -5,8 +5,8 @@ package struct VariantSetting: Sendable, Hashable, Codable {
         /// The generator's own value.
         case standard = "default"
         case plan
-        /// The suite's protocol, its entry in a plan, or a column of its manifest.
-        case suite
+        /// The test set's protocol, its entry in a plan, or a column of its manifest.
+        case testSet = "suite"
         case model = "system"
         case commandLine = "command line"
         /// A field of a path pattern.

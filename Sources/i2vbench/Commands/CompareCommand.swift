@@ -84,7 +84,7 @@ struct CompareCommand: ExampleCommand {
 
     func run() throws {
         let new = try first.openAll(store: store)
-        let pairing = try SuitePairing(
+        let pairing = try TestSetPairing(
             new, baseline: (second ?? first).openAll(store: store))
         // An outdated run cannot pass either: the gate is undecided and says why.
         let comparesItself =
@@ -132,7 +132,7 @@ struct CompareCommand: ExampleCommand {
     }
 
     /// - Returns: the file to read first.
-    private func write(_ result: SuiteComparisons, changes: String?, to out: String) throws -> String {
+    private func write(_ result: TestSetComparisons, changes: String?, to out: String) throws -> String {
         if let file = OutputFile(out) {
             let text = try file.format == .json ? result.json() : file.contents(of: result.document)
             guard let text else { throw file.wrongEnding(for: "a comparison") }
@@ -154,17 +154,17 @@ struct CompareCommand: ExampleCommand {
         return changes == nil ? "\(out)/report.md" : "\(out)/changes.md"
     }
 
-    /// A suite that cannot be compared is named. If none can, the reason of the first is thrown.
+    /// A test set that cannot be compared is named. If none can, the reason of the first is thrown.
     ///
     /// - Parameter reports: the new run's and the baseline's, for each pair of runs.
-    private func compare(_ reports: [[Report]], of pairing: SuitePairing) throws -> SuiteComparisons {
+    private func compare(_ reports: [[Report]], of pairing: TestSetPairing) throws -> TestSetComparisons {
         let pair = system.flatMap { variantID in
             baseline.map { RunComparison.Pair(variantID: variantID, baseline: $0) }
         }
         try margin.settings.margins?.check(
             against: reports.flatMap { $0[0].content.metrics }.uniqued(by: \.id))
         let checked = try checkedMetrics(in: reports.flatMap(\.self))
-        var parts: [SuiteComparisons.Part] = []
+        var parts: [TestSetComparisons.Part] = []
         var gaps = pairing.gaps
         var firstError: ReportError?
         for (runs, reports) in zip(pairing.pairs, reports) {
@@ -183,17 +183,18 @@ struct CompareCommand: ExampleCommand {
                     ? RegressionGate(
                         comparison, metrics: checked,
                         obstacle: try runs.caution ?? replacedVideos(in: runs.run)) : nil
-                var part = SuiteComparisons.Part(suite: runs.suite, comparison: comparison, gate: gate)
+                var part = TestSetComparisons.Part(testSet: runs.testSet, comparison: comparison, gate: gate)
                 part.caution = runs.caution
                 if second != nil { part.changes = try runs.run.changes(since: runs.baseline) }
                 parts.append(part)
             } catch let error as ReportError {
                 firstError = firstError ?? error
-                gaps.append(.init(suite: runs.suite ?? "", reason: error.description, isRequired: isChecked))
+                gaps.append(
+                    .init(testSet: runs.testSet ?? "", reason: error.description, isRequired: isChecked))
             }
         }
         if let firstError, parts.allSatisfy({ failIfWorse && $0.gate == nil }) { throw firstError }
-        return SuiteComparisons(parts, gaps: gaps)
+        return TestSetComparisons(parts, gaps: gaps)
     }
 
     private func rankedReport(of run: ExperimentResults.Run) throws -> Report {
@@ -219,14 +220,14 @@ struct CompareCommand: ExampleCommand {
         }
     }
 
-    private static func text(_ result: SuiteComparisons) -> String {
-        let suites = result.parts.map { part in
-            let opening = ([part.suite].compactMap(\.self) + part.introduction).map(
+    private static func text(_ result: TestSetComparisons) -> String {
+        let testSets = result.parts.map { part in
+            let opening = ([part.testSet].compactMap(\.self) + part.introduction).map(
                 \.withoutControlCharacters)
             return (opening + [part.gate.map(text) ?? text(part.comparison)]).joined(separator: "\n\n")
         }
         let overall = result.gaps.map { "not compared: \($0.text)" } + [result.conclusion].compactMap(\.self)
-        return (suites + overall.map(\.withoutControlCharacters)).joined(separator: "\n\n")
+        return (testSets + overall.map(\.withoutControlCharacters)).joined(separator: "\n\n")
     }
 
     /// A table for every pair of models, then the conclusion.
@@ -261,7 +262,7 @@ struct CompareCommand: ExampleCommand {
         of pair: RunComparison.Pair, in comparison: RunComparison, _ first: String, _ second: String
     ) -> String {
         func name(_ model: String, _ run: Report) -> String {
-            let testSet = run.content.suite.exportedName
+            let testSet = run.content.testSet.exportedName
             let here = FileManager.default.currentDirectoryPath + "/"
             let experiment = run.content.provenance.shownName?.trimmingPrefix(here)
             return run.shownName(model) + (experiment.map { " (\($0), \(testSet))" } ?? "")

@@ -77,8 +77,8 @@ extension DemoCommand {
         }
 
         func run() async throws {
-            let suite = try SuiteRegistry().suite("demo")
-            var settings = suite.protocolSettings
+            let testSet = try TestSetRegistry().testSet("demo")
+            var settings = testSet.protocolSettings
             settings.frames = frames ?? settings.frames
             let export = DemoExport(
                 split: split, categories: categories.isEmpty ? DemoClip.categories : categories,

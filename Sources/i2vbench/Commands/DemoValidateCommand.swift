@@ -102,7 +102,7 @@ extension DemoCommand {
         private func metricValidation() throws -> MetricValidation {
             guard let videos else {
                 return try MetricValidation(
-                    locator: .standard, suites: try SuiteRegistry(), clipsPerCategory: clips,
+                    locator: .standard, testSetRegistry: try TestSetRegistry(), clipsPerCategory: clips,
                     weights: WeightChoice(weights ?? "demo"))
             }
             let set = try VideoSet(paths: [videos], prompts: prompts)
@@ -116,7 +116,7 @@ extension DemoCommand {
 
         private func validateGenerator() throws {
             let validation = try GeneratorValidation(
-                locator: .standard, suites: try SuiteRegistry(), clipsPerCategory: clips)
+                locator: .standard, testSetRegistry: try TestSetRegistry(), clipsPerCategory: clips)
             let progress = output.progress("videos", total: validation.generatedCount)
             let table = try validation.table(
                 ConsistI2VGenerator(model: .demo(), settings: ConsistI2VSettings(preset: .demo))

@@ -149,8 +149,11 @@ extension CellExplanation {
             ("file", "\($0.path.withoutControlCharacters), SHA-256 \($0.sha256)")
         }
         facts += [
-            ("test set", "\(suite.suite) version \(suite.suiteVersion), SHA-256 \(suite.suiteHash)"),
-            ("protocol", suite.settings.joined(separator: ", ")),
+            (
+                "test set",
+                "\(testSet.testSet) version \(testSet.testSetVersion), SHA-256 \(testSet.testSetHash)"
+            ),
+            ("protocol", testSet.settings.joined(separator: ", ")),
             ("run", "\(code.run), plan \(code.planHash)"),
             ("code", "i2vbench \(code.version)"), ("machine", code.machine),
             ("made", code.started + (code.finished.map { " to \($0)" } ?? ", not finished")),

@@ -60,7 +60,7 @@ struct ImportCommand: ExampleCommand {
             "Folder for systems/NAME.json (default: runs/ and the id of the test set, or runs/folder)."))
     var out: String?
 
-    @OptionGroup var own: SuiteOptions
+    @OptionGroup var own: TestSetOptions
     @OptionGroup(title: TestSetArguments.title) var testSet: TestSetArguments
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
@@ -70,7 +70,7 @@ struct ImportCommand: ExampleCommand {
         var input = testSet.options
         input.sharesPatterns = true
         let modelImport = ModelImport(
-            suite: try own.open(choice, annotations: annotations, input: input), comparison: rule)
+            testSet: try own.open(choice, annotations: annotations, input: input), comparison: rule)
         let progress = messages.progress("videos")
         let outcome = try modelImport.run(
             name: name, videos: videos, rule: match, input: input,
@@ -85,7 +85,7 @@ struct ImportCommand: ExampleCommand {
     }
 
     /// A default folder is reserved for a test set of the user's own.
-    private func resultsFolder(of testSet: SuiteOptions.Choice) throws -> String {
+    private func resultsFolder(of testSet: TestSetOptions.Choice) throws -> String {
         guard out == nil, testSet.id == "folder" else { return out ?? "runs/\(testSet.id)" }
         return try ResultFolder(name: testSet.id, for: testSet.table ?? testSet.files).make()
     }
@@ -132,7 +132,7 @@ struct ImportScoresCommand: ExampleCommand {
     @Option(help: .value("folder", "Output folder."))
     var out: String?
 
-    @OptionGroup var own: SuiteOptions
+    @OptionGroup var own: TestSetOptions
     @OptionGroup(title: TestSetArguments.title) var testSet: TestSetArguments
     @OptionGroup var reports: ReportOption
     @OptionGroup(title: "Messages") var messages: OutputOptions
@@ -147,7 +147,7 @@ struct ImportScoresCommand: ExampleCommand {
         var selection = testSet.options
         selection.columns = [:]
         let scores = try ScoreImport(
-            file, options: options, suite: own.open(choice, annotations: annotations, input: selection),
+            file, options: options, testSet: own.open(choice, annotations: annotations, input: selection),
             model: choice.id == "folder" ? folder : nil, lower: lower.map(HarnessOptions.list) ?? [])
 
         let found = try scores.run(
@@ -184,7 +184,7 @@ extension ModelImport.Outcome {
 
     fileprivate var json: JSONObject {
         [
-            "name": importedModel.name, "suite": importedModel.suite, "file": file, "protocol": rule,
+            "name": importedModel.name, "suite": importedModel.testSet, "file": file, "protocol": rule,
             "videos": importedModel.videos.count, "files": match.files,
             "samples_without_video": match.samplesWithout, "videos_without_sample": match.strays,
             "unusable": unusable, "wrong_first_frames": wrongFirstFrames,

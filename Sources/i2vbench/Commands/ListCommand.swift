@@ -10,7 +10,7 @@ import Reports
 
 struct ListCommand: ExampleCommand {
     enum Kind: String, ExpressibleByArgument, CaseIterable {
-        case networks, metrics, generators, adapters, suites
+        case networks, metrics, generators, adapters, testSets = "suites"
     }
 
     static let configuration = CommandConfiguration(
@@ -25,7 +25,7 @@ struct ListCommand: ExampleCommand {
     @Argument(help: "networks, metrics, generators, adapters or suites.")
     var kind: Kind
 
-    @OptionGroup var own: SuiteOptions
+    @OptionGroup var own: TestSetOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
@@ -45,7 +45,7 @@ struct ListCommand: ExampleCommand {
         case .adapters:
             try messages.show(
                 ["name", "description", "file"], WorkerProgram.adapterNames.map { Listed(adapter: $0) })
-        case .suites:
+        case .testSets:
             try messages.show(
                 ["id", "test set", "version", "samples", "needs"],
                 own.registry().definitions.map { Listed($0) })
@@ -148,29 +148,32 @@ extension Listed {
             }
     }
 
-    fileprivate init(_ suite: SuiteDefinition) {
-        let (rules, categories, dataset) = (suite.protocolSettings, suite.categories, suite.dataset)
+    fileprivate init(_ definition: TestSetDefinition) {
+        let (rules, categories, dataset) = (
+            definition.protocolSettings, definition.categories, definition.dataset
+        )
         // What must be given with `--data`; the user's files decide how many samples there are.
         let (samples, needs): (Int?, String) =
-            switch suite.source {
+            switch definition.source {
             case .procedural: (categories.compactMap(\.clips).reduce(0, +), "nothing")
             case .manifest: (nil, "nothing")
             case .user: (nil, "your files")
             case .dataset: (dataset?.count ?? dataset?.release, "the data set")
             }
-        let main = suite.id == "folder" ? MetricInfo.usualIDs : []
-        let metrics = (main + suite.metrics + (suite.imageMetrics ?? [])).uniqued()
+        let main = definition.id == "folder" ? MetricInfo.usualIDs : []
+        let metrics = (main + definition.metrics + (definition.imageMetrics ?? [])).uniqued()
         json = [
-            "id": suite.id, "title": suite.title, "version": suite.version, "summary": suite.summary,
+            "id": definition.id, "title": definition.title, "version": definition.version,
+            "summary": definition.summary,
             "samples": ExplicitNull(value: samples), "needs": needs, "frames": rules.frames,
             "size": [rules.width, rules.height], "frames_per_second": rules.framesPerSecond,
             "metrics": metrics, "categories": categories.map(\.id),
             "homepage": ExplicitNull(value: dataset?.homepage),
         ]
-        cells = [suite.id, suite.title, suite.version, samples.map(String.init) ?? "–", needs]
+        cells = [definition.id, definition.title, definition.version, samples.map(String.init) ?? "–", needs]
         details =
             [
-                suite.summary,
+                definition.summary,
                 "protocol: \(rules.frames) frames of \(rules.width)×\(rules.height) at \(rules.framesPerSecond) fps",
                 "metrics: \(metrics.joined(separator: ", "))",
             ] + (categories.isEmpty ? [] : ["categories: \(categories.map(\.id).joined(separator: ", "))"])

@@ -181,7 +181,7 @@ private struct Job {
         let status = try Self.launch(check, in: reproduction.directory, isSilent: !missing.isEmpty)
         guard status != 0 else { return }
         guard !missing.isEmpty else { throw ExitCode(status) }
-        throw SuiteError.unreadable(
+        throw TestSetError.unreadable(
             file: missing.joined(separator: ", "),
             reason: "not in the working directory, and not part of the bundle")
     }

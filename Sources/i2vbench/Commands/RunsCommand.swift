@@ -76,26 +76,27 @@ struct RunsCommand: ExampleCommand {
             let status = last?.runs.first { $0.id == run.id }?.status
             let isCurrent = status != nil && status != .outdated
             let position = plan.invocation.reportFolder.flatMap {
-                last?.suites.map(\.name).firstIndex(of: $0)
+                last?.testSets.map(\.name).firstIndex(of: $0)
             }
             let statuses = status == nil ? nil : last?.statusRecords
-            let isFlat = step?.results.suites.count == 1
-            let changes = (step?.suiteChanges ?? []) + (step?.changes[run.id] ?? [])
+            let isFlat = step?.results.testSets.count == 1
+            let changes = (step?.testSetChanges ?? []) + (step?.changes[run.id] ?? [])
             record = [
-                "run": run.id, "reference": reference, "suite": run.suite.name,
-                "suite_version": run.suite.version, "state": run.state.rawValue, "started": run.started,
+                "run": run.id, "reference": reference, "suite": run.testSet.name,
+                "suite_version": run.testSet.version, "state": run.state.rawValue, "started": run.started,
                 "finished": run.finished, "videos": videos.all, "finished_videos": videos.finished,
                 "failed_videos": videos.failed, "variants": videos.variants, "metrics": plan.metrics.count,
                 "plan_hash": run.planHash,
                 "report_folder": plan.invocation.reportFolder.map {
-                    isFlat ? "." : SweepDocument.folder(ofSuite: $0)
+                    isFlat ? "." : SweepDocument.folder(ofTestSet: $0)
                 },
-                "current": isCurrent, "name": plan.suiteName, "position": position, "suite_status": status,
+                "current": isCurrent, "name": plan.testSetName, "position": position, "suite_status": status,
                 "suite_statuses": statuses, "experiment": step?.number, "changes": changes,
             ]
 
             let name =
-                plan.suiteName == run.suite.name ? "\(run.suite.name) \(run.suite.version)" : plan.suiteName
+                plan.testSetName == run.testSet.name
+                ? "\(run.testSet.name) \(run.testSet.version)" : plan.testSetName
             // Most runs are current, and the list of experiments says so.
             let standing = isCurrent ? "" : ", " + (status?.label ?? "earlier")
             experiment = step?.number ?? .max
@@ -111,13 +112,13 @@ struct RunsCommand: ExampleCommand {
 
     private static func text(of step: ExperimentHistory.Step, in folder: String) -> String {
         let isLast = step.results.isLastExperiment
-        let suites = step.results.suites.map { suite in
-            isLast || suite.status != .current ? "\(suite.name) (\(suite.status.label))" : suite.name
+        let testSets = step.results.testSets.map { testSet in
+            isLast || testSet.status != .current ? "\(testSet.name) (\(testSet.status.label))" : testSet.name
         }
         let changes = step.allChanges
         let place = step.results.experiment?.folder ?? "another folder"
         let started = step.results.experiment.map { ", started \($0.started)" } ?? ""
-        return "\(folder)@\(step.number)  \(suites.joined(separator: ", "))"
+        return "\(folder)@\(step.number)  \(testSets.joined(separator: ", "))"
             + (place == "." ? "" : " in \(place)") + started
             + (changes.isEmpty ? "" : "\n  \(changes.summary)")
     }

@@ -67,7 +67,7 @@ struct ShowCommand: ExampleCommand {
             screen.perVideo = perVideo
             return (results.isSweep ? found.name.withoutControlCharacters + "\n\n" : "") + screen.text
         }
-        texts += results.missingSuites.map { "\($0.withoutControlCharacters): not run yet" }
+        texts += results.missingTestSets.map { "\($0.withoutControlCharacters): not run yet" }
         if results.isSweep, results.isLastExperiment {
             texts.append("test sets: \(results.statusText.withoutControlCharacters)")
         }
@@ -75,19 +75,21 @@ struct ShowCommand: ExampleCommand {
     }
 
     private func printFrames(of results: ExperimentResults) throws {
-        print(results.suites.count > 1 ? FramesCSV.headerWithSuite : FramesCSV.header, terminator: "")
+        print(results.testSets.count > 1 ? FramesCSV.headerWithTestSet : FramesCSV.header, terminator: "")
         for found in results.runs {
             found.noteStatus()
-            try found.report().writeFrameRows(suite: results.suites.count > 1 ? found.name : nil) {
+            try found.report().writeFrameRows(testSet: results.testSets.count > 1 ? found.name : nil) {
                 print($0, terminator: "")
             }
         }
     }
 
-    /// Programs rely on the keys of a single run. So a sweep has those of its last requested suite, and all under `suites`.
+    /// Programs rely on the keys of a single run. So a sweep has those of its last requested test set, and all under `suites`.
     private func printJSON(of results: ExperimentResults) throws {
         let reports = try results.runs.map { try $0.report().report() }
-        guard summary || results.suites.count > 1 else { return print(try JSONRenderer().render(reports[0])) }
+        guard summary || results.testSets.count > 1 else {
+            return print(try JSONRenderer().render(reports[0]))
+        }
         // Unmerged shards are read from a temporary store.
         let file =
             PathKind(at: results.store.path) == nil
@@ -98,13 +100,13 @@ struct ShowCommand: ExampleCommand {
             result.summary["run"] = "\(file):\(found.id)"
             result.summary["state"] = try found.store.run(found.id).state.rawValue
             result.summary["suite_name"] = found.name
-            result.summary["suite_status"] = report.content.provenance.suiteStatus
+            result.summary["suite_status"] = report.content.provenance.testSetStatus
             return result
         }
         var record = records[results.runs.firstIndex { $0.id == results.leadingRun.id } ?? 0]
-        if results.suites.count > 1 {
+        if results.testSets.count > 1 {
             record.summary["suites"] = records
-            record.summary["missing_suites"] = results.missingSuites
+            record.summary["missing_suites"] = results.missingTestSets
             record.summary["suite_statuses"] = results.statusRecords
         }
         print(try jsonText(record))

@@ -20,7 +20,7 @@ struct SlurmScripts {
     let directory = FileManager.default.currentDirectoryPath
     /// Results folder, on a disk shared by all nodes.
     let folder: SweepFolder
-    /// Full paths of the suites' files, which a container has to see.
+    /// Full paths of the test sets' files, which a container has to see.
     let datasets: [String]
     /// The container image in which the jobs run the program; nil for the program as it lies on the nodes.
     let image: String?
@@ -68,7 +68,7 @@ struct SlurmScripts {
 
         # Runs one shard on this node's local disk and backs it up to the results folder. A requeued task resumes from
         # the local files, or on another node from the backup.
-        set -uo pipefail\(suites)
+        set -uo pipefail\(testSets)
         shard=$SLURM_ARRAY_TASK_ID
         work=\(submit.nodeFolder.map(ShellText.quoted) ?? "${SLURM_TMPDIR:-${TMPDIR:-/tmp}}")/i2vbench-$SLURM_ARRAY_JOB_ID-$shard
         record=\(ShellText.quoted(folder.jobs))/shard-$shard.exit
@@ -131,7 +131,7 @@ struct SlurmScripts {
             \(header(reportOptions))
 
             # Merges the shards and writes the reports. Missing or unfinished shards are named in the log.
-            set -uo pipefail\(suites)
+            set -uo pipefail\(testSets)
             rm -f \(record)
             \(command()) merge \(ShellText.quoted(plan)) --out \(ShellText.quoted(folder.path))\(submit.published.withPublished ? " --with-published" : "") \\
                 \(shards.joined(separator: " \\\n    ")) \\
@@ -168,7 +168,7 @@ struct SlurmScripts {
         return words.map { " " + ShellText.quoted($0) }.joined()
     }
 
-    private var suites: String {
+    private var testSets: String {
         let folders = submit.options.own.folders
         return folders.isEmpty
             ? "" : "\nexport I2VBENCH_SUITES=" + ShellText.quoted(folders.joined(separator: ":"))

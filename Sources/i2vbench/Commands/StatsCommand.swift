@@ -67,7 +67,7 @@ struct StatsCommand: ExampleCommand {
 
         func run() throws {
             let builder = StatisticsBuilder(
-                suites: try SuiteRegistry(), locator: WeightLocator.standard, weights: weights,
+                testSetRegistry: try TestSetRegistry(), locator: WeightLocator.standard, weights: weights,
                 metrics: HarnessOptions.list(metrics))
             let interruption = Interruption()
             let watch = SignalWatch(interruption) {

@@ -66,10 +66,10 @@ extension StudyCommand {
                 let pages = ReportPages(try Report(content))
                 let document = SweepDocument(
                     title: source.name, command: content.provenance.command,
-                    [SweepDocument.Suite(source.name, pages)])
+                    [SweepDocument.TestSet(source.name, pages)])
                 var target = ReportFile(file, givenAs: out, by: "i2vbench study report")
                 if json { target.announce = printToStandardError }
-                return try target.write(document, suites: [pages], reports: [source.name: joined])
+                return try target.write(document, testSets: [pages], reports: [source.name: joined])
             }
 
             var writer = ReportWriter()

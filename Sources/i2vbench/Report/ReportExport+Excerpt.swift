@@ -7,39 +7,39 @@ import Store
 // One table or figure.
 extension ReportExport {
     private func files() throws -> [ExcerptFiles] {
-        for name in results.flatMap(\.missingSuites) {
+        for name in results.flatMap(\.missingTestSets) {
             printToStandardError(.routine("\(name) has not been run yet"))
         }
-        if try !options.paper && isBySuite() {
-            let suites = try found.grouped(by: \.name).map {
-                try suite(joined($0), named: $0[0].name)
+        if try !options.paper && isByTestSet() {
+            let testSets = try found.grouped(by: \.name).map {
+                try testSet(joined($0), named: $0[0].name)
             }
-            return try ExcerptMaker(suites).files(for: request)
+            return try ExcerptMaker(testSets).files(for: request)
         }
         let runs = try found.map(read)
         if !options.paper, let joined = try JoinedReport(runs, withPublished: options.withPublished) {
-            return try ExcerptMaker([suite(joined)]).files(for: request)
+            return try ExcerptMaker([testSet(joined)]).files(for: request)
         }
         guard options.paper || request.subject.contains("-table-") else {
             return try ExcerptMaker(testSets(runs)).files(for: request)
         }
 
-        let suites = try suitesOfPaper(runs)
-        let tables = try paperDocument(suites).tablesByName
+        let testSetEntries = try testSetsOfPaper(runs)
+        let tables = try paperDocument(testSetEntries).tablesByName
         guard let table = tables.first(where: { $0.name == request.subject }) else {
             throw RunnerError.unknownName(kind: "table", request.subject, tables.map(\.name))
         }
-        return try ExcerptMaker(suites).files(of: TableExcerpt(table), for: request)
+        return try ExcerptMaker(testSetEntries).files(of: TableExcerpt(table), for: request)
     }
 
     /// Experiments on different test sets. Those with the same name, such as two folders of videos, go by their results folders.
-    private func testSets(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.Suite] {
-        try runs.grouped(by: \.report.suiteName).flatMap { alike -> [ExcerptMaker.Suite] in
+    private func testSets(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.TestSet] {
+        try runs.grouped(by: \.report.testSetName).flatMap { alike -> [ExcerptMaker.TestSet] in
             if let joined = try JoinedReport(alike, withPublished: options.withPublished) {
-                return [try suite(joined)]
+                return [try testSet(joined)]
             }
             return try alike.map { run in
-                try suite(
+                try testSet(
                     JoinedReport(run.report, home: run.home, withPublished: options.withPublished),
                     named: run.home.lastPathComponent)
             }

@@ -8,25 +8,25 @@ import Store
 extension ReportExport {
     func write(to file: OutputFile) throws {
         let target = ReportFile(file, givenAs: out ?? "", by: "i2vbench report")
-        var names = results.flatMap(\.suites).map(\.name).uniqued()
+        var names = results.flatMap(\.testSets).map(\.name).uniqued()
         var reports: [String: JoinedReport] = [:]
-        if !options.paper, try isBySuite() {
+        if !options.paper, try isByTestSet() {
             for runs in found.grouped(by: \.name) { reports[runs[0].name] = try joined(runs) }
         } else if !options.paper {
             names = [found[0].name]
             reports[names[0]] = try JoinedReport(found.map(read), withPublished: options.withPublished)
         }
         guard !reports.isEmpty else {
-            let tables = try file.contents(of: paperDocument(suitesOfPaper(found.map(read))))
+            let tables = try file.contents(of: paperDocument(testSetsOfPaper(found.map(read))))
             guard let tables else { throw file.wrongEnding(for: "the papers' tables") }
             return try target.write(Array(tables.utf8))
         }
 
-        let suites = try names.map { name in
+        let testSets = try names.map { name in
             var report = try reports[name].map { try Report(shown($0.content)) }
             report?.bold = options.bold
-            return SweepDocument.Suite(name, report.map(ReportPages.init))
+            return SweepDocument.TestSet(name, report.map(ReportPages.init))
         }
-        try target.write(document(of: suites), suites: suites.compactMap(\.pages), reports: reports)
+        try target.write(document(of: testSets), testSets: testSets.compactMap(\.pages), reports: reports)
     }
 }

@@ -9,7 +9,7 @@ extension ReportExport {
     func writeFolder(formats: Set<ReportFormat>) throws {
         var bundle: BundleWriter?
         if options.bundle, let out {
-            bundle = BundleWriter(results, to: URL(fileURLWithPath: out), hasSubfolders: try isBySuite())
+            bundle = BundleWriter(results, to: URL(fileURLWithPath: out), hasSubfolders: try isByTestSet())
         }
         try bundle?.checkFolder()
         // The statistics are computed from cached features, which a bundle does not have.
@@ -20,7 +20,7 @@ extension ReportExport {
     }
 
     private func writeReports(formats: Set<ReportFormat>) throws {
-        if !options.paper, try isBySuite() { return try writeSuites(formats: formats) }
+        if !options.paper, try isByTestSet() { return try writeTestSets(formats: formats) }
 
         let runs = try found.map(read)
         let folder = try folder(otherwise: runs.count == 1 && !options.paper ? found[0].destination : nil)
@@ -30,7 +30,7 @@ extension ReportExport {
             return printPlace(folder, formats)
         }
         try Report.write(
-            try paperDocument(suitesOfPaper(runs)), to: folder,
+            try paperDocument(testSetsOfPaper(runs)), to: folder,
             formats: formats.intersection(ReportFormat.text))
         print("tables: \(folder.relativePath)")
     }
@@ -63,7 +63,7 @@ extension ReportExport {
     private static func summary(of report: Report, runs: [StoredRun]) throws -> String {
         var summary = report.summary(folder: nil)
         summary["state"] = (runs.map(\.record.state).first { $0 != .finished } ?? .finished).rawValue
-        summary["suite_name"] = runs[0].suiteName
+        summary["suite_name"] = runs[0].testSetName
         return try jsonText(summary)
     }
 
@@ -73,20 +73,20 @@ extension ReportExport {
         )
     }
 
-    private func writeSuites(formats: Set<ReportFormat>) throws {
+    private func writeTestSets(formats: Set<ReportFormat>) throws {
         let folder = try folder(otherwise: only?.destination)
-        let byName = results.flatMap(\.suites).grouped(by: \.name)
-        let suites = try byName.map { entries in
+        let byName = results.flatMap(\.testSets).grouped(by: \.name)
+        let testSets = try byName.map { entries in
             let name = entries[0].name
-            let place = ExperimentResults.subfolder(ofSuite: name, in: folder)
+            let place = ExperimentResults.subfolder(ofTestSet: name, in: folder)
             let runs = entries.compactMap(\.run)
-            guard !runs.isEmpty else { return SweepDocument.Suite(name, nil) }
+            guard !runs.isEmpty else { return SweepDocument.TestSet(name, nil) }
             let joined = try joined(runs)
-            return SweepDocument.Suite(name, try writer(formats).write(joined, to: place))
+            return SweepDocument.TestSet(name, try writer(formats).write(joined, to: place))
         }
 
         try removeLeftovers()
-        var document = try document(of: suites)
+        var document = try document(of: testSets)
         document.isBesidePaperTables =
             folder.standardizedFileURL.path == only?.folder.standardizedFileURL.path
         var groups: Set<ReportFolder.Group> = formats.contains(.markdown) ? [.markdown, .charts] : []
@@ -101,18 +101,19 @@ extension ReportExport {
             }
             guard isBundle, formats.contains(.json) else { return }
             let statuses = byName.map { entries -> JSONObject in
-                let suite = entries.first { $0.run != nil } ?? entries[0]
+                let testSet = entries.first { $0.run != nil } ?? entries[0]
                 return [
-                    "suite": suite.name, "status": suite.status,
-                    "folder": SweepDocument.folder(ofSuite: suite.name),
+                    "suite": testSet.name, "status": testSet.status,
+                    "folder": SweepDocument.folder(ofTestSet: testSet.name),
                 ]
             }
             try files.write(jsonText(["suite_statuses": statuses]), as: ReportWriter.summaryName, in: .json)
         }
 
-        let names = suites.map { suite in
-            let status = suite.pages.map { $0.report.content.provenance.suiteStatus ?? .current } ?? .notRun
-            return status == .current ? suite.name : "\(suite.name) (\(status.label))"
+        let names = testSets.map { testSet in
+            let status =
+                testSet.pages.map { $0.report.content.provenance.testSetStatus ?? .current } ?? .notRun
+            return status == .current ? testSet.name : "\(testSet.name) (\(status.label))"
         }
         print("test sets: \(names.joined(separator: ", "))".withoutControlCharacters)
         printPlace(folder, formats)

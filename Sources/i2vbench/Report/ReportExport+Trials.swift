@@ -15,7 +15,7 @@ extension ReportExport {
         guard let out else { return [] }
         let folder = URL(fileURLWithPath: out, isDirectory: true)
         let subfolders = found.map(\.name).uniqued().map {
-            ExperimentResults.subfolder(ofSuite: $0, in: folder)
+            ExperimentResults.subfolder(ofTestSet: $0, in: folder)
         }
         return ([folder] + subfolders).map { ExportTarget(reportIn: $0) }
     }

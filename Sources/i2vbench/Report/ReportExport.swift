@@ -46,18 +46,18 @@ struct ReportExport {
     }
 
     /// The page for all test sets.
-    func document(of suites: [SweepDocument.Suite]) throws -> SweepDocument {
+    func document(of testSets: [SweepDocument.TestSet]) throws -> SweepDocument {
         let commands = try results.commands()
         return SweepDocument(
             title: only?.title ?? "Results by test set", command: shortPaths?.commands(commands) ?? commands,
-            suites,
+            testSets,
             paperTables: only?.paperTables ?? [:])
     }
 
-    /// The runs in the layout of the papers' tables, which is also the only one for runs on different suites.
-    func paperDocument(_ suites: [ExcerptMaker.Suite]) throws -> Document {
-        let reports = suites.map(\.report)
-        guard options.paper || Set(reports.map(\.content.suite.id)).count > 1 else {
+    /// The runs in the layout of the papers' tables, which is also the only one for runs on different test sets.
+    func paperDocument(_ testSets: [ExcerptMaker.TestSet]) throws -> Document {
+        let reports = testSets.map(\.report)
+        guard options.paper || Set(reports.map(\.content.testSet.id)).count > 1 else {
             let samples = reports.map { Set($0.content.scores.map(\.video.sample)) }
             let common = samples.dropFirst().reduce(samples[0]) { $0.intersection($1) }
             let strangers = samples.reduce(Set()) { $0.union($1) }.subtracting(common).sorted()
@@ -71,44 +71,44 @@ struct ReportExport {
                         : "samples that some experiments lack: \(names)",
                 advice: "Score the folders together: `i2vbench score A B` matches their videos.")
         }
-        let status = reports.compactMap(\.content.provenance.suiteStatus).first { $0 != .current }
+        let status = reports.compactMap(\.content.provenance.testSetStatus).first { $0 != .current }
         return PaperDocument(
-            try ExcerptMaker(suites).reports(for: request), withPublished: options.withPublished
+            try ExcerptMaker(testSets).reports(for: request), withPublished: options.withPublished
         )
         .document.marked(status)
     }
 
-    /// One report for the runs on each suite, so that their models are ranked together; one for each run where they cannot be.
-    func suitesOfPaper(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.Suite] {
-        try runs.grouped(by: \.report.record.suite.name).flatMap { own -> [ExcerptMaker.Suite] in
+    /// One report for the runs on each test set, so that their models are ranked together; one for each run where they cannot be.
+    func testSetsOfPaper(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.TestSet] {
+        try runs.grouped(by: \.report.record.testSet.name).flatMap { own -> [ExcerptMaker.TestSet] in
             do {
                 if own.count > 1, let joined = try JoinedReport(own, withPublished: true) {
-                    return [try suite(joined)]
+                    return [try testSet(joined)]
                 }
             } catch let error as ReportError {
                 printToStandardError(
                     .routine(
-                        "the experiments on \(own[0].report.record.suite.name) are not ranked together: \(error)"
+                        "the experiments on \(own[0].report.record.testSet.name) are not ranked together: \(error)"
                     ))
             }
-            return try own.map { try suite(JoinedReport($0.report, home: $0.home, withPublished: true)) }
+            return try own.map { try testSet(JoinedReport($0.report, home: $0.home, withPublished: true)) }
         }
     }
 
-    func suite(_ joined: JoinedReport, named name: String? = nil) throws -> ExcerptMaker.Suite {
-        ExcerptMaker.Suite(name ?? joined.suiteName, try Report(shown(joined.content))) { joined }
+    func testSet(_ joined: JoinedReport, named name: String? = nil) throws -> ExcerptMaker.TestSet {
+        ExcerptMaker.TestSet(name ?? joined.testSetName, try Report(shown(joined.content))) { joined }
     }
 
-    /// Whether each suite gets a report or a table of its own.
-    func isBySuite() throws -> Bool {
-        if results.contains(where: { $0.suites.count > 1 }) { return true }
+    /// Whether each test set gets a report or a table of its own.
+    func isByTestSet() throws -> Bool {
+        if results.contains(where: { $0.testSets.count > 1 }) { return true }
         if results.count == 1 { return false }
 
         // The papers' tables have no columns for custom test sets.
         let runs = results.flatMap(\.runs)
-        let suites = try runs.map { try $0.store.run($0.id).suite }
+        let testSets = try runs.map { try $0.store.run($0.id).testSet }
         let areCustom = try runs.allSatisfy { try $0.hasCustomTestSet }
-        return areCustom && Set(runs.map(\.name)).count > 1 && Set(suites.map(\.hash)).count > 1
+        return areCustom && Set(runs.map(\.name)).count > 1 && Set(testSets.map(\.hash)).count > 1
     }
 
     /// - Parameter runs: of one test set.
@@ -116,8 +116,8 @@ struct ReportExport {
         var stored = try runs.map(read)
         // One experiment knows how many test sets share its error rate, also if a bundle has only one of them.
         if results.count > 1 {
-            let suiteCount = Set(results.flatMap(\.suites).map(\.name)).count
-            for index in stored.indices { stored[index].report.suiteCount = suiteCount }
+            let testSetCount = Set(results.flatMap(\.testSets).map(\.name)).count
+            for index in stored.indices { stored[index].report.testSetCount = testSetCount }
         }
         guard var joined = try JoinedReport(stored, withPublished: options.withPublished) else {
             throw RunnerError.option(
@@ -125,7 +125,7 @@ struct ReportExport {
                 found: "others in the test set \(runs[0].name)",
                 advice: "Report the sweeps one by one.")
         }
-        joined.content.suite.name = runs[0].name
+        joined.content.testSet.name = runs[0].name
         if let note = try results.noteOnOtherWeights(of: runs[0]) { joined.content.add([note]) }
         return joined
     }

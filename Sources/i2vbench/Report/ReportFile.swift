@@ -20,12 +20,12 @@ struct ReportFile {
     }
 
     /// - Parameter reports: by test set; they supply the videos of a page's animation.
-    func write(_ document: SweepDocument, suites: [ReportPages], reports: [String: JoinedReport]) throws {
+    func write(_ document: SweepDocument, testSets: [ReportPages], reports: [String: JoinedReport]) throws {
         guard [.markdown, .html].contains(file.format),
             let page = try document.standalonePage(
                 named: file.nameWithoutEnding, animate: { try reports[$0]?.animation(of: $1) })
         else {
-            let bytes = try contents(of: suites, document)
+            let bytes = try contents(of: testSets, document)
             return try write(bytes, trial: document.trialPhrase)
         }
 
@@ -36,11 +36,13 @@ struct ReportFile {
         )
     }
 
-    private func contents(of suites: [ReportPages], _ document: SweepDocument) throws
+    private func contents(of testSets: [ReportPages], _ document: SweepDocument) throws
         -> [UInt8]
     {
-        if file.format == .csv { return Array(CSVRenderer().render(all: suites.map(\.report.content)).utf8) }
-        if suites.count == 1, let bytes = try suites[0].contents(in: file.format) { return bytes }
+        if file.format == .csv {
+            return Array(CSVRenderer().render(all: testSets.map(\.report.content)).utf8)
+        }
+        if testSets.count == 1, let bytes = try testSets[0].contents(in: file.format) { return bytes }
         if let means = try file.contents(of: document.details { $0 }.withoutLocalLinks) {
             return Array(means.utf8)
         }
@@ -51,7 +53,7 @@ struct ReportFile {
                 advice: "Add --figure main, or the name of another chart.")
         }
         throw RunnerError.option(
-            "--out", expected: "one test set for a \(file.format.ending) file", found: "\(suites.count)",
+            "--out", expected: "one test set for a \(file.format.ending) file", found: "\(testSets.count)",
             advice: "Name one as FOLDER/TESTSET, or write all scores to a .csv file.")
     }
 

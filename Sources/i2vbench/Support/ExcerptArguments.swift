@@ -155,7 +155,7 @@ struct ExcerptArguments: ParsableArguments {
         request.variants = variants
         request.metrics =
             metrics.map { HarnessOptions.list($0).isEmpty ? [$0] : HarnessOptions.list($0) } ?? []
-        request.suites = suites
+        request.testSets = suites
         request.samples = samples
         request.frames = frames.map(HarnessOptions.list) ?? []
         request.renamings = rename.map(ExcerptRequest.Renaming.text)

@@ -35,7 +35,7 @@ enum FolderHints {
         let names = Dictionary(grouping: paths.filter { $0.count == 2 }) { String($0[0]) }
             .mapValues { Set($0.map { String($0[1]) }) }
         let haveSameNames = names.count > 1 && Set(names.values).count == 1
-        let categories = content.suite.categories.map(\.name)
+        let categories = content.testSet.categories.map(\.name)
         let areNumbered =
             categories.count > 1 && Set(categories.map { $0.filter { !$0.isNumber } }).count == 1
         let subfolders = (haveSameNames ? names.keys.sorted() : areNumbered ? categories : [])

@@ -29,8 +29,8 @@ struct ReportOption: ParsableArguments {
     var noReport = false
 }
 
-/// Suites of the user's own.
-struct SuiteOptions: ParsableArguments {
+/// Test sets of the user's own.
+struct TestSetOptions: ParsableArguments {
     @Option(
         help: .value(
             "folder",
@@ -66,9 +66,9 @@ struct SuiteOptions: ParsableArguments {
         paths.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
     }
 
-    /// Throws: `SuiteError` saying which folder or definition is wrong.
-    func registry() throws -> SuiteRegistry {
-        var registry = try SuiteRegistry(own: folders)
+    /// Throws: `TestSetError` saying which folder or definition is wrong.
+    func registry() throws -> TestSetRegistry {
+        var registry = try TestSetRegistry(own: folders)
         for name in versions {
             let parts = name.split(separator: "@").map(String.init)
             try require(
@@ -193,7 +193,7 @@ struct CommonOptions: ParsableArguments {
     @OptionGroup(title: "Verdicts") var margin: PlanArguments<Groups.Margin>
     @OptionGroup(title: "Verdicts") var stopping: PlanArguments<Groups.Stopping>
     @OptionGroup(title: "Input files") var prompts: PlanArguments<Groups.Prompts>
-    @OptionGroup(title: "Input files") var own: SuiteOptions
+    @OptionGroup(title: "Input files") var own: TestSetOptions
     @OptionGroup(title: "Input files") var files: PlanArguments<Groups.Files>
 
     var given: PlanValues {
@@ -234,7 +234,7 @@ struct HarnessOptions: ParsableArguments {
 
     @OptionGroup var work: WorkOptions
 
-    var own: SuiteOptions { common.own }
+    var own: TestSetOptions { common.own }
 
     /// - Parameter further: the values of the options that the command declares itself.
     func configuration(scoring videos: [String], _ further: PlanValues, _ computing: SharedComputeOptions)

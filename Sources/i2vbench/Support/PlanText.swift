@@ -14,7 +14,7 @@ struct PlanText {
     var awaitsDownload = false
     /// What a dry run knows beside the plan and its estimate.
     private var preview: PlanPreview?
-    /// Whether it is one of several suites.
+    /// Whether it is one of several test sets.
     private var isNamed = false
 
     init(plan: RunPlan, estimate: PlanEstimate) {
@@ -53,7 +53,7 @@ struct PlanText {
         let isGenerating = plan.variants.contains { $0.kind == .generated }
         let asked = isGenerating ? plan.prescribed : nil
         let sizes = asked.map {
-            "\(Self.form(plan.suite.settings)); the test set's default is \(Self.form($0))"
+            "\(Self.form(plan.testSet.settings)); the test set's default is \(Self.form($0))"
         }
         let shared = preview.flatMap {
             $0.sharedVideos > 0 ? " (\($0.sharedVideos) shared with an earlier test set)" : nil
@@ -64,8 +64,8 @@ struct PlanText {
             Fact(
                 "test set",
                 [
-                    plan.suite.dataName.map { "\($0) (custom test set)" }
-                        ?? "\(plan.suite.id) \(plan.suite.version): \(plan.suite.title)"
+                    plan.testSet.dataName.map { "\($0) (custom test set)" }
+                        ?? "\(plan.testSet.id) \(plan.testSet.version): \(plan.testSet.title)"
                 ]),
             Fact("samples", ["\(estimate.samples)\(groups)"]),
             Fact("categories", [categories]),
@@ -266,7 +266,7 @@ struct PlanText {
 
     private var advice: [String] {
         var lines: [String] = []
-        if !DemoSuites.ids.contains(plan.suite.id), !isAblation,
+        if !DemoTestSets.ids.contains(plan.testSet.id), !isAblation,
             plan.variants.contains(where: { $0.standIn == .demo })
         {
             lines.append("for photographs, use --model small instead of the demo model")
@@ -302,7 +302,7 @@ struct PlanText {
         let models = variants.count == 1 ? variants[0].withShownTitle.title : "\(variants.count) variants"
         let subject =
             isGenerating
-            ? "\(models) on \(plan.suiteName)" : "Scoring \(CountText.text(estimate.videos, "video"))"
+            ? "\(models) on \(plan.testSetName)" : "Scoring \(CountText.text(estimate.videos, "video"))"
         return "\(subject): \(facts.joined(separator: ", "))"
     }
 
@@ -315,7 +315,7 @@ struct PlanText {
             + "(\(network.metrics.joined(separator: ", ")))"
     }
 
-    private static func form(_ settings: SuiteProtocol) -> String {
+    private static func form(_ settings: TestSetProtocol) -> String {
         "\(settings.width)×\(settings.height), \(settings.frames) frames"
     }
 

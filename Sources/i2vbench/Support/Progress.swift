@@ -246,7 +246,7 @@ final class ConsoleObserver: NoteObserver {
         let plan = text.plan
         // If the official model cannot be downloaded, a list of weights may put a built-in one in its place.
         let builtInModels = plan.variants.count { $0.weights == .demo }
-        let topic = Note.Topic.plan("\(plan.suiteName) with \(builtInModels) built-in models")
+        let topic = Note.Topic.plan("\(plan.testSetName) with \(builtInModels) built-in models")
         guard !hasAnnounced(topic), let headline = text.headline else { return }
         receive(Note(headline, about: topic))
 

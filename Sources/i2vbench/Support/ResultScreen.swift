@@ -4,7 +4,7 @@ import Reports
 
 /// What a command prints of its results: the remarks on its runs, each once, then the main table and the findings.
 struct ResultScreen {
-    /// One suite, with its name if there are several.
+    /// One test set, with its name if there are several.
     struct Run {
         var name: String?
         var report: Report
@@ -71,7 +71,7 @@ struct ResultScreen {
         tables.remarks(isDetailed: table != nil).filter { !announced.contains($0.topic) }.map(\.line)
     }
 
-    /// Each line once, after the names of its suites unless all have it.
+    /// Each line once, after the names of its test sets unless all have it.
     private func once(_ lines: [[String]]) -> [String] {
         lines.flatMap(\.self).uniqued().map { line in
             let names = zip(runs, lines).filter { $1.contains(line) }.compactMap(\.0.name)
@@ -132,7 +132,7 @@ extension OutputOptions {
             return record
         }
         var status = ""
-        if let experiment = sweep.experiment, experiment.suites.contains(where: { $0.status != .current }) {
+        if let experiment = sweep.experiment, experiment.testSets.contains(where: { $0.status != .current }) {
             status = "test sets: \(experiment.statusText)\n".withoutControlCharacters
         }
         let paths = Self.paths(

@@ -64,10 +64,10 @@ extension Report {
         var summary: JSONObject = [
             // The metrics in the tables' order, which the keys above do not keep.
             "order": content.metrics.map(\.id),
-            "videos": content.variants.reduce(0) { $0 + content.suite.videos(of: $1) },
+            "videos": content.variants.reduce(0) { $0 + content.testSet.videos(of: $1) },
             "files_seen": own?.seen, "left_out": own?.leftOut ?? [],
             "reference_videos": files.first(where: \.isReference), "failures": failures,
-            "notes": notes + warnings, "suite_status": content.provenance.suiteStatus,
+            "notes": notes + warnings, "suite_status": content.provenance.testSetStatus,
             "report": folder?.appendingPathComponent(JSONRenderer().fileName).path,
         ]
         if rows.count == 1 {
@@ -103,8 +103,8 @@ extension Report {
 }
 
 extension ExperimentResults {
-    /// All suites, also those without a run.
+    /// All test sets, also those without a run.
     var statusRecords: [JSONObject] {
-        suites.map { ["suite": $0.name, "status": $0.status, "run": $0.run?.id] }
+        testSets.map { ["suite": $0.name, "status": $0.status, "run": $0.run?.id] }
     }
 }

@@ -46,7 +46,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
         return number
     }
 
-    /// For commands that take a single run. Of a sweep with several suites, it takes the last and says so.
+    /// For commands that take a single run. Of a sweep with several test sets, it takes the last and says so.
     func open(store option: String?) throws -> ExperimentResults.Run {
         let results = try openAll(store: option)
         let run = results.leadingRun
@@ -82,7 +82,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
         if PathKind(at: named) == nil, let mark = named.lastIndex(of: "@"),
             PathKind(at: named[..<mark] + "/store.sqlite") != nil
         {
-            throw SuiteError.unreadable(
+            throw TestSetError.unreadable(
                 file: named,
                 reason:
                     "only an experiment's number follows @, as in FOLDER@1 or FOLDER/TESTSET@1; `i2vbench runs` lists the numbers and dates"
@@ -93,7 +93,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
             let near = NearestNames.nearestPath(to: named),
             PathKind(at: near + "/store.sqlite") != nil
         {
-            throw SuiteError.unreadable(file: named, reason: "no such results; did you mean \(near)?")
+            throw TestSetError.unreadable(file: named, reason: "no such results; did you mean \(near)?")
         }
         let isLast = number == nil && experiment == nil && location.reportedRun == nil
         let shards = try isLast ? UnmergedShards(in: location.folder.path) : nil
@@ -124,7 +124,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
         let store = try masksSecrets ? stored.withoutSecrets() : stored
         // The database of a report may also have the experiments of that report's folder.
         let own = try location.reportFolder.flatMap { try store.lastExperiment(in: $0) }
-        let isResultsFolder = own?.suites.contains { $0.run == location.reportedRun } == true
+        let isResultsFolder = own?.testSets.contains { $0.run == location.reportedRun } == true
         let folder = isResultsFolder ? location.reportFolder : location.folder
 
         if let experiment {
@@ -136,7 +136,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
             }
             let results = try ExperimentResults(in: store, folder: folder, experiment: found)
             let ofSubfolder = results.runs.first {
-                SweepDocument.folder(ofSuite: $0.name) == location.subfolder
+                SweepDocument.folder(ofTestSet: $0.name) == location.subfolder
             }
             if location.subfolder != nil, ofSubfolder == nil {
                 throw RunnerError.unknownName(
@@ -152,24 +152,24 @@ struct RunReference: ExpressibleByArgument, Hashable {
             var results = try ExperimentResults(in: store, folder: location.folder, run: run)
             if let home = location.reportFolder {
                 let isReported = run == location.reportedRun
-                results.suites[0].run?.home = home
-                results.suites[0].run?.destination =
+                results.testSets[0].run?.home = home
+                results.testSets[0].run?.destination =
                     isReported ? home : ExperimentResults.folder(ofEarlierRun: run, in: home)
             }
             return results
         }
 
-        let suite = try location.subfolder.flatMap {
+        let testSet = try location.subfolder.flatMap {
             try ExperimentResults(in: store, folder: location.folder, subfolder: $0)
         }
         // A database stands for its last experiment, as in SQL, whichever folder that has.
         let last = location.isFile ? try store.lastExperiment() : nil
-        return try suite ?? ExperimentResults(in: store, folder: location.folder, experiment: last)
+        return try testSet ?? ExperimentResults(in: store, folder: location.folder, experiment: last)
     }
 }
 
 extension ExperimentResults.Run {
-    /// For outputs that have no place of their own to say that a suite is not current.
+    /// For outputs that have no place of their own to say that a test set is not current.
     func noteStatus() {
         guard let caution = status.caution else { return }
         printToStandardError(.routine("\(name) is \(status.label): \(caution)"))

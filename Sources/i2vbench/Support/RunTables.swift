@@ -85,13 +85,13 @@ struct RunTables {
     /// Says that a run is outdated, interrupted or still running, which is no failure of its videos.
     private var pending: String? {
         let videos = Set(content.scores.filter { $0.cause == .plain(.pending) }.map(\.video))
-        if let status = content.provenance.suiteStatus, let caution = status.caution,
+        if let status = content.provenance.testSetStatus, let caution = status.caution,
             status == .outdated || videos.isEmpty
         {
             return "\(status.label): \(caution)."
         }
         guard !videos.isEmpty else { return nil }
-        let total = content.variants.reduce(0) { $0 + content.suite.videos(of: $1) }
+        let total = content.variants.reduce(0) { $0 + content.testSet.videos(of: $1) }
         return "unfinished: \(videos.count) of \(CountText.text(total, "video")) not scored yet. "
             + "If the experiment was interrupted, repeat its command to resume."
     }
@@ -171,7 +171,7 @@ struct RunTables {
         }
         let skipped = content.scores.filter { $0.status == .skipped && $0.cause != .plain(.pending) }
             .filter { !content.leftOutDefaults.contains($0.metric) }
-            // A suite that has its own samples for each metric skips most scores by design.
+            // A test set that has its own samples for each metric skips most scores by design.
             .filter { if case .otherSamples? = $0.cause { false } else { true } }
             .map { ReportContent.Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "") }
         // What all variants lack is said once.
@@ -182,7 +182,7 @@ struct RunTables {
                 let videos =
                     variantIDs.count > 1
                     ? "\(count) videos of \(variantIDs.joined(separator: ", "))" : described(group)
-                let lacksImages = content.suite.id != "videos" && group.cause == .lacks(.firstFrame)
+                let lacksImages = content.testSet.id != "videos" && group.cause == .lacks(.firstFrame)
                 let reason = lacksImages ? group.cause.descriptionForTestSet : group.reason
                 let verb = group.stages.count == 1 ? "was" : "were"
                 return Note(

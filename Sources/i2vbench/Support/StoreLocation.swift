@@ -3,13 +3,13 @@ import Foundation
 import I2VBenchKit
 import Store
 
-/// The database behind a path: its own, that of the sweep whose suite it is, or the one that its report was made from.
+/// The database behind a path: its own, that of the sweep whose test set it is, or the one that its report was made from.
 struct StoreLocation {
     /// It need not exist.
     private(set) var file: String
     /// Whether the path is that of the database itself.
     let isFile: Bool
-    /// The folder of a suite, below that of the database.
+    /// The folder of a test set, below that of the database.
     private(set) var subfolder: String?
     /// A report whose database is elsewhere, and the run that it shows.
     private(set) var reportFolder: URL?
@@ -31,7 +31,7 @@ struct StoreLocation {
             url.lastPathComponent == real.lastPathComponent && !path.parentFolder.isEmpty
             && url.path == real.path
         let above = (isPlain ? path : real.path).parentFolder + "/store.sqlite"
-        if given == nil, try Self.hasSuite(real.lastPathComponent, in: above) {
+        if given == nil, try Self.hasTestSet(real.lastPathComponent, in: above) {
             file = above
             subfolder = real.lastPathComponent
             return
@@ -48,7 +48,7 @@ struct StoreLocation {
         file = try given ?? Self.store(named: named, of: provenance, around: real)
     }
 
-    private static func hasSuite(_ subfolder: String, in file: String) throws -> Bool {
+    private static func hasTestSet(_ subfolder: String, in file: String) throws -> Bool {
         guard PathKind(at: file) != nil else { return false }
         let store = try Store(path: file, access: .readOnly)
         if try ExperimentResults(
@@ -56,7 +56,7 @@ struct StoreLocation {
         {
             return true
         }
-        guard try store.lastExperiment()?.suites.contains(where: { $0.name == subfolder }) == true else {
+        guard try store.lastExperiment()?.testSets.contains(where: { $0.name == subfolder }) == true else {
             return false
         }
         throw ReportError.incomparable(

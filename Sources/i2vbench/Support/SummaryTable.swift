@@ -14,7 +14,7 @@ struct SummaryTable {
     /// The rows and columns of the table.
     private let measures: [MainTable.Measure]
     private let variants: [Variant]
-    /// In a sweep, the measures of suites that have a single model. They are listed as text, which takes far fewer lines.
+    /// In a sweep, the measures of test sets that have a single model. They are listed as text, which takes far fewer lines.
     private let listed: [MainTable.Measure]
 
     /// What the table shows. The first layout that fits the line is used.
@@ -35,7 +35,7 @@ struct SummaryTable {
         self.main = main
         weights = WeightMarks(main.measures.map { main.report(of: $0).content })
         let listed = main.measures.filter {
-            $0.suite != nil && main.report(of: $0).content.variants.count(where: \.competes) == 1
+            $0.testSet != nil && main.report(of: $0).content.variants.count(where: \.competes) == 1
         }
         let tabled = main.measures.filter { !listed.contains($0) }
         self.listed = listed
@@ -47,7 +47,7 @@ struct SummaryTable {
 
     /// `ucf-101, 10 videos: FVD ↓ 27.39, FID ↓ 8.30`
     private var listing: [String] {
-        listed.grouped(by: \.suite).flatMap { alike -> [String] in
+        listed.grouped(by: \.testSet).flatMap { alike -> [String] in
             guard let variant = main.report(of: alike[0]).content.variants.first(where: \.competes) else {
                 return []
             }
@@ -59,7 +59,7 @@ struct SummaryTable {
             let counts = alike.compactMap { main.result($0, variant)?.videos }
             let model = main.variants.count(where: \.competes) > 1 ? "\(main.labels[variant.id]), " : ""
             let line =
-                "\(alike[0].suite ?? "") (\(model)\(CountText.text(counts.max() ?? 0, "video"))): "
+                "\(alike[0].testSet ?? "") (\(model)\(CountText.text(counts.max() ?? 0, "video"))): "
                 + values.joined(separator: ", ")
             return line.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
                 ($0 == 0 ? "" : "  ") + $1
@@ -96,7 +96,7 @@ struct SummaryTable {
 
     /// Whether a note above the table or before the videos has said it already.
     private func isPrintedAsNote(_ kind: ScoreFact.Kind) -> Bool {
-        let facts = main.measures.uniqued(by: \.suite).flatMap { main.report(of: $0).content.facts }
+        let facts = main.measures.uniqued(by: \.testSet).flatMap { main.report(of: $0).content.facts }
         return facts.contains { $0.kind == kind && $0.note != nil }
             || announced.contains(.text(kind.text()))
     }
@@ -128,7 +128,7 @@ struct SummaryTable {
         guard !isDetailed, variants.count(where: \.competes) == 1,
             let measure = measures.first(where: main.hasVideoScores)
         else { return [] }
-        let names = main.report(of: measure).content.suite.categories.map(\.name)
+        let names = main.report(of: measure).content.testSet.categories.map(\.name)
         return (2...Self.mostCategories).contains(names.count) ? names : []
     }
 
@@ -173,7 +173,7 @@ struct SummaryTable {
 
     private func table(withRows series: [Series], headed heading: String) -> ConsoleTable {
         let titles = measures.map {
-            ($0.suite.map { $0 + ": " } ?? "") + name($0.metric.shortTitle, of: $0)
+            ($0.testSet.map { $0 + ": " } ?? "") + name($0.metric.shortTitle, of: $0)
                 + $0.metric.direction.arrow
         }
         let columns = measures.indices.map { column in aligned(series.map(\.cells[column])) }
@@ -201,8 +201,8 @@ struct SummaryTable {
 
         let columns = series.map { aligned($0.cells) }
         for (index, measure) in measures.enumerated() {
-            if let suite = measure.suite, index == 0 || measures[index - 1].suite != suite {
-                table.rows.append(row("\(suite) (N=\(videos(measure))):", titles.map { _ in "" }))
+            if let testSet = measure.testSet, index == 0 || measures[index - 1].testSet != testSet {
+                table.rows.append(row("\(testSet) (N=\(videos(measure))):", titles.map { _ in "" }))
             }
             let metric = measure.metric
             table.rows.append(
@@ -215,7 +215,7 @@ struct SummaryTable {
 
     /// The number of videos, unless each test set has its own.
     private var corner: String {
-        guard let first = measures.first, first.suite == nil else { return "" }
+        guard let first = measures.first, first.testSet == nil else { return "" }
         let usual = measures.map(videos).grouped(by: \.self).max {
             $0.count < $1.count
         }
@@ -290,7 +290,7 @@ struct SummaryTable {
         }
         if layout == .withIntervals, let report = measures.first.map(main.report) {
             sentences.append("[…] \(NumberFormat.short(report.bootstrap.level * 100)) % confidence interval.")
-            sentences += measures.uniqued(by: \.suite).flatMap {
+            sentences += measures.uniqued(by: \.testSet).flatMap {
                 main.report(of: $0).reasonsForMissingIntervals
             }.uniqued()
         }

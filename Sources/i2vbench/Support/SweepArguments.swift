@@ -49,7 +49,7 @@ struct SweepArguments: ParsableArguments {
         var sweep = try options.evaluation(of: source, allowsMissingDatasets: work.dryRun)
         sweep.part = part
         if noPaper { sweep.plan.paper = nil }
-        sweep.filter.suites = narrowing.suites
+        sweep.filter.testSets = narrowing.suites
         sweep.filter.variants = narrowing.models.names
         sweep.plan.run.batch = sharing.batch
         work.apply(to: &sweep.context)
@@ -70,7 +70,7 @@ struct SweepArguments: ParsableArguments {
     private func printText(of source: PlanSource) throws {
         try require(
             narrowing.isWhole, "--print-plan cannot be combined with --suite or --row.")
-        let text = try source.text(suites: options.own.registry(), metrics: options.chosenMetrics)
+        let text = try source.text(testSetRegistry: options.own.registry(), metrics: options.chosenMetrics)
         print(text, terminator: "")
     }
 

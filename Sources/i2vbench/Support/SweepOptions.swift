@@ -53,7 +53,7 @@ struct SweepOptions: ParsableArguments {
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Sampling") var sampling: DeclaredOptions<OptionsBesideRate>
 
-    var own: SuiteOptions { common.own }
+    var own: TestSetOptions { common.own }
     var chosenMetrics: [String]? { metrics.map(HarnessOptions.list) }
 
     /// The options that change the plan, for another command on it.
@@ -102,7 +102,7 @@ struct SweepOptions: ParsableArguments {
         -> SweepEvaluation
     {
         var evaluation = try SweepEvaluation(
-            changed ?? source, folder: out, suites: own.registry(),
+            changed ?? source, folder: out, testSetRegistry: own.registry(),
             options: own.recorded,
             allowsMissingDatasets: allowsMissingDatasets)
         evaluation.threads = computing.workers.count

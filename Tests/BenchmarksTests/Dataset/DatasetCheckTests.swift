@@ -35,7 +35,7 @@ struct DatasetCheckTests {
         var definition = try UCF101Tree.definition()
         definition.dataset?.release = 12
         definition.categories = UCF101Tree.classes.map { .init(id: $0, clips: UCF101Tree.clips[$0]?.count) }
-        let whole = try DatasetCheck(definition: definition, suiteFolder: UCF101Tree.suiteFolder())
+        let whole = try DatasetCheck(definition: definition, testSetFolder: UCF101Tree.testSetFolder())
             .report(on: tree.path)
         #expect(whole.isComplete && whole.findings.isEmpty && whole.opened == 12)
     }

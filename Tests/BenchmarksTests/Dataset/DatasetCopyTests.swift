@@ -9,15 +9,16 @@ struct DatasetCopyTests {
 
     init() throws { folder = try TemporaryFolder() }
 
-    private func open(_ id: String, at path: String? = nil, annotations: String? = nil) throws -> DatasetSuite
+    private func open(_ id: String, at path: String? = nil, annotations: String? = nil) throws
+        -> DatasetTestSet
     {
         try #require(
-            try SuiteRegistry().suite(id, files: path ?? folder.path, annotations: annotations)
-                as? DatasetSuite)
+            try TestSetRegistry().testSet(id, files: path ?? folder.path, annotations: annotations)
+                as? DatasetTestSet)
     }
 
-    private func warnings(_ suite: DatasetSuite) -> [String] {
-        suite.alterations(of: suite.samples) { try MediaDecoder().head(of: $0).properties }
+    private func warnings(_ testSet: DatasetTestSet) -> [String] {
+        testSet.alterations(of: testSet.samples) { try MediaDecoder().head(of: $0).properties }
     }
 
     /// Annotations in the form of `MSRVTT_data.json`, which marks every video as `train`.
@@ -59,9 +60,9 @@ struct DatasetCopyTests {
         try writeTrainOnlyAnnotations([7010])
         let frame = RGBImage(width: 320, height: 240, pixels: [UInt8](repeating: 9, count: 320 * 240 * 3))
         try VideoWriter.write([frame, frame], to: folder.path + "/video7010.mp4", frameRate: FrameRate(fps))
-        let registry = try SuiteRegistry()
+        let registry = try TestSetRegistry()
         let definition = try registry.definition("msr-vtt")
-        let report = try DatasetCheck(definition: definition, suiteFolder: registry.folder(of: definition))
+        let report = try DatasetCheck(definition: definition, testSetFolder: registry.folder(of: definition))
             .report(on: folder.path)
         for found in [report.warnings, warnings(try open("msr-vtt"))] {
             #expect(found.contains { $0.contains("re-encoded") } == (fps == 3))
@@ -77,7 +78,7 @@ struct DatasetCopyTests {
         #expect(try open("msr-vtt", annotations: other).samples.map(\.prompt) == ["c7011"])
         #expect(errorText { _ = try open("msr-vtt", annotations: "absent.json") }.hasPrefix("absent.json: "))
         #expect(
-            errorText { _ = try SuiteRegistry().suite("demo", files: nil, annotations: other) }
+            errorText { _ = try TestSetRegistry().testSet("demo", files: nil, annotations: other) }
                 .contains("takes no annotations"))
     }
 
@@ -113,8 +114,8 @@ struct DatasetCopyTests {
         try writeUCF(clipsAt: "UCF-101/CLASS/CLIP.avi")
         let clips = folder.path + "/UCF-101"
         #expect(errorText { _ = try open("ucf-101", at: clips) }.contains("--annotations"))
-        let suite = try open("ucf-101", at: clips, annotations: folder.path + "/ucfTrainTestlist")
-        #expect(try suite.hash == open("ucf-101").hash)
+        let testSet = try open("ucf-101", at: clips, annotations: folder.path + "/ucfTrainTestlist")
+        #expect(try testSet.hash == open("ucf-101").hash)
     }
 
     @Test func differentFilesOfOneNameAreAnErrorUnlessOneIsTheReleases() throws {
@@ -151,10 +152,10 @@ struct DatasetCopyTests {
     @Test func aPartOfADatasetIsUsedWithAWarning() throws {
         let tree = try UCF101Tree()
         try tree.write([], to: "testlist01.txt")
-        let suite = try open("ucf-101", at: tree.path)
-        #expect(suite.samples.count == 7)
+        let testSet = try open("ucf-101", at: tree.path)
+        #expect(testSet.samples.count == 7)
         #expect(
-            warnings(suite)[0].hasPrefix(
+            warnings(testSet)[0].hasPrefix(
                 "This is not the full release of UCF-101: the annotations have 7 entries"))
     }
 
@@ -163,9 +164,9 @@ struct DatasetCopyTests {
         #expect(errorText { _ = try open("i2v-bench") }.contains("drive.google.com"))
         try folder.write("video,caption\nPet/cat.mp4,a cat\n", to: "whatever.csv")
         try folder.write("video,object\ncat,cat\n", to: "object_labels.csv")
-        let suite = try open("i2v-bench")
-        #expect(suite.samples.map(\.prompt) == ["a cat"])
-        #expect(suite.caution?.contains("layout of I2V-Bench is unverified") == true)
+        let testSet = try open("i2v-bench")
+        #expect(testSet.samples.map(\.prompt) == ["a cat"])
+        #expect(testSet.caution?.contains("layout of I2V-Bench is unverified") == true)
         try folder.write("[]", to: "second.json")
         #expect(errorText { _ = try open("i2v-bench") }.hasSuffix("name the right one with --annotations"))
     }

@@ -15,7 +15,8 @@ enum Workers {
 struct FrozenSamplesTests {
     private func freeze(_ tree: UCF101Tree, to file: String) throws -> FrozenSamples {
         let list = try FrozenSamples(
-            freezing: tree.path, of: UCF101Tree.definition(), suiteFolder: UCF101Tree.suiteFolder(), for: file
+            freezing: tree.path, of: UCF101Tree.definition(), testSetFolder: UCF101Tree.testSetFolder(),
+            for: file
         )
         try list.write(to: file)
         return list
@@ -28,13 +29,13 @@ struct FrozenSamplesTests {
             atPath: tree.folder.path + "/lists", withIntermediateDirectories: true)
         let list = try freeze(tree, to: file)
         #expect(list.data == "../ucf" && list.samples.count == 6)
-        let drawn = try tree.suite()
-        // The registry's suite draws 2,048; the list's own definition counts.
-        let suite = try SuiteRegistry().suite("ucf-101", files: file)
-        #expect(suite.samples.map(\.id) == drawn.samples.map(\.id))
-        #expect(try suite.hash == drawn.hash && suite.hash == list.hash)
-        for (sample, entry) in zip(suite.samples, list.samples) {
-            let image = try suite.firstFrame(of: sample)
+        let drawn = try tree.testSet()
+        // The registry's test set draws 2,048; the list's own definition counts.
+        let testSet = try TestSetRegistry().testSet("ucf-101", files: file)
+        #expect(testSet.samples.map(\.id) == drawn.samples.map(\.id))
+        #expect(try testSet.hash == drawn.hash && testSet.hash == list.hash)
+        for (sample, entry) in zip(testSet.samples, list.samples) {
+            let image = try testSet.firstFrame(of: sample)
             #expect(try image == drawn.firstFrame(of: sample))
             let bytes = Array("rgb8 \(image.width)x\(image.height)\n".utf8) + image.pixels
             #expect(entry.inputSHA256 == SHA256.hex(of: bytes))
@@ -47,8 +48,8 @@ struct FrozenSamplesTests {
         _ = try freeze(tree, to: tree.path + "/samples.json")
         let elsewhere = tree.folder.path + "/moved"
         try FileManager.default.moveItem(atPath: tree.path, toPath: elsewhere)
-        let suite = try SuiteRegistry().suite("ucf-101", files: elsewhere + "/samples.json")
-        #expect(suite.samples.count == 6)
+        let testSet = try TestSetRegistry().testSet("ucf-101", files: elsewhere + "/samples.json")
+        #expect(testSet.samples.count == 6)
         let report = try tree.check(data: elsewhere + "/samples.json")
         #expect(report.isComplete && report.findings.isEmpty && report.opened == 6)
     }
@@ -60,10 +61,10 @@ struct FrozenSamplesTests {
         let other = try tree.folder.video("other.mkv", greys: Array(repeating: 3, count: 30))
         let victim = String(list.samples[2].file.dropFirst("UCF-101/".count))
         try tree.copy(other, to: victim)
-        #expect(errorText { _ = try SuiteRegistry().suite("ucf-101", files: file).hash }.contains(victim))
+        #expect(errorText { _ = try TestSetRegistry().testSet("ucf-101", files: file).hash }.contains(victim))
         #expect(try tree.check(data: file).findings(.changed).map(\.path) == [list.samples[2].file])
         try FileManager.default.removeItem(atPath: tree.clip(victim))
-        let text = errorText { _ = try SuiteRegistry().suite("ucf-101", files: file) }
+        let text = errorText { _ = try TestSetRegistry().testSet("ucf-101", files: file) }
         #expect(text.contains("missing: \(list.samples[2].file)"))
         #expect(try tree.check(data: file).findings(.missing).count == 1)
     }
@@ -84,10 +85,10 @@ struct FrozenSamplesTests {
         let file = tree.path + "/samples.json"
         _ = try freeze(tree, to: file)
         let text = try String(contentsOfFile: file, encoding: .utf8)
-        let registry = try SuiteRegistry()
-        func says(_ content: String, _ suite: String = "ucf-101") throws -> String {
+        let registry = try TestSetRegistry()
+        func says(_ content: String, _ testSet: String = "ucf-101") throws -> String {
             try content.write(toFile: file, atomically: true, encoding: .utf8)
-            return errorText { _ = try registry.suite(suite, files: file) }
+            return errorText { _ = try registry.testSet(testSet, files: file) }
         }
         #expect(try says(text.replacing("\"data\"", with: "data")).contains("samples.json:2"))
         #expect(try says(text.replacing("\"data\"", with: "\"dta\"")).contains("`data` is missing"))

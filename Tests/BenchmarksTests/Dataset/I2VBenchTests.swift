@@ -12,14 +12,14 @@ struct I2VBenchTests {
         return folder
     }
 
-    private func open(_ folder: TemporaryFolder) throws -> any Benchmarks.Suite {
-        try SuiteRegistry().suite("i2v-bench", files: folder.path)
+    private func open(_ folder: TemporaryFolder) throws -> any Benchmarks.TestSet {
+        try TestSetRegistry().testSet("i2v-bench", files: folder.path)
     }
 
     private func check(_ folder: TemporaryFolder) throws -> DatasetCheck.Report {
-        let registry = try SuiteRegistry()
+        let registry = try TestSetRegistry()
         let definition = try registry.definition("i2v-bench")
-        return try DatasetCheck(definition: definition, suiteFolder: registry.folder(of: definition))
+        return try DatasetCheck(definition: definition, testSetFolder: registry.folder(of: definition))
             .report(on: folder.path)
     }
 
@@ -30,7 +30,7 @@ struct I2VBenchTests {
         ]
         try rows.map { $0 + further + "\n" }.joined().write(
             toFile: folder.path + "/annotation.csv", atomically: true, encoding: .utf8)
-        let notes = try #require(try open(folder) as? DatasetSuite).notes
+        let notes = try #require(try open(folder) as? DatasetTestSet).notes
         #expect(notes.map { $0.contains("unused: topic") } == (further.isEmpty ? [] : [true]))
     }
 
@@ -90,11 +90,11 @@ struct I2VBenchTests {
     func annotationsAreReadUnderManyNames(file: String, text: String) throws {
         let folder = try tree()
         try folder.write(text, to: file)
-        let suite = try open(folder)
-        #expect(suite.samples.map(\.id) == Self.expected)
-        #expect(suite.samples.map(\.prompt) == ["a lake", "a cat", "a robot"])
-        #expect(suite.samples.map(\.category) == ["Scenery-Nature", "Pet", "Animation-Hard"])
-        #expect(try suite.firstFrame(of: suite.samples[0]).pixels[0] == 50)
+        let testSet = try open(folder)
+        #expect(testSet.samples.map(\.id) == Self.expected)
+        #expect(testSet.samples.map(\.prompt) == ["a lake", "a cat", "a robot"])
+        #expect(testSet.samples.map(\.category) == ["Scenery-Nature", "Pet", "Animation-Hard"])
+        #expect(try testSet.firstFrame(of: testSet.samples[0]).pixels[0] == 50)
     }
 
     @Test(arguments: [
@@ -223,9 +223,9 @@ struct I2VBenchTests {
         #expect(report.findings(.miscount).count == 18 && !report.isComplete)
     }
 
-    /// The suite's own numbers are the paper's table 4.
+    /// The test set's own numbers are the paper's table 4.
     @Test func categoriesAreThePapers() throws {
-        let definition = try SuiteRegistry().definition("i2v-bench")
+        let definition = try TestSetRegistry().definition("i2v-bench")
         #expect(definition.categories.count == 17)
         #expect(definition.categories.compactMap(\.clips).reduce(0, +) == 2951)
     }

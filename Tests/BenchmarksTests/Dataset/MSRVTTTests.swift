@@ -39,30 +39,32 @@ struct MSRVTTTests {
                 """, to: "test_videodatainfo.json")
         }
 
-        func suite() throws -> any Benchmarks.Suite { try SuiteRegistry().suite("msr-vtt", files: path) }
+        func testSet() throws -> any Benchmarks.TestSet {
+            try TestSetRegistry().testSet("msr-vtt", files: path)
+        }
     }
 
     @Test func samplesAreTheTestSplitWithOneCaptionEach() throws {
         let tree = try Tree()
-        let suite = try tree.suite()
-        #expect(suite.samples.map(\.id) == Tree.videos)
-        #expect(suite.samples.map(\.category) == ["music", "people", "gaming"])
-        for (index, sample) in suite.samples.enumerated() {
+        let testSet = try tree.testSet()
+        #expect(testSet.samples.map(\.id) == Tree.videos)
+        #expect(testSet.samples.map(\.category) == ["music", "people", "gaming"])
+        for (index, sample) in testSet.samples.enumerated() {
             let caption = SampleDraw(seed: 0).caption(of: sample.id, among: 5)
             #expect(sample.prompt == "caption \(index * 5 + caption)")
         }
-        #expect(try suite.firstFrame(of: suite.samples[0]).width == 16)
+        #expect(try testSet.firstFrame(of: testSet.samples[0]).width == 16)
     }
 
     @Test func captionsDoNotDependOnTheOrderOfSentences() throws {
         let trees = [try Tree(), try Tree(sentences: (0..<15).reversed())]
-        let (one, other) = (try trees[0].suite(), try trees[1].suite())
+        let (one, other) = (try trees[0].testSet(), try trees[1].testSet())
         #expect(one.samples.map(\.prompt) == other.samples.map(\.prompt))
         #expect(try one.hash == other.hash)
     }
 
     @Test func videosMayLieInOtherFolders() throws {
-        #expect(try Tree(videosFolder: "videos/all").suite().samples.count == 3)
+        #expect(try Tree(videosFolder: "videos/all").testSet().samples.count == 3)
     }
 
     @Test func otherSplitsAreLeftOut() throws {
@@ -71,7 +73,7 @@ struct MSRVTTTests {
             videos: ["{\"category\": 1, \"video_id\": \"video1\", \"split\": \"train\"}"],
             sentences: ["{\"caption\": \"x\", \"video_id\": \"video1\", \"sen_id\": 1}"])
         #expect(
-            errorText { _ = try tree.suite() }.contains("expected videos of the split “test”, found none"))
+            errorText { _ = try tree.testSet() }.contains("expected videos of the split “test”, found none"))
     }
 
     @Test(
@@ -100,7 +102,7 @@ struct MSRVTTTests {
         try tree.write(
             videos: [video ?? "{\"category\": 1, \"video_id\": \"video7010\", \"split\": \"test\"}"],
             sentences: [sentence ?? "{\"caption\": \"x\", \"video_id\": \"video7010\", \"sen_id\": 1}"])
-        let text = errorText { _ = try tree.suite() }
+        let text = errorText { _ = try tree.testSet() }
         #expect(text.contains("test_videodatainfo.json:") && text.contains(says), "\(text)")
     }
 
@@ -112,8 +114,8 @@ struct MSRVTTTests {
                 "{\"caption\": \"x\", \"video_id\": \"video7010\", \"sen_id\": 1}",
                 "{\"caption\": \"x\", \"video_id\": \"video701\", \"sen_id\": 2}",
             ])
-        let text = errorText { _ = try tree.suite() }
+        let text = errorText { _ = try tree.testSet() }
         #expect(text.contains("unknown video in `sentences` “video701”; did you mean “video7010”?"))
-        #expect(errorText { _ = try SuiteRegistry().suite("msr-vtt") }.contains("needs its dataset"))
+        #expect(errorText { _ = try TestSetRegistry().testSet("msr-vtt") }.contains("needs its dataset"))
     }
 }

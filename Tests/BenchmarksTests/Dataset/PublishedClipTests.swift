@@ -20,8 +20,8 @@ struct PublishedClipTests {
         try folder.video("TestVideo/video7010.mp4", greys: (0..<frames).map { UInt8($0) })
     }
 
-    private func registry(version: String) throws -> SuiteRegistry {
-        var registry = try SuiteRegistry()
+    private func registry(version: String) throws -> TestSetRegistry {
+        var registry = try TestSetRegistry()
         try registry.select(version: version, of: "msr-vtt")
         return registry
     }
@@ -30,22 +30,24 @@ struct PublishedClipTests {
         let registry = try registry(version: version)
         let definition = try registry.definition("msr-vtt")
         return try FrozenSamples(
-            freezing: folder.path, of: definition, suiteFolder: registry.folder(of: definition), for: listFile
+            freezing: folder.path, of: definition, testSetFolder: registry.folder(of: definition),
+            for: listFile
         )
     }
 
     private var listFile: String { folder.path + "/list.json" }
 
     /// The indices of the frames that distribution metrics see of the only sample.
-    private func referenceIndices(_ suite: any Benchmarks.Suite) throws -> [Int] {
-        let sample = suite.samples[0]
+    private func referenceIndices(_ testSet: any Benchmarks.TestSet) throws -> [Int] {
+        let sample = testSet.samples[0]
         let video = try VideoReader(path: #require(sample.reference))
-        let next = try suite.publishedClip(of: sample)?.reading(video, decoder: MediaDecoder()) ?? video.next
-        return try (0..<suite.protocolSettings.frames).map { _ in Int(try #require(try next()).pixels[0]) }
+        let next =
+            try testSet.publishedClip(of: sample)?.reading(video, decoder: MediaDecoder()) ?? video.next
+        return try (0..<testSet.protocolSettings.frames).map { _ in Int(try #require(try next()).pixels[0]) }
     }
 
-    private func inputIndex(_ suite: any Benchmarks.Suite) throws -> Int {
-        Int(try suite.firstFrame(of: suite.samples[0]).pixels[0])
+    private func inputIndex(_ testSet: any Benchmarks.TestSet) throws -> Int {
+        Int(try testSet.firstFrame(of: testSet.samples[0]).pixels[0])
     }
 
     @Test func everyStartAtWhichTheClipFitsIsDrawn() {
@@ -68,18 +70,18 @@ struct PublishedClipTests {
 
     @Test func theInputIsTheFirstFrameOfTheReferenceClip() throws {
         try writeVideo(frames: 200)
-        let suite = try SuiteRegistry().suite("msr-vtt", files: folder.path)
+        let testSet = try TestSetRegistry().testSet("msr-vtt", files: folder.path)
         let start = SampleDraw(seed: 0).frame(of: "video7010", among: 200 - 45)
         #expect(start > 0)
-        #expect(try inputIndex(suite) == start)
-        #expect(try referenceIndices(suite) == (0..<16).map { start + 3 * $0 })
+        #expect(try inputIndex(testSet) == start)
+        #expect(try referenceIndices(testSet) == (0..<16).map { start + 3 * $0 })
     }
 
     @Test func aListHasTheClipAndTheCacheKeyOfItsFolder() throws {
         try writeVideo(frames: 200)
         try freeze(version: "2.0").write(to: listFile)
-        let drawn = try SuiteRegistry().suite("msr-vtt", files: folder.path)
-        let listed = try SuiteRegistry().suite("msr-vtt", files: listFile)
+        let drawn = try TestSetRegistry().testSet("msr-vtt", files: folder.path)
+        let listed = try TestSetRegistry().testSet("msr-vtt", files: listFile)
         #expect(try referenceIndices(listed) == referenceIndices(drawn))
         #expect(
             listed.publishedClip(of: listed.samples[0])?.id == drawn.publishedClip(of: drawn.samples[0])?.id)
@@ -90,25 +92,25 @@ struct PublishedClipTests {
         var list = try freeze(version: "2.0")
         list.samples[0].frame = 7
         try list.write(to: listFile)
-        let suite = try SuiteRegistry().suite("msr-vtt", files: listFile)
-        #expect(try inputIndex(suite) == 7)
-        #expect(try referenceIndices(suite).prefix(2) == [7, 10])
+        let testSet = try TestSetRegistry().testSet("msr-vtt", files: listFile)
+        #expect(try inputIndex(testSet) == 7)
+        #expect(try referenceIndices(testSet).prefix(2) == [7, 10])
     }
 
     @Test func aListOfVersionOneKeepsItsProtocol() throws {
         try writeVideo(frames: 200)
         try freeze(version: "1.0").write(to: listFile)
-        let suite = try SuiteRegistry().suite("msr-vtt", files: listFile)
-        #expect(suite.version == "1.0")
-        #expect(try inputIndex(suite) == SampleDraw(seed: 0).frame(of: "video7010", among: 200))
-        #expect(try referenceIndices(suite) == Array(0..<16))
+        let testSet = try TestSetRegistry().testSet("msr-vtt", files: listFile)
+        #expect(testSet.version == "1.0")
+        #expect(try inputIndex(testSet) == SampleDraw(seed: 0).frame(of: "video7010", among: 200))
+        #expect(try referenceIndices(testSet) == Array(0..<16))
         #expect(errorText { _ = try freeze(version: "2.0") }.contains("is a sample list of msr-vtt 1.0"))
     }
 
     @Test func versionOneHasTheHashThatStoredRunsKnow() throws {
         try folder.write("x", to: "TestVideo/video7010.mp4")
-        let suite = try registry(version: "1.0").suite("msr-vtt", files: folder.path)
-        #expect(try suite.hash == "9a4f67fee852a59337382b3571635c2565839e7e0f24a491ec5559fc51bb4098")
+        let testSet = try registry(version: "1.0").testSet("msr-vtt", files: folder.path)
+        #expect(try testSet.hash == "9a4f67fee852a59337382b3571635c2565839e7e0f24a491ec5559fc51bb4098")
     }
 
     @Test func anUnknownVersionListsTheKnownOnes() {

@@ -36,10 +36,10 @@ struct SampleDrawTests {
             clips[9000...].reversed().joined(separator: "\n"), to: "ucfTrainTestlist/trainlist01.txt")
         try folder.write(clips[..<9000].joined(separator: "\n"), to: "ucfTrainTestlist/testlist01.txt")
         try folder.write("", to: "UCF-101/readme.txt")
-        let registry = try SuiteRegistry()
+        let registry = try TestSetRegistry()
         let definition = try registry.definition("ucf-101")
         let survey = try DatasetSurvey(
-            definition: definition, data: folder.path, suiteFolder: registry.folder(of: definition))
+            definition: definition, data: folder.path, testSetFolder: registry.folder(of: definition))
         let samples = survey.samples
         #expect(samples.count == 2048)
         #expect(
@@ -53,7 +53,7 @@ struct SampleDrawTests {
 
     /// The counts in `suite.yaml` are those of the lists.
     @Test func categoriesHaveTheReleasesCounts() throws {
-        let definition = try SuiteRegistry().definition("ucf-101")
+        let definition = try TestSetRegistry().definition("ucf-101")
         let counts = Dictionary(grouping: UCF101Release.clips) { String($0.split(separator: "/")[0]) }
         #expect(definition.categories.count == 101)
         for category in definition.categories { #expect(category.clips == counts[category.id]?.count) }

@@ -8,22 +8,22 @@ import Testing
 struct UCF101Tests {
     @Test func samplesFollowClassDistributionAndCarryPrompts() throws {
         let tree = try UCF101Tree()
-        let suite = try tree.suite()
+        let testSet = try tree.testSet()
         // 6 of 12: half of 6, 3 and 3, the odd one to the first class of equal remainder.
-        #expect(suite.categoryCounts.map(\.samples) == [3, 2, 1])
-        #expect(suite.categoryCounts.map(\.name) == UCF101Tree.classes)
-        #expect(suite.samples[0].prompt == "applying eye makeup")
-        #expect(suite.samples.allSatisfy { $0.reference.map(FileManager.default.fileExists) ?? false })
-        #expect(suite.samples.allSatisfy { $0.image == nil && $0.video == nil })
+        #expect(testSet.categoryCounts.map(\.samples) == [3, 2, 1])
+        #expect(testSet.categoryCounts.map(\.name) == UCF101Tree.classes)
+        #expect(testSet.samples[0].prompt == "applying eye makeup")
+        #expect(testSet.samples.allSatisfy { $0.reference.map(FileManager.default.fileExists) ?? false })
+        #expect(testSet.samples.allSatisfy { $0.image == nil && $0.video == nil })
     }
 
     @Test func nothingDependsOnTheOrderOfListsAndFiles() throws {
         let (one, other) = (try UCF101Tree(), try UCF101Tree(reversed: true))
-        let (suite, again) = (try one.suite(), try other.suite())
-        #expect(suite.samples.map(\.id) == again.samples.map(\.id))
-        #expect(try suite.hash == again.hash)
-        #expect(try one.suite(seed: 1).samples.map(\.id) != suite.samples.map(\.id))
-        #expect(try one.suite(seed: 1).hash != suite.hash)
+        let (testSet, again) = (try one.testSet(), try other.testSet())
+        #expect(testSet.samples.map(\.id) == again.samples.map(\.id))
+        #expect(try testSet.hash == again.hash)
+        #expect(try one.testSet(seed: 1).samples.map(\.id) != testSet.samples.map(\.id))
+        #expect(try one.testSet(seed: 1).hash != testSet.hash)
     }
 
     @Test func theInputIsAFrameBySeed() throws {
@@ -32,12 +32,12 @@ struct UCF101Tests {
         for (name, clips) in UCF101Tree.clips {
             for clip in clips { try tree.copy(long, to: UCF101Tree.file(name, clip)) }
         }
-        let suite = try tree.suite()
+        let testSet = try tree.testSet()
         var seen: Set<Int> = []
-        for sample in suite.samples {
+        for sample in testSet.samples {
             let frame = SampleDraw(seed: 0).frame(of: sample.id, among: 100 - 45)
             seen.insert(frame)
-            #expect(try suite.firstFrame(of: sample).pixels[0] == UInt8(frame))
+            #expect(try testSet.firstFrame(of: sample).pixels[0] == UInt8(frame))
         }
         #expect(seen.count > 1)
     }
@@ -47,7 +47,7 @@ struct UCF101Tests {
         let before = try tree.survey().samples.map(\.id)
         try FileManager.default.removeItem(atPath: tree.path + "/UCF-101/SoccerJuggling")
         #expect(try tree.survey().samples.map(\.id) == before)
-        let text = errorText { _ = try tree.suite() }
+        let text = errorText { _ = try tree.testSet() }
         #expect(
             text.contains("1 of the 6 samples of “ucf-101”")
                 && text.contains("SoccerJuggling/v_SoccerJuggling_g"))
@@ -55,10 +55,10 @@ struct UCF101Tests {
 
     @Test func foldersAreFoundWhateverTheirCase() throws {
         let tree = try UCF101Tree()
-        let before = try tree.suite().hash
+        let before = try tree.testSet().hash
         try FileManager.default.moveItem(
             atPath: tree.path + "/UCF-101/HandstandPushups", toPath: tree.path + "/UCF-101/HandStandPushups")
-        #expect(try tree.suite().hash == before)
+        #expect(try tree.testSet().hash == before)
         #expect(try tree.check().findings(.respelled).count == 3)
     }
 
@@ -82,7 +82,7 @@ struct UCF101Tests {
         let file = "\(tree.path)/ucfTrainTestlist/\(list)"
         let lines = try String(contentsOfFile: file, encoding: .utf8).split(whereSeparator: \.isNewline)
         try tree.write(lines.map(String.init) + [line], to: list)
-        let text = errorText { _ = try tree.suite() }
+        let text = errorText { _ = try tree.testSet() }
         #expect(text.hasPrefix("\(file):\(lines.count + 1)") || list == "classInd.txt", "\(text)")
         #expect(text.contains(says), "\(text)")
     }
@@ -91,8 +91,9 @@ struct UCF101Tests {
         let folder = try TemporaryFolder()
         try folder.write("x", to: "somewhere/else.txt")
         let text = errorText {
-            _ = try DatasetSuite(
-                definition: UCF101Tree.definition(), data: folder.path, suiteFolder: UCF101Tree.suiteFolder())
+            _ = try DatasetTestSet(
+                definition: UCF101Tree.definition(), data: folder.path,
+                testSetFolder: UCF101Tree.testSetFolder())
         }
         #expect(
             text.contains("UCF-101 or UCF101") && text.contains("“somewhere/”")
@@ -103,10 +104,10 @@ struct UCF101Tests {
         let tree = try UCF101Tree()
         let file = UCF101Tree.file("SoccerJuggling", "g23_c01")
         try tree.copy(RealClip.path, to: file)
-        let suite = try tree.suite(count: nil)
-        let sample = try #require(suite.samples.first { $0.id == "v_SoccerJuggling_g23_c01" })
+        let testSet = try tree.testSet(count: nil)
+        let sample = try #require(testSet.samples.first { $0.id == "v_SoccerJuggling_g23_c01" })
         #expect(sample.prompt == "soccer player juggling football")
-        let image = try suite.firstFrame(of: sample)
+        let image = try testSet.firstFrame(of: sample)
         #expect((image.width, image.height) == (320, 240))
         let frames = try MediaDecoder().frames(at: RealClip.path)
         let frame = SampleDraw(seed: 0).frame(of: sample.id, among: frames.count - 45)

@@ -56,32 +56,33 @@ struct UCF101Tree {
 
     func clip(_ file: String) -> String { "\(path)/UCF-101/\(file)" }
 
-    /// The suite with a draw that the tree can give.
-    static func definition(count: Int? = 6, seed: UInt64 = 0) throws -> SuiteDefinition {
-        var definition = try SuiteRegistry().definition("ucf-101")
+    /// The test set with a draw that the tree can give.
+    static func definition(count: Int? = 6, seed: UInt64 = 0) throws -> TestSetDefinition {
+        var definition = try TestSetRegistry().definition("ucf-101")
         definition.dataset?.count = count
         definition.dataset?.seed = seed
         return definition
     }
 
-    static func suiteFolder() throws -> String {
-        let registry = try SuiteRegistry()
+    static func testSetFolder() throws -> String {
+        let registry = try TestSetRegistry()
         return registry.folder(of: try registry.definition("ucf-101"))
     }
 
-    func suite(count: Int? = 6, seed: UInt64 = 0) throws -> DatasetSuite {
-        try DatasetSuite(
-            definition: Self.definition(count: count, seed: seed), data: path, suiteFolder: Self.suiteFolder()
+    func testSet(count: Int? = 6, seed: UInt64 = 0) throws -> DatasetTestSet {
+        try DatasetTestSet(
+            definition: Self.definition(count: count, seed: seed), data: path,
+            testSetFolder: Self.testSetFolder()
         )
     }
 
     func survey(count: Int? = 6) throws -> DatasetSurvey {
         try DatasetSurvey(
-            definition: Self.definition(count: count), data: path, suiteFolder: Self.suiteFolder())
+            definition: Self.definition(count: count), data: path, testSetFolder: Self.testSetFolder())
     }
 
     func check(_ depth: DatasetCheck.Depth = .frames, data: String? = nil) throws -> DatasetCheck.Report {
-        try DatasetCheck(definition: Self.definition(), suiteFolder: Self.suiteFolder(), depth: depth)
+        try DatasetCheck(definition: Self.definition(), testSetFolder: Self.testSetFolder(), depth: depth)
             .report(on: data ?? path)
     }
 }

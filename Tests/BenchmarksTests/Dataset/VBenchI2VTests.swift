@@ -25,16 +25,16 @@ struct VBenchI2VTests {
     @Test func samplesAreImagesWithCaptions() throws {
         for (crop, data) in [("crop/1-1", ""), ("data/crop/1-1", "")] {
             let folder = try tree(crop: crop)
-            let suite = try SuiteRegistry().suite("vbench-i2v", files: folder.path + data)
-            #expect(suite.samples.prefix(2).map(\.id) == Self.names)
-            #expect(suite.samples.prefix(2).map(\.category) == ["animal", "architecture"])
-            #expect(suite.samples.map(\.prompt) == suite.samples.map(\.id))
-            #expect(try suite.firstFrame(of: suite.samples[1]).pixels[0] == 61)
+            let testSet = try TestSetRegistry().testSet("vbench-i2v", files: folder.path + data)
+            #expect(testSet.samples.prefix(2).map(\.id) == Self.names)
+            #expect(testSet.samples.prefix(2).map(\.category) == ["animal", "architecture"])
+            #expect(testSet.samples.map(\.prompt) == testSet.samples.map(\.id))
+            #expect(try testSet.firstFrame(of: testSet.samples[1]).pixels[0] == 61)
             // The camera moves in seven ways before images with a background.
-            let moving = suite.samples.dropFirst(2)
+            let moving = testSet.samples.dropFirst(2)
             #expect(moving.count == 7 && moving.allSatisfy { $0.category == "camera-motion" })
             #expect(moving.contains { $0.id == Self.names[1] + ", camera tilts up" })
-            #expect(try moving.allSatisfy { try suite.firstFrame(of: $0).pixels[0] == 61 })
+            #expect(try moving.allSatisfy { try testSet.firstFrame(of: $0).pixels[0] == 61 })
         }
     }
 
@@ -46,7 +46,7 @@ struct VBenchI2VTests {
         ("aesthetic_quality", 355), ("imaging_quality", 355),
     ])
     func everyMetricHasItsSamples(_ metric: String, _ count: Int) throws {
-        let definition = try SuiteRegistry().definition("vbench-i2v")
+        let definition = try TestSetRegistry().definition("vbench-i2v")
         #expect(definition.metrics.contains(metric))
         let categories = definition.categories.filter { definition.computes(metric, on: $0.id) }
         #expect(categories.compactMap(\.clips).reduce(0, +) == count)
@@ -54,17 +54,17 @@ struct VBenchI2VTests {
 
     @Test func imagesAreFrozenToo() throws {
         let folder = try tree()
-        let registry = try SuiteRegistry()
+        let registry = try TestSetRegistry()
         let definition = try registry.definition("vbench-i2v")
         let file = folder.path + "/list.json"
         let list = try FrozenSamples(
-            freezing: folder.path, of: definition, suiteFolder: registry.folder(of: definition), for: file)
+            freezing: folder.path, of: definition, testSetFolder: registry.folder(of: definition), for: file)
         try list.write(to: file)
         #expect(list.samples.allSatisfy { ($0.frames, $0.frame) == (1, 0) })
-        let suite = try registry.suite("vbench-i2v", files: file)
-        #expect(suite.samples.prefix(2).map(\.prompt) == Self.names)
-        #expect(try suite.firstFrame(of: suite.samples[0]).contentHash == list.samples[0].inputSHA256)
-        #expect(try suite.hash == registry.suite("vbench-i2v", files: folder.path).hash)
+        let testSet = try registry.testSet("vbench-i2v", files: file)
+        #expect(testSet.samples.prefix(2).map(\.prompt) == Self.names)
+        #expect(try testSet.firstFrame(of: testSet.samples[0]).contentHash == list.samples[0].inputSHA256)
+        #expect(try testSet.hash == registry.testSet("vbench-i2v", files: folder.path).hash)
     }
 
     @Test func theCheckReadsImages() throws {
@@ -72,9 +72,9 @@ struct VBenchI2VTests {
         try folder.write("no image", to: "crop/1-1/\(Self.names[1]).jpg")
         try folder.image("crop/1-1/another.png")
         try folder.image("crop/7-4/not looked at.png")
-        let registry = try SuiteRegistry()
+        let registry = try TestSetRegistry()
         let definition = try registry.definition("vbench-i2v")
-        let report = try DatasetCheck(definition: definition, suiteFolder: registry.folder(of: definition))
+        let report = try DatasetCheck(definition: definition, testSetFolder: registry.folder(of: definition))
             .report(on: folder.path)
         #expect(report.findings(.corrupt).map(\.path) == ["crop/1-1/\(Self.names[1]).jpg"])
         #expect(report.findings(.extra).map(\.path) == ["crop/1-1/another.png"])
@@ -86,16 +86,16 @@ struct VBenchI2VTests {
         try folder.write(
             "[{\"file_name\": \"a.jpg\",\n \"type\": \"anima\",\n \"caption\": \"a\"}]",
             to: "i2v-bench-info.json")
-        let text = errorText { _ = try SuiteRegistry().suite("vbench-i2v", files: folder.path) }
+        let text = errorText { _ = try TestSetRegistry().testSet("vbench-i2v", files: folder.path) }
         #expect(text.contains("i2v-bench-info.json:2: unknown category “anima”; did you mean “animal”?"))
         try folder.write("[{\"file_name\": \"a.jpg\",\n \"type\" \"animal\"}]", to: "i2v-bench-info.json")
         #expect(
-            errorText { _ = try SuiteRegistry().suite("vbench-i2v", files: folder.path) }
+            errorText { _ = try TestSetRegistry().testSet("vbench-i2v", files: folder.path) }
                 .contains("i2v-bench-info.json:2: expected “:” after “type”"))
     }
 
     @Test func theNumbersAreVBenchs() throws {
-        let definition = try SuiteRegistry().definition("vbench-i2v")
+        let definition = try TestSetRegistry().definition("vbench-i2v")
         #expect(
             definition.categories.compactMap(\.clips).reduce(0, +) == 1118
                 && definition.dataset?.release == 1118)

@@ -6,7 +6,7 @@ import Testing
 
 struct DemoExportTests {
     let folder: TemporaryFolder
-    private let settings = SuiteProtocol(frames: 5, width: 64, height: 48, framesPerSecond: 8)
+    private let settings = TestSetProtocol(frames: 5, width: 64, height: 48, framesPerSecond: 8)
 
     init() throws { folder = try TemporaryFolder() }
 
@@ -27,7 +27,7 @@ struct DemoExportTests {
             DemoClip(category: sample.category, split: .train, number: number, width: 64, height: 48))
     }
 
-    /// The folder that comes out is a manifest suite: words and pixels are those of the clips.
+    /// The folder that comes out is a manifest test set: words and pixels are those of the clips.
     @Test(arguments: [DemoExport.Format.npz, .png])
     func losslessFormatsKeepEveryByte(format: DemoExport.Format) async throws {
         let samples = try await export(format)

@@ -18,28 +18,28 @@ struct ConsistI2VOutputTests {
         try folder.write("sheet", to: "\(Self.output)/sample.mp4")
     }
 
-    private func suite(videos: [String], at place: String = "") throws -> FolderSuite {
+    private func testSet(videos: [String], at place: String = "") throws -> FolderTestSet {
         for name in videos { try folder.write(name, to: "\(Self.output)/sample/\(name).mp4") }
-        return try SuiteRegistry().importedModels(["\(folder.path)/\(Self.output)\(place)"])
+        return try TestSetRegistry().importedModels(["\(folder.path)/\(Self.output)\(place)"])
     }
 
     @Test(arguments: ["", "/sample"])
     func videosHaveTheirPromptsAndImages(place: String) throws {
-        let suite = try suite(videos: ["0-2-boats-one-w-a-sail", "1-a-b-c-d-e-f-g-h-i-j"], at: place)
-        #expect(suite.samples.map(\.prompt) == Self.prompts)
-        #expect(suite.samples.map(\.image) == [folder.path + "/assets/boat.png", nil])
-        #expect(suite.samples.map(\.category) == ["all", "all"])
-        #expect(suite.files?.leftOut.map(\.reason) == (place.isEmpty ? [.preview] : []))
-        #expect(suite.files?.notes.contains { $0.contains("not found, such as assets/gone.png") } == true)
+        let testSet = try testSet(videos: ["0-2-boats-one-w-a-sail", "1-a-b-c-d-e-f-g-h-i-j"], at: place)
+        #expect(testSet.samples.map(\.prompt) == Self.prompts)
+        #expect(testSet.samples.map(\.image) == [folder.path + "/assets/boat.png", nil])
+        #expect(testSet.samples.map(\.category) == ["all", "all"])
+        #expect(testSet.files?.leftOut.map(\.reason) == (place.isEmpty ? [.preview] : []))
+        #expect(testSet.files?.notes.contains { $0.contains("not found, such as assets/gone.png") } == true)
     }
 
     @Test func severalVideosOfAPromptAreSeedsOfOneSample() throws {
-        let suite = try suite(videos: ["0-1-2-boats-one-w-a-sail", "0-2-2-boats-one-w-a-sail"])
-        #expect(suite.samples.map(\.prompt) == [Self.prompts[0]])
-        #expect(suite.importedModels.flatMap(\.videos).map(\.index) == [1, 2])
+        let testSet = try testSet(videos: ["0-1-2-boats-one-w-a-sail", "0-2-2-boats-one-w-a-sail"])
+        #expect(testSet.samples.map(\.prompt) == [Self.prompts[0]])
+        #expect(testSet.importedModels.flatMap(\.videos).map(\.index) == [1, 2])
     }
 
     @Test func aFolderWithOtherVideosKeepsThemAll() throws {
-        #expect(try suite(videos: ["boat"]).samples.map(\.prompt) == [nil, nil])
+        #expect(try testSet(videos: ["boat"]).samples.map(\.prompt) == [nil, nil])
     }
 }

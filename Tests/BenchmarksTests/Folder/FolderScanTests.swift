@@ -176,7 +176,7 @@ struct FolderScanTests {
             ])
         #expect(try scanned("photos").counts.used == 9)
         try frames("clips", ["a_1.png", "a_2.png", "a_3.png", "b_1.png", "b_2.png", "b_3.png"])
-        #expect(throws: SuiteError.self) { _ = try scanned("clips") }
+        #expect(throws: TestSetError.self) { _ = try scanned("clips") }
     }
 
     /// A manifest may ask for one video under two prompts.

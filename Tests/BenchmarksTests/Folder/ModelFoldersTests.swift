@@ -59,7 +59,7 @@ import Testing
     @Test func whatNamesAVideoExactlyGoesBeforeSeeds() throws {
         let names = ["cat-0", "cat-1", "dog-0", "dog-1"]
         let paths = try videos(["made": names])
-        let registry = try SuiteRegistry()
+        let registry = try TestSetRegistry()
         #expect(try registry.importedModels(paths).samples.map(\.id) == ["cat", "dog"])
         let prompts = try folder.write("cat-0: A cat\ncat-1: A bus\n", to: "prompts.txt")
         #expect(
@@ -79,7 +79,7 @@ import Testing
             try folder.image("\(variantID)/a.png", grey: 40)
             try folder.image("\(variantID)/b.png", grey: UInt8(grey))
         }
-        let found = try SuiteRegistry().importedModels(paths).samples
+        let found = try TestSetRegistry().importedModels(paths).samples
         #expect(found.map { $0.image == nil } == [false, true])
     }
 
@@ -168,9 +168,10 @@ import Testing
 
     @Test func aSingleFolderMayHoldSeveralSeeds() throws {
         let path = try videos(["mine": ["a cat-0", "a cat-1", "a dog-0", "a dog-1"]])[0]
-        let suite = try SuiteRegistry().importedModels([path])
-        #expect(suite.samples.map(\.id) == ["a cat", "a dog"])
-        #expect(suite.importedModels.map(\.name) == ["videos"] && suite.importedModels[0].videos.count == 4)
+        let testSet = try TestSetRegistry().importedModels([path])
+        #expect(testSet.samples.map(\.id) == ["a cat", "a dog"])
+        #expect(
+            testSet.importedModels.map(\.name) == ["videos"] && testSet.importedModels[0].videos.count == 4)
     }
 
     @Test func numbersInNamesAreNoPrompts() throws {

@@ -40,11 +40,11 @@ struct PromptTests {
     @Test func promptsCountedFromAnotherNumberAreAssignedInOrder() throws {
         try videos(["0.mkv", "1.mkv", "2.mkv"])
         try folder.write("name,prompt\n1,one\n2,two\n3,three\n", to: "p.csv")
-        let suite = try SuiteRegistry().importedModels([folder.path], prompts: folder.path + "/p.csv")
-        let one = try SuiteRegistry().videos([folder.path], prompts: folder.path + "/p.csv")
-        #expect(one.samples.map(\.prompt) == suite.samples.map(\.prompt))
-        #expect(suite.samples.map(\.prompt) == ["one", "two", "three"])
-        #expect(suite.files?.notes.first?.contains("counting from the first number") == true)
+        let testSet = try TestSetRegistry().importedModels([folder.path], prompts: folder.path + "/p.csv")
+        let one = try TestSetRegistry().videos([folder.path], prompts: folder.path + "/p.csv")
+        #expect(one.samples.map(\.prompt) == testSet.samples.map(\.prompt))
+        #expect(testSet.samples.map(\.prompt) == ["one", "two", "three"])
+        #expect(testSet.files?.notes.first?.contains("counting from the first number") == true)
     }
 
     /// A prompt that somebody gave is not replaced by a file's name.
@@ -56,7 +56,7 @@ struct PromptTests {
     }
 
     private func rejection(of file: String) throws -> String {
-        "\(try #require(throws: SuiteError.self) { try prompts(prompts: file) })"
+        "\(try #require(throws: TestSetError.self) { try prompts(prompts: file) })"
     }
 
     @Test(arguments: [

@@ -11,21 +11,21 @@ struct SharedImageTests {
         try folder.image("ours/boat.png")
     }
 
-    private func suite() throws -> FolderSuite {
-        try SuiteRegistry().importedModels(["other", "ours", "third"].map { "\(folder.path)/\($0)" })
+    private func testSet() throws -> FolderTestSet {
+        try TestSetRegistry().importedModels(["other", "ours", "third"].map { "\(folder.path)/\($0)" })
     }
 
     @Test func thoseOfOneModelAreUsedForAll() throws {
-        let suite = try suite()
-        #expect(suite.samples.map(\.image) == [folder.path + "/ours/boat.png"])
-        #expect(suite.samples.map(\.imageGuess) == [.sameName])
-        #expect(suite.files?.notes == [])
+        let testSet = try testSet()
+        #expect(testSet.samples.map(\.image) == [folder.path + "/ours/boat.png"])
+        #expect(testSet.samples.map(\.imageGuess) == [.sameName])
+        #expect(testSet.files?.notes == [])
     }
 
     @Test func thoseThatDifferAreNotUsed() throws {
         try folder.image("third/boat.png", grey: 7)
-        let suite = try suite()
-        #expect(suite.samples.map(\.image) == [nil])
-        #expect(suite.files?.notes.contains { $0.contains("of one sample differ") } == true)
+        let testSet = try testSet()
+        #expect(testSet.samples.map(\.image) == [nil])
+        #expect(testSet.files?.notes.contains { $0.contains("of one sample differ") } == true)
     }
 }

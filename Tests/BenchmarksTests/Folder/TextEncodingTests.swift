@@ -19,7 +19,7 @@ struct TextEncodingTests {
         let bytes = try #require((mark + file.text).data(using: encoding))
         let path = try folder.write(Array(bytes), to: file.name)
         let files = file.name.hasSuffix(".csv") ? path : folder.path
-        return try SuiteRegistry().suite("folder", files: files).samples.map(\.prompt)
+        return try TestSetRegistry().testSet("folder", files: files).samples.map(\.prompt)
     }
 
     @Test(arguments: files)
@@ -32,17 +32,17 @@ struct TextEncodingTests {
 
     @Test(arguments: files, [String.Encoding.windowsCP1252, .utf16LittleEndian, .utf16BigEndian])
     func otherBytesAreRejected(file: (name: String, text: String), encoding: String.Encoding) throws {
-        let error = #expect(throws: SuiteError.self) { try prompts(in: file, encoding, mark: "") }
+        let error = #expect(throws: TestSetError.self) { try prompts(in: file, encoding, mark: "") }
         #expect(error?.exitCode == 65)
         #expect(error?.description.contains(file.name) == true)
         #expect(error?.description.contains("save the file as UTF-8") == true)
     }
 
     @Test func aDefinitionMayBeInUTF16() throws {
-        let original = try UCF101Tree.suiteFolder() + "/suite.yaml"
+        let original = try UCF101Tree.testSetFolder() + "/suite.yaml"
         let text = try "\u{feff}" + String(contentsOfFile: original, encoding: .utf8)
         let bytes = try #require(text.data(using: .utf16LittleEndian))
         let copy = try TemporaryFolder().write(Array(bytes), to: "suite.yaml")
-        #expect(try SuiteDefinition(file: copy) == SuiteDefinition(file: original))
+        #expect(try TestSetDefinition(file: copy) == TestSetDefinition(file: original))
     }
 }

@@ -104,7 +104,7 @@ struct VariantFolderTests {
     ])
     func badPatternsAreRejected(pattern: String, message: String) throws {
         try write(["p/a/1.mp4", "p/b/1.mp4"])
-        let error = #expect(throws: SuiteError.self) { try read(pattern) }
+        let error = #expect(throws: TestSetError.self) { try read(pattern) }
         #expect(error?.description.contains(message) == true, "\(String(describing: error))")
     }
 

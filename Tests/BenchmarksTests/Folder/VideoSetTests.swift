@@ -59,7 +59,7 @@ struct VideoSetTests {
     @Test func aPromptOfAnotherVideoIsNotTaken() throws {
         let path = folder.path + "/one/a.mkv"
         let others = try folder.write("clip_0043: a red fox\n", to: "others.txt")
-        #expect(throws: SuiteError.self) { try VideoSet(paths: [path], prompts: others) }
+        #expect(throws: TestSetError.self) { try VideoSet(paths: [path], prompts: others) }
         let plain = try folder.write("Morning: a red fox\n", to: "plain.txt")
         #expect(try VideoSet(paths: [path], prompts: plain).samples[0].prompt == "Morning: a red fox")
     }
@@ -139,7 +139,7 @@ struct VideoSetTests {
         do {
             _ = try VideoSet(paths: paths, prompts: prompts, images: images)
             return "no error"
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             #expect(error.exitCode == 65)
             return "\(error)"
         }

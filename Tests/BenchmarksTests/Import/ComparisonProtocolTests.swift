@@ -50,7 +50,7 @@ struct ComparisonProtocolTests {
         let frames = try rule.frames(of: long)
         #expect(frames.count == 16 && frames.map { $0.pixels[0] } == (0..<16).map { UInt8($0 * 4) })
         let short = try folder.video("short.mkv", greys: Array(repeating: 1, count: 15))
-        #expect(throws: SuiteError.tooShort(file: short, expected: 16, found: 15)) {
+        #expect(throws: TestSetError.tooShort(file: short, expected: 16, found: 15)) {
             _ = try rule.frames(of: short)
         }
     }

@@ -5,7 +5,7 @@ import Testing
 
 struct InputExportTests {
     private let folder: TemporaryFolder
-    private let suite: any Benchmarks.Suite
+    private let testSet: any Benchmarks.TestSet
     private var output: String { folder.path + "/inputs" }
 
     init() throws {
@@ -18,8 +18,8 @@ struct InputExportTests {
             pets/cat 1,20.png,a cat
             video9,30.png,a fox
             """, to: "set.csv")
-        suite = try SuiteRegistry().suite("folder", files: manifest)
-        try InputExport(suite: suite).write(to: output)
+        testSet = try TestSetRegistry().testSet("folder", files: manifest)
+        try InputExport(testSet: testSet).write(to: output)
     }
 
     private func exported() throws -> [Sample] { try Manifest(file: output + "/prompts.csv").samples }
@@ -40,30 +40,31 @@ struct InputExportTests {
         }
         for (videos, rule) in [("named", VideoMatch.Rule.automatic), ("numbered", .order)] {
             let match = try VideoMatch(
-                importing: "\(folder.path)/\(videos)", as: "mine", of: suite.samples, by: rule)
+                importing: "\(folder.path)/\(videos)", as: "mine", of: testSet.samples, by: rule)
             #expect(match.failure == nil)
             #expect(
                 try match.matched.map { try String(contentsOfFile: $0.video, encoding: .utf8) }
-                    == suite.samples.map(\.id))
+                    == testSet.samples.map(\.id))
         }
     }
 
     @Test func onlyTheSameFilesMayBeThereAlready() throws {
-        try InputExport(suite: suite).write(to: output)
+        try InputExport(testSet: testSet).write(to: output)
         try folder.write("mine", to: "inputs/images/video9.png")
-        #expect(errorText { try InputExport(suite: suite).write(to: output) }.contains("is not overwritten"))
+        #expect(
+            errorText { try InputExport(testSet: testSet).write(to: output) }.contains("is not overwritten"))
     }
 
     @Test func theSamePixelsFromAnotherEncoderAreKept() throws {
         let path = output + "/images/video9.png"
         let other = try folder.changeBytes(ofPNG: path)
-        try InputExport(suite: suite).write(to: output)
+        try InputExport(testSet: testSet).write(to: output)
         #expect(FileManager.default.contents(atPath: path) == other)
     }
 
     @Test func anIDDoesNotLeadOutOfTheFolder() throws {
         let manifest = try folder.write("id,image\n../../x,10.png\n", to: "odd.csv")
-        let export = InputExport(suite: try SuiteRegistry().suite("folder", files: manifest))
+        let export = InputExport(testSet: try TestSetRegistry().testSet("folder", files: manifest))
         #expect(
             errorText { try export.write(to: folder.path + "/odd") }.contains("cannot be the name of a file"))
     }

@@ -5,7 +5,7 @@ import Testing
 
 struct InputImageCheckTests {
     private let folder: TemporaryFolder
-    private let suite: any Benchmarks.Suite
+    private let testSet: any Benchmarks.TestSet
 
     /// A frame of a camera that pans over hills.
     private static func frame(_ number: Int, ofScene scene: Int) -> RGBImage {
@@ -30,7 +30,7 @@ struct InputImageCheckTests {
             try VideoWriter.write(
                 frames, to: "\(folder.path)/set/\(name).mkv", frameRate: FrameRate(8), encoding: .ffv1)
         }
-        suite = try SuiteRegistry().suite("folder", files: folder.path + "/set")
+        testSet = try TestSetRegistry().testSet("folder", files: folder.path + "/set")
     }
 
     /// Imports a video of `boat` that starts with a frame.
@@ -38,7 +38,7 @@ struct InputImageCheckTests {
         let video = folder.path + "/boat.mp4"
         try VideoWriter.write(
             [frame, frame], to: video, frameRate: FrameRate(8), encoding: .h264(quality: 26))
-        return try ModelImport(suite: suite).run(
+        return try ModelImport(testSet: testSet).run(
             name: "Mine", videos: video, folder: folder.path + "/systems")
     }
 
@@ -89,7 +89,7 @@ struct InputImageCheckTests {
             row.sample.id = "boat"
             var reader = TableCheck.Reader()
             reader.offset = { _ in hasOffset ? 3 : 0 }
-            return try InputImageCheck([row], of: suite, reader: reader).findings["Mine"]?.map(\.start)
+            return try InputImageCheck([row], of: testSet, reader: reader).findings["Mine"]?.map(\.start)
         }
         #expect(try starts(Self.frame(3, ofScene: 0), hasOffset: false) == [.otherFrame(3, expected: 0)])
         #expect(try starts(Self.frame(3, ofScene: 0), hasOffset: true) == [])

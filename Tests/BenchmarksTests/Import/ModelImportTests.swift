@@ -5,7 +5,7 @@ import Testing
 
 struct ModelImportTests {
     private func videos(_ tree: UCF101Tree, frames: Int = 16) throws -> String {
-        for (index, sample) in try tree.suite().samples.enumerated() where index != 4 {
+        for (index, sample) in try tree.testSet().samples.enumerated() where index != 4 {
             try tree.folder.video(
                 "seine/\(sample.id).mkv",
                 greys: Array(repeating: UInt8(20 * index), count: index == 5 ? 3 : frames))
@@ -16,25 +16,26 @@ struct ModelImportTests {
 
     @Test func videosAreTakenAsTheyWereMade() throws {
         let tree = try UCF101Tree()
-        let suite = try tree.suite()
+        let testSet = try tree.testSet()
         let folder = try videos(tree)
-        let outcome = try ModelImport(suite: suite).run(
+        let outcome = try ModelImport(testSet: testSet).run(
             name: "SEINE", videos: folder, folder: tree.folder.path + "/systems")
         #expect(
             outcome.importedModel.videos.map(\.sample)
-                == suite.samples.map(\.id).filter { $0 != suite.samples[4].id })
-        #expect(outcome.match.samplesWithout == [suite.samples[4].id])
+                == testSet.samples.map(\.id).filter { $0 != testSet.samples[4].id })
+        #expect(outcome.match.samplesWithout == [testSet.samples[4].id])
         #expect(outcome.match.strays.map(\.file) == ["v_Unknown_g01_c01.mkv"])
         #expect(outcome.unusable.isEmpty && !outcome.isComplete)
         let read = try ImportedModel(file: outcome.file)
-        #expect(try read == outcome.importedModel && read.suiteHash == suite.hash && read.comparison == nil)
-        #expect(read.videos[0].file == folder + "/\(suite.samples[0].id).mkv")
+        #expect(
+            try read == outcome.importedModel && read.testSetHash == testSet.hash && read.comparison == nil)
+        #expect(read.videos[0].file == folder + "/\(testSet.samples[0].id).mkv")
     }
 
     @Test func aProtocolIsAppliedOnceAndStored() throws {
         let tree = try UCF101Tree()
-        let suite = try tree.suite()
-        let outcome = try ModelImport(suite: suite, comparison: .consistI2V).run(
+        let testSet = try tree.testSet()
+        let outcome = try ModelImport(testSet: testSet, comparison: .consistI2V).run(
             name: "SEINE", videos: try videos(tree, frames: 30), folder: tree.folder.path + "/systems")
         #expect(
             outcome.unusable.count == 1 && outcome.unusable[0].reason.contains("expected at least 16 frames"))
@@ -61,7 +62,7 @@ struct ModelImportTests {
         let folder = try videos(tree)
         let importedModels = try [1, 3].map { threads in
             try Workers.run(threads) {
-                try ModelImport(suite: tree.suite(), comparison: .consistI2V).run(
+                try ModelImport(testSet: tree.testSet(), comparison: .consistI2V).run(
                     name: "S", videos: folder, folder: tree.folder.path + "/systems\(threads)")
             }.importedModel
         }
@@ -70,8 +71,8 @@ struct ModelImportTests {
 
     @Test(arguments: ["", ".x", "a/b", "a,b"]) func badNames(name: String) throws {
         let tree = try UCF101Tree()
-        #expect(throws: SuiteError.badModelName(name)) {
-            _ = try ModelImport(suite: tree.suite()).run(
+        #expect(throws: TestSetError.badModelName(name)) {
+            _ = try ModelImport(testSet: tree.testSet()).run(
                 name: name, videos: tree.path, folder: tree.folder.path)
         }
     }

@@ -34,14 +34,14 @@ struct ScoreTableTests {
     @Test(arguments: ["\"1,234\"", "good", "0x10", "inf", "4/5"]) func whatMayBeTwoNumbersIsRefused(
         _ cell: String
     ) throws {
-        let error = #expect(throws: SuiteError.self) {
+        let error = #expect(throws: TestSetError.self) {
             _ = try table("video,metric,value\nfox.mp4,Beauty,\(cell)\n")
         }
         #expect("\(String(describing: error))".contains("a number such as 4.5"))
     }
 
     @Test func aSecondValueOfOneJudgeIsRefused() throws {
-        #expect(throws: SuiteError.self) {
+        #expect(throws: TestSetError.self) {
             _ = try table("video,metric,value,judge\nfox.mp4,Beauty,4,Ann\nfox.mp4,BEAUTY,2,ANN\n")
         }
     }

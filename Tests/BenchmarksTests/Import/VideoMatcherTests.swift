@@ -46,7 +46,7 @@ struct VideoMatcherTests {
         #expect(found.samplesWithout == ["Food/soup"])
         #expect(found.strays.map(\.file) == ["a cat on a sofa.mp4"])
         // Under this rule ids mean nothing.
-        #expect(throws: SuiteError.self) { _ = try match(["Pet/cat.mp4"], .prompt) }
+        #expect(throws: TestSetError.self) { _ = try match(["Pet/cat.mp4"], .prompt) }
     }
 
     @Test func videosWithoutASeedAreCounted() throws {

@@ -16,9 +16,9 @@ struct ManifestErrorTests {
     ) throws {
         let file = try folder.write(text, to: name)
         do {
-            _ = try SuiteRegistry().suite("folder", files: file)
+            _ = try TestSetRegistry().testSet("folder", files: file)
             Issue.record("no error", sourceLocation: sourceLocation)
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             let message = "\(error)"
             #expect(message.contains(file), "\(message)", sourceLocation: sourceLocation)
             for part in parts {
@@ -106,8 +106,8 @@ struct ManifestErrorTests {
         try expect("id,image\n1,dog\0.png\n", as: "zero.csv", says: ["other bytes"])
         try expect("PAR1", as: "list.parquet", says: ["Parquet", "to_csv('list.csv'"])
         let nowhere = folder.path + "/nowhere.csv"
-        #expect(throws: SuiteError.unreadable(file: nowhere, reason: "no such file or folder")) {
-            _ = try SuiteRegistry().suite("folder", files: nowhere)
+        #expect(throws: TestSetError.unreadable(file: nowhere, reason: "no such file or folder")) {
+            _ = try TestSetRegistry().testSet("folder", files: nowhere)
         }
     }
 }

@@ -13,7 +13,7 @@ struct ManifestFormatTests {
 
     private func samples(_ text: String, _ name: String) throws -> [Sample] {
         let file = try folder.write(text, to: name)
-        return try SuiteRegistry().suite("folder", files: file).samples
+        return try TestSetRegistry().testSet("folder", files: file).samples
     }
 
     private func expectDogAndCat(_ samples: [Sample]) throws {

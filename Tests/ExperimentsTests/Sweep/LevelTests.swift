@@ -6,7 +6,7 @@ import I2VBenchKit
 import TestSupport
 import Testing
 
-@Testing.Suite("Levels as people type them")
+@Suite("Levels as people type them")
 struct LevelTests {
     /// The variants of a plan with one variant.
     private func variants(of variantID: String, _ options: String, in folder: PlanFolder) throws -> [Variant]
@@ -22,10 +22,11 @@ struct LevelTests {
         systems: [\(variantID)]
         options: {\(options)}
         """.write(toFile: folder.file, atomically: true, encoding: .utf8)
-        let suites = try SuiteRegistry()
+        let testSetRegistry = try TestSetRegistry()
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: folder.folder))
         let sweep = try Sweep(
-            file: folder.file, suites: suites, resolver: PlanResolver(suites: suites, locator: locator),
+            file: folder.file, suites: testSetRegistry,
+            resolver: PlanResolver(suites: testSetRegistry, locator: locator),
             only: PlanFilter(), threads: 1, command: "i2vbench sweep plan.yaml", directory: "/")
         return sweep.runs[0].resolved.plan.variants.filter { $0.kind == .generated }
     }

@@ -5,18 +5,18 @@ import Generators
 import I2VBenchKit
 import Testing
 
-@Testing.Suite("Systems of a plan with options of their own")
+@Suite("Systems of a plan with options of their own")
 struct ModelOptionTests {
     private static func sweep(_ folder: PlanFolder, _ text: String, only part: PlanFilter = .init())
         throws
         -> Sweep
     {
         try text.write(toFile: folder.file, atomically: true, encoding: .utf8)
-        let suites = try SuiteRegistry()
+        let testSetRegistry = try TestSetRegistry()
         return try Sweep(
-            file: folder.file, suites: suites,
+            file: folder.file, suites: testSetRegistry,
             resolver: PlanResolver(
-                suites: suites,
+                suites: testSetRegistry,
                 locator: .init(environment: [:], home: URL(fileURLWithPath: folder.folder))), only: part,
             threads: 1, command: "i2vbench sweep plan.yaml", directory: "/")
     }
@@ -150,7 +150,7 @@ struct ModelOptionTests {
         ])
     func refused(variants: String, problem: String) throws {
         let folder = try PlanFolder()
-        try folder.variant("SEINE", suite: "demo")
+        try folder.variant("SEINE", testSet: "demo")
         let found = try folder.problems("suites: demo\nsystems: \(variants)\n")
         #expect(found.count == 1 && found[0].hasPrefix(problem), "\(found)")
     }
@@ -205,7 +205,7 @@ struct ModelOptionTests {
         #expect(try plan("").prescribed == nil)
         let other = try plan("options: { width: 96, frames: 8 }\n")
         #expect(other.prescribed?.width == 64 && other.prescribed?.frames == 16)
-        #expect(other.suite.settings.width == 96 && other.suite.settings.frames == 8)
+        #expect(other.testSet.settings.width == 96 && other.testSet.settings.frames == 8)
     }
 
     @Test("A part of a plan has the plan's numbers and a command of its own")
@@ -230,7 +230,7 @@ struct ModelOptionTests {
         )
         let row = try #require(whole.runs[1].resolved.plan.variants.first { $0.id == "quick one" })
         #expect(plan.variants[0].generator == row.generator)
-        #expect(plan.suite == whole.runs[1].resolved.plan.suite)
+        #expect(plan.testSet == whole.runs[1].resolved.plan.testSet)
         #expect {
             _ = try Self.sweep(folder, text, only: PlanFilter(suites: ["mor"]))
         } throws: { "\($0)".contains("more") }

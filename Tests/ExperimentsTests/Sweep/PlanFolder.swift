@@ -18,7 +18,7 @@ final class PlanFolder {
     /// Reads `text` as a plan.
     func read(_ text: String) throws -> Plan {
         try text.write(toFile: file, atomically: true, encoding: .utf8)
-        return try PlanSource(file).read(suites: SuiteRegistry())
+        return try PlanSource(file).read(testSetRegistry: TestSetRegistry())
     }
 
     /// What is wrong with `text`, as `line: what`.
@@ -33,10 +33,10 @@ final class PlanFolder {
     }
 
     /// A variant as `i2vbench import` describes one, without videos.
-    func variant(_ name: String, suite: String, protocol comparison: String? = nil) throws {
+    func variant(_ name: String, testSet: String, protocol comparison: String? = nil) throws {
         let rule = comparison.map { #","protocol":"\#($0)""# } ?? ""
         let text =
-            #"{"format":"i2vbench-system/1","name":"\#(name)","suite":"\#(suite)","suite_hash":"ab"\#(rule),"videos":[]}"#
+            #"{"format":"i2vbench-system/1","name":"\#(name)","suite":"\#(testSet)","suite_hash":"ab"\#(rule),"videos":[]}"#
         try text.write(toFile: "\(folder)/\(name).json", atomically: true, encoding: .utf8)
     }
 }

@@ -43,7 +43,7 @@ struct PlanOptionTests {
 
     private func run(_ plan: String, _ overrides: PlanOverrides = PlanOverrides()) throws -> RunConfiguration
     {
-        try source(plan, overrides).read(suites: SuiteRegistry()).configurations()[0]
+        try source(plan, overrides).read(testSetRegistry: TestSetRegistry()).configurations()[0]
     }
 
     /// Every field but those that say where a value came from.
@@ -70,12 +70,14 @@ struct PlanOptionTests {
         var overrides = PlanOverrides()
         overrides.values[name] = value
         #expect(meaning(of: try run(plan, overrides)) == expected)
-        #expect(meaning(of: try run(source(plan, overrides).text(suites: SuiteRegistry()))) == expected)
+        #expect(
+            meaning(of: try run(source(plan, overrides).text(testSetRegistry: TestSetRegistry()))) == expected
+        )
 
         let texts = value.texts.map { "'\($0.trimmingPrefix(folder.folder + "/"))'" }
         let key = "\(option.key): " + (texts.count == 1 ? texts[0] : "[\(texts.joined(separator: ", "))]")
         #expect(meaning(of: try run(plan + key)) == expected)
-        if option.isOfSuite { #expect(meaning(of: try run(plan + "suites: [{\(key)}]")) == expected) }
+        if option.isOfTestSet { #expect(meaning(of: try run(plan + "suites: [{\(key)}]")) == expected) }
     }
 
     @Test func theCommandLineReplacesATestSetsValueAndThatThePlans() throws {
@@ -176,7 +178,7 @@ struct PlanOptionTests {
         var overrides = PlanOverrides()
         overrides.vary = ["frames=4,8", factor]
         overrides.modelOptions = ["steps=2"]
-        let printed = try source(plan, overrides).text(suites: SuiteRegistry())
+        let printed = try source(plan, overrides).text(testSetRegistry: TestSetRegistry())
         #expect(try settings(of: run(printed)) == settings(of: run(plan, overrides)))
     }
 
@@ -186,7 +188,7 @@ struct PlanOptionTests {
         var overrides = PlanOverrides()
         overrides.modelOptions = ["steps=2"]
         let source = try source(plan, overrides)
-        #expect(throws: RunnerError.self) { try source.text(suites: SuiteRegistry()) }
+        #expect(throws: RunnerError.self) { try source.text(testSetRegistry: TestSetRegistry()) }
         #expect(try SweepEvaluation(plan: folder.file, overrides: overrides).plan.testSets.count == 2)
     }
 }

@@ -9,7 +9,7 @@ import Synchronization
 import Testing
 import TestSupport
 
-@Testing.Suite("Shards", .slow)
+@Suite("Shards", .slow)
 struct ShardTests {
     /// A plan with set metrics and a failing sample, small.
     private static func bench(samples: Int = 5) throws -> Bench {

@@ -8,7 +8,7 @@ import I2VBenchKit
 import Tensor
 import Testing
 
-@Testing.Suite("Plan files")
+@Suite("Plan files")
 struct SweepPlanTests {
     @Test("A plan of two words is a whole plan")
     func short() throws {
@@ -27,7 +27,7 @@ struct SweepPlanTests {
         let folder = try PlanFolder()
         try FileManager.default.createDirectory(
             atPath: folder.folder + "/clips", withIntermediateDirectories: true)
-        try folder.variant("SEINE", suite: "folder")
+        try folder.variant("SEINE", testSet: "folder")
         let plan = try folder.read(
             """
             name: table-6
@@ -82,7 +82,7 @@ struct SweepPlanTests {
 
     @Test("Tabs are named where YAML refuses them")
     func tabs() throws {
-        let error = #expect(throws: SuiteError.self) {
+        let error = #expect(throws: TestSetError.self) {
             try PlanFolder().read("suites: demo\nsystems: consisti2v\noptions:\n\tsteps: 2")
         }
         #expect(error?.description.contains(":4: begins with a tab") == true)
@@ -251,9 +251,9 @@ struct SweepPlanTests {
     @Test("Protocols that contradict each other are refused")
     func protocols() throws {
         let folder = try PlanFolder()
-        try folder.variant("SEINE", suite: "demo", protocol: "consisti2v-256")
-        try folder.variant("DynamiCrafter", suite: "demo")
-        try folder.variant("Other", suite: "ucf-101")
+        try folder.variant("SEINE", testSet: "demo", protocol: "consisti2v-256")
+        try folder.variant("DynamiCrafter", testSet: "demo")
+        try folder.variant("Other", testSet: "ucf-101")
         #expect(
             try folder.problems("suites: demo\nsystems: [SEINE.json,\n  DynamiCrafter.json]") == [
                 "3: contradictory protocols: “SEINE” was imported with consisti2v-256, “DynamiCrafter” with native; "
@@ -283,14 +283,15 @@ struct SweepPlanTests {
     @Test("Videos of one table have one size and length where a protocol fixes them")
     func forms() throws {
         let folder = try PlanFolder()
-        let suites = try SuiteRegistry()
+        let testSetRegistry = try TestSetRegistry()
         let resolver = PlanResolver(
-            suites: suites, locator: .init(environment: [:], home: URL(fileURLWithPath: folder.folder)))
+            suites: testSetRegistry,
+            locator: .init(environment: [:], home: URL(fileURLWithPath: folder.folder)))
         let text = "suites: [{suite: demo, limit: 1}]\nsystems: consisti2v\nmetrics: temporal_flickering\n"
         func sweep(_ more: String) throws -> Sweep {
             try (text + more).write(toFile: folder.file, atomically: true, encoding: .utf8)
             return try Sweep(
-                file: folder.file, suites: suites, resolver: resolver, threads: 1,
+                file: folder.file, suites: testSetRegistry, resolver: resolver, threads: 1,
                 command: "i2vbench sweep plan.yaml")
         }
         #expect(try sweep("").runs.map(\.resolved.plan.command) == ["i2vbench sweep plan.yaml"])

@@ -12,7 +12,7 @@ import Testing
 @Suite(.slow) struct DemoGeneratorTests {
     private static let frameCount = 16
 
-    /// One clip of every category and kind of motion that the demo suite shows first.
+    /// One clip of every category and kind of motion that the demo test set shows first.
     private static let clips = DemoClip.categories.flatMap { category in
         (0..<2).compactMap { DemoClip(category: category, split: .test, number: $0, width: 64, height: 64) }
     }

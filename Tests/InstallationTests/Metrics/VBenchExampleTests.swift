@@ -93,7 +93,7 @@ import Testing
     @Test func color() throws { try expect("color", score: Self.color) }
 
     /// VBench gives the first of them a value of 3.
-    @Test func colorsAndPromptsOutsideTheSuiteHaveNoValue() throws {
+    @Test func colorsAndPromptsOutsideTheTestSetHaveNoValue() throws {
         let videos = try VBenchExamples("dimensions").color_outside_the_suite.videos.list
         #expect(try videos.map(Self.color) == [nil, nil])
     }

@@ -13,7 +13,7 @@ package struct SweepFixture: Sendable {
         get throws {
             """
             name: small
-            suites: [\(try TinyInputs.suite(limit: 3))]
+            suites: [\(try TinyInputs.testSet(limit: 3))]
             systems: [{ system: '\(try TinyInputs.model)', options: { level: [low, high] } }]
             seeds: [0, 1]
             metrics: [temporal_flickering, psnr]

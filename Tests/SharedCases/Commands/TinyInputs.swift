@@ -12,7 +12,7 @@ package enum TinyInputs {
     package static var model: String { get throws { try project.get().path("model.sh") } }
 
     /// An entry of a plan's `suites`.
-    package static func suite(limit: Int, name: String = "tiny") throws -> String {
+    package static func testSet(limit: Int, name: String = "tiny") throws -> String {
         "{ suite: '\(try samples)', name: \(name), limit: \(limit) }"
     }
 

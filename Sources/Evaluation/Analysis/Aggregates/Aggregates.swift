@@ -5,7 +5,7 @@ import Statistics
 /// Where ranked variants lack samples, the means of all of them are over the samples that they share
 /// (`CommonSamples`). Variants that are not ranked keep all of theirs.
 public struct Aggregates: Sendable {
-    /// By variant and metric: all videos first, then the categories in the suite's order. Groups without a value are
+    /// By variant and metric: all videos first, then the categories in the test set's order. Groups without a value are
     /// omitted.
     public private(set) var all: [Aggregate] = []
     /// By metric: who is ranked, and on which samples.
@@ -63,8 +63,8 @@ public struct Aggregates: Sendable {
                     all.append(
                         Aggregate(
                             variantID: variant.id, metric: metric.id,
-                            expectedVideos: content.suite.videos(of: variant),
-                            samples: content.suite.samples, summary: summary,
+                            expectedVideos: content.testSet.videos(of: variant),
+                            samples: content.testSet.samples, summary: summary,
                             interval: value.result.interval(bootstrap)?.clamped(to: metric)))
                     if all.last?.interval == nil {
                         missingErrors[Place(variantID: variant.id, metric: metric.id)] =
@@ -73,7 +73,8 @@ public struct Aggregates: Sendable {
                     continue
                 }
                 let groups: [(String?, Int)] =
-                    [(nil, content.suite.samples)] + content.suite.categories.map { ($0.name, $0.samples) }
+                    [(nil, content.testSet.samples)]
+                    + content.testSet.categories.map { ($0.name, $0.samples) }
                 all += groups.compactMap { name, samples in
                     group(variant.id, metric, name, expected: samples * max(1, variant.seeds.count))
                 }

@@ -158,7 +158,7 @@ package struct Leaders: Sendable {
             return
         }
         guard leads.contains(where: \.isTested) else {
-            if Shortfall(sets: sets, samples: content.suite.samples) != nil {
+            if Shortfall(sets: sets, samples: content.testSet.samples) != nil {
                 undecided = .noise(videos: sets[0].videos)
             } else if let samples = shortfall?.samples {
                 undecided = .fewSamples(samples)

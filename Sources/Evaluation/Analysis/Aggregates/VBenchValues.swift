@@ -71,7 +71,7 @@ package struct VBenchValues {
 
 extension ReportContent {
     /// Whether the videos were matched with VBench's list of prompts.
-    package var hasVBenchPrompts: Bool { suite.title == VBenchDimension.suiteTitle }
+    package var hasVBenchPrompts: Bool { testSet.title == VBenchDimension.testSetTitle }
 
     /// The metric with values that stands for a dimension; nil if there is none.
     ///

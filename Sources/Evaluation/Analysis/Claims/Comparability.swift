@@ -4,7 +4,7 @@ import Statistics
 /// Whether our numbers can be compared with published ones: they need the same weights, samples and protocol.
 package struct Comparability {
     package enum Obstacle: Hashable {
-        case status(SuiteStatus)
+        case status(TestSetStatus)
         case weights(Provenance)
         case samples(found: Int, published: Int, testSet: String)
         /// A distribution metric depends on the size of its set, which further seeds change.
@@ -56,8 +56,9 @@ package struct Comparability {
         add(weights: [variant.weights, metric.weights])
         addSamples(of: content)
         if let set = content.set(variant.id, metric.id) {
-            if set.videos < content.suite.samples { obstacles.append(.missingVideos) }
-            if set.videos > content.suite.samples, let published = Self.publishedSamples[content.suite.id] {
+            if set.videos < content.testSet.samples { obstacles.append(.missingVideos) }
+            if set.videos > content.testSet.samples, let published = Self.publishedSamples[content.testSet.id]
+            {
                 obstacles.append(.setSize(found: set.videos, published: published))
             }
             if set.basis.values[.reference] != nil, content.hasOtherReferences {
@@ -87,7 +88,7 @@ package struct Comparability {
             if ids.contains(where: { $0 == VBenchDimension.flickering.metric(mode) }) {
                 obstacles.append(.flickerOfAllVideos)
             }
-        } else if content.suite.id == PublishedResults.TableID.vbenchSuite {
+        } else if content.testSet.id == PublishedResults.TableID.vbenchTestSet {
             addSamples(of: content)
             if variant.seeds.count < VBenchCoverage.videosPerPrompt {
                 obstacles.append(
@@ -107,16 +108,16 @@ package struct Comparability {
     }
 
     private mutating func addSamples(of content: ReportContent) {
-        let suite = content.suite
-        if let published = Self.publishedSamples[suite.id], suite.samples != published {
-            obstacles.append(.samples(found: suite.samples, published: published, testSet: suite.title))
+        let testSet = content.testSet
+        if let published = Self.publishedSamples[testSet.id], testSet.samples != published {
+            obstacles.append(.samples(found: testSet.samples, published: published, testSet: testSet.title))
         }
         if content.facts.contains(where: { $0.kind == .alteredDataset }) { obstacles.append(.alteredDataset) }
     }
 
     private mutating func addScoring(of variant: Variant, in metrics: [MetricInfo], _ report: Report) {
         let content = report.content
-        if let status = content.provenance.suiteStatus, status != .current {
+        if let status = content.provenance.testSetStatus, status != .current {
             obstacles.append(.status(status))
         }
 

@@ -2,7 +2,7 @@ import Statistics
 import Synchronization
 
 /// All tests behind the sentences, marks, charts and files of a report. They share one error rate, over metrics, contrasts and the
-/// suites of a sweep.
+/// test sets of a sweep.
 package final class Evidence: Sendable {
     /// The kinds of test. Those that a report has divide its error rate by their weights.
     package enum Part {
@@ -53,13 +53,14 @@ package final class Evidence: Sendable {
     private static let leastShareOfScores = 0.7
 
     /// The fewest independent samples with which a report gives verdicts. The dry run asks for the same number.
-    package static func samplesNeeded(for design: Design, suites: Int) -> Int {
+    package static func samplesNeeded(for design: Design, testSetCount: Int) -> Int {
         let comparisons =
             design.families.map(\.count).max() ?? design.variants.prefix(4).map(\.id).allPairs.count
         // Up to four comparisons, each gets a pattern of signs below the level. More of them share those patterns.
         return max(
             Shortfall.fewestSamples(tests: min(4, comparisons)),
-            PairedPermutationTest.minimumClusters(level: Comparison.level * leastShareOfScores, tests: suites)
+            PairedPermutationTest.minimumClusters(
+                level: Comparison.level * leastShareOfScores, tests: testSetCount)
         )
     }
 
@@ -86,15 +87,15 @@ package final class Evidence: Sendable {
         let pairs = variants.count * (variants.count - 1) / 2
         let counts: [Part: Int] = [
             .scores: min(1, joint.count),
-            .categories: content.suite.categories.count > 1 ? min(1, ofVideos.count) : 0,
+            .categories: content.testSet.categories.count > 1 ? min(1, ofVideos.count) : 0,
             .distributions: (fixed.count - joint.count) * (pairs + compound.count),
             .awaited: awaited.count,
             .sequential: sequential * pairs - awaited.count,
         ].filter { $0.value > 0 }
-        let total = counts.keys.map(\.weight).sorted().reduce(0, +) * Double(content.suiteCount)
+        let total = counts.keys.map(\.weight).sorted().reduce(0, +) * Double(content.testSetCount)
         shares = Dictionary(uniqueKeysWithValues: counts.map { ($0, $0.weight / total / Double($1)) })
 
-        let intervals = content.suiteCount * scoredSets.count * (pairs + compound.count)
+        let intervals = content.testSetCount * scoredSets.count * (pairs + compound.count)
         equivalenceShare = Part.distributions.weight / Double(max(1, intervals))
 
         let scores = joint.map { metric in
@@ -111,7 +112,7 @@ package final class Evidence: Sendable {
             clusters: rows.clusters, level: Comparison.level * shares[.scores, default: 1])
 
         tables = joint.map(\.id)
-        samplesNeeded = Self.samplesNeeded(for: design, suites: content.suiteCount)
+        samplesNeeded = Self.samplesNeeded(for: design, testSetCount: content.testSetCount)
         self.content = content
         self.aggregates = aggregates
         self.variants = variants
@@ -254,7 +255,7 @@ package final class Evidence: Sendable {
         guard test.method == .confidenceSequence else {
             return test.limited(
                 toShare: share(of: contrast, in: metric),
-                samples: test.samples ?? pair.model.set?.samples ?? content.suite.samples)
+                samples: test.samples ?? pair.model.set?.samples ?? content.testSet.samples)
         }
         if let lack = lackOfGroups(in: pair.sequence) { test.dropTest(lack) }
         return test
@@ -353,13 +354,13 @@ extension MaxTTest.Contrast {
 }
 
 extension ReportContent {
-    /// The number of suites that share the error rate.
-    package var suiteCount: Int { provenance.suiteCount ?? 1 }
+    /// The number of test sets that share the error rate.
+    package var testSetCount: Int { provenance.testSetCount ?? 1 }
 
     /// Whether a distribution metric has so few samples that its values are mostly noise.
     package func hasSmallSets(in metric: MetricInfo) -> Bool {
         guard let largest = largestSet(in: metric) else { return false }
-        return Shortfall(sets: [largest], samples: suite.samples)?.reason == .smallSet
+        return Shortfall(sets: [largest], samples: testSet.samples)?.reason == .smallSet
     }
 
     /// nil for a metric of single videos.

@@ -44,7 +44,7 @@ extension ScoreColumn {
         set?.hasRelatedSamples = !content.sampleGroups.isEmpty
         self.init(
             metric: metric, scores: scores, set: set,
-            samples: content.suite.samples, sequence: content.sequence(of: variantID, metric.id),
+            samples: content.testSet.samples, sequence: content.sequence(of: variantID, metric.id),
             groups: content.sampleGroups, videos: content.storedVideos[variantID] ?? [])
     }
 }

@@ -29,11 +29,11 @@ struct PageTests: Sendable {
         ofPair = Deferred {
             let first = model.report.content
             var content = ReportContent(
-                title: first.title, suite: first.suite, variants: [], metrics: metrics, scores: [],
+                title: first.title, testSet: first.testSet, variants: [], metrics: metrics, scores: [],
                 provenance: first.provenance)
             content.margins = margins
             content.allowed = allowed
-            content.provenance.suiteCount = families
+            content.provenance.testSetCount = families
             content.sampleGroups = RelatedSamples.groups([
                 first.sampleGroups, baseline.report.content.sampleGroups,
             ])

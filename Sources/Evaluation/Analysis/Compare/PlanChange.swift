@@ -1,7 +1,7 @@
 /// One difference between the plans or inputs of two runs.
 package struct PlanChange: Sendable, Hashable, Encodable {
     package enum Kind: String, Sendable, Encodable {
-        case suites, variants, settings, weights, samples, videos, seeds, metrics
+        case testSets = "suites", variants, settings, weights, samples, videos, seeds, metrics
         /// i2vbench computes something differently.
         case version
     }

@@ -52,7 +52,7 @@ package struct RegressionGate: Sendable {
     /// Default metrics that are checked only if the user names them.
     let unnamed: [MetricInfo]
 
-    /// Why no check can be decided; nil if both suites are current.
+    /// Why no check can be decided; nil if both test sets are current.
     let obstacle: String?
 
     /// - Parameter ids: the metrics to check; nil for all of the baseline's. The new run cannot pass by leaving one out.

@@ -1,6 +1,6 @@
 import Statistics
 
-/// Compares two runs of one suite video by video, on the same samples and seeds.
+/// Compares two runs of one test set video by video, on the same samples and seeds.
 package final class RunComparison: Sendable {
     package struct Pair: Sendable, Equatable {
         package var variantID: String
@@ -31,7 +31,7 @@ package final class RunComparison: Sendable {
     package let run: Report
     package let baselineRun: Report
     package let pairs: [Pair]
-    /// By pair and metric: over all videos first, then by category in the suite's order.
+    /// By pair and metric: over all videos first, then by category in the test set's order.
     package let findings: [PairedFinding]
     package let totals: [VBenchTotals.Difference]
     package let gaps: [Gap]
@@ -62,7 +62,7 @@ package final class RunComparison: Sendable {
     ///   - allowed: the differences in spite of which a metric is tested, and the gate may pass; nil for those of the first run.
     ///   - shared: the ranked report of both sides, if they are one run.
     ///
-    /// Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for runs on different suites or versions of one,
+    /// Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for runs on different test sets or versions of one,
     /// and without rows that belong together and were taken under one protocol, ``ReportError/unknown(kind:id:referredBy:known:)`` for a row that is not there.
     package init(
         _ run: Report, with baseline: Report, pairs named: [Pair] = [], margins: Margins? = nil,
@@ -71,16 +71,16 @@ package final class RunComparison: Sendable {
         throws
     {
         let (one, other) = (run.content, baseline.content)
-        guard one.suite.id == other.suite.id else {
+        guard one.testSet.id == other.testSet.id else {
             throw ReportError.incomparable(
                 what: "the two experiments", expected: "one test set",
-                found: "“\(one.suite.id)” and “\(other.suite.id)”",
+                found: "“\(one.testSet.id)” and “\(other.testSet.id)”",
                 advice: "Compare experiments on the same test set.")
         }
-        guard one.suite.version == other.suite.version else {
+        guard one.testSet.version == other.testSet.version else {
             throw ReportError.incomparable(
-                what: "the two experiments", expected: "one version of the test set “\(one.suite.id)”",
-                found: "versions \(one.suite.version) and \(other.suite.version)",
+                what: "the two experiments", expected: "one version of the test set “\(one.testSet.id)”",
+                found: "versions \(one.testSet.version) and \(other.testSet.version)",
                 advice: "Their samples differ; repeat one of the experiments.")
         }
         (self.run, baselineRun) = (run, baseline)
@@ -108,7 +108,7 @@ package final class RunComparison: Sendable {
         let allowed = allowed ?? one.allowed ?? Allowances()
         self.allowed = allowed
         var (works, apart): ([PairedWork], [Apart]) = ([], [])
-        let changes = ProtocolChange.all(one.suite.protocolSettings, other.suite.protocolSettings)
+        let changes = ProtocolChange.all(one.testSet.protocolSettings, other.testSet.protocolSettings)
         for (variant, partner) in candidates {
             if !variant.sharesProtocol(with: partner) {
                 let reason = "\(variant.protocolText) here, \(partner.protocolText) there"
@@ -153,7 +153,7 @@ package final class RunComparison: Sendable {
                 .init(report: run, variant: work.variant),
                 against: .init(report: baseline, variant: work.baseline),
                 in: shared, metrics: metrics, margins: margins, allowed: allowed,
-                families: works.count * one.suiteCount)
+                families: works.count * one.testSetCount)
             for entry in paired
             where entry.work.pair == work.pair && !missing.contains(entry.columns.model.metric.id) {
                 let found = work.findings(entry.columns, tests, allowed: allowed)
@@ -380,7 +380,7 @@ private struct PairedWork {
 
         let method = Assessment.Method(metric.withNeutralMotion, margins, run.bootstrap)
         let byCategory = Dictionary(grouping: columns.sequence == nil ? clusters : [], by: \.category)
-        let categories = run.content.suite.categories.compactMap { byCategory[$0.name] }
+        let categories = run.content.testSet.categories.compactMap { byCategory[$0.name] }
         let corrected = Assessment.corrected(categories.compactMap { Assessment($0, method) })
         return [overall]
             + zip(categories, corrected).map { members, test in

@@ -2,11 +2,11 @@ import Statistics
 
 extension ReportContent {
     /// The test set that was run or scored.
-    public struct Suite: Sendable, Codable, Equatable {
+    public struct TestSet: Sendable, Codable, Equatable {
         public var id: String
         public var version: String
         public var title: String
-        /// Every category with the number of samples it holds in this run, in the suite's order.
+        /// Every category with the number of samples it holds in this run, in the test set's order.
         public var categories: [Category]
         /// How videos are made and compared, in words: (`frames`, `16`), (`size`, `64×64`), …
         public var protocolSettings: [Setting]
@@ -272,13 +272,14 @@ extension ReportContent {
         /// Tells the run from one with the same number in another database; nil in reports of earlier versions.
         package var planHash: String?
         /// nil for a run that is not part of its folder's last experiment.
-        package var suiteStatus: SuiteStatus?
-        /// The number of suites in its sweep, which share one error rate; nil for one.
-        package var suiteCount: Int?
+        package var testSetStatus: TestSetStatus?
+        /// The number of test sets in its sweep, which share one error rate; nil for one.
+        package var testSetCount: Int?
 
         private enum CodingKeys: String, CodingKey {
             case weights, deviations, codeVersion, machine, seeds, date, command, run, reference, experiment,
-                weightChecks, deviceChecks, planHash, suiteStatus, suiteCount
+                weightChecks, deviceChecks, planHash, testSetStatus = "suiteStatus", testSetCount =
+                "suiteCount"
         }
 
         /// What pages call the run; nil in a report of several.
@@ -319,7 +320,7 @@ extension ReportContent {
     /// Throws: ``ReportError`` naming the first offender.
     package func validate() throws {
         let (ids, known) = (variants.map(\.id), metrics.map(\.id))
-        let categories = suite.categories.map(\.name)
+        let categories = testSet.categories.map(\.name)
         for (kind, names) in [
             ("system", ids), ("metric", known), ("category", categories),
             ("cost of system", costs.map(\.variantID)),

@@ -7,7 +7,7 @@ import Statistics
 /// traced to its videos.
 public struct ReportContent: Sendable, Codable, Equatable {
     public var title: String
-    public var suite: Suite
+    package var testSet: TestSet
     /// The compared variants, in table order.
     package var variants: [Variant]
     /// The metrics, in table order.
@@ -18,7 +18,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var setValues: [SetValue]
     /// Why some of them are missing.
     public var setGaps: [SetGap]
-    /// Numbers of files found, used and left out; nil for suites with their own files.
+    /// Numbers of files found, used and left out; nil for test sets with their own files.
     public var files: [Files]?
     /// Description of the reference set.
     public var reference: String?
@@ -94,20 +94,20 @@ public struct ReportContent: Sendable, Codable, Equatable {
     // Here and in other stored types, JSON keeps the first name of variants: variants.
     private enum CodingKeys: String, CodingKey {
         case stopping
-        case title, suite, variants, metrics, scores, setValues, setGaps, files, reference,
+        case title, testSet = "suite", variants, metrics, scores, setValues, setGaps, files, reference,
             referenceHash,
             curves, costs, scoringStages, published, pictures, failures, notes, provenance,
             sources, people, margins, allowed, crops
     }
 
     package init(
-        title: String, suite: Suite, variants: [Variant], metrics: [MetricInfo], scores: [Score],
+        title: String, testSet: TestSet, variants: [Variant], metrics: [MetricInfo], scores: [Score],
         setValues: [SetValue] = [], setGaps: [SetGap] = [], reference: String? = nil,
         curves: [Curve] = [], costs: [Cost] = [], scoringStages: [Timing] = [],
         published: PublishedResults? = nil, pictures: [Picture] = [], failures: [Failure] = [],
         notes: [String] = [], provenance: Provenance, files: [Files]? = nil
     ) {
-        (self.files, self.title, self.suite) = (files, title, suite)
+        (self.files, self.title, self.testSet) = (files, title, testSet)
         (self.variants, self.metrics, self.scores) = (variants, metrics, scores)
         (self.setValues, self.setGaps, self.reference) = (setValues, setGaps, reference)
         (self.curves, self.costs, self.scoringStages) = (curves, costs, scoringStages)
@@ -142,14 +142,16 @@ extension ReportContent {
     /// What follows from the weights of the models and networks. It needs no note, so it also holds for results of earlier versions.
     package var standInFacts: [ScoreFact] {
         let toyMetrics = metrics.filter { $0.weights == .demo && $0.unavailable == nil }.map(\.id)
-        guard !toyMetrics.isEmpty, !DemoSuites.ids.contains(suite.id) else { return variants.standInFacts }
+        guard !toyMetrics.isEmpty, !DemoTestSets.ids.contains(testSet.id) else {
+            return variants.standInFacts
+        }
         return variants.standInFacts + [ScoreFact(.toyNetworks, metrics: toyMetrics)]
     }
 
     /// The number of samples in the whole test set, if `--limit` or `--skip` has chosen some of them.
     package var samplesBeforeLimit: Int? {
         for fact in facts {
-            if case .subset(let samples, let total) = fact.kind, samples == suite.samples { return total }
+            if case .subset(let samples, let total) = fact.kind, samples == testSet.samples { return total }
         }
         return nil
     }

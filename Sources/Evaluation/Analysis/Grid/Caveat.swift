@@ -3,7 +3,7 @@ import Statistics
 /// A fact that changes the meaning of some results. Every table and figure that shows one of them has to state it.
 package struct Caveat: Sendable, Hashable {
     package enum Kind: Sendable, Hashable {
-        case status(SuiteStatus)
+        case status(TestSetStatus)
         case defect(ModelDefect)
         /// The metric has failed for all videos of the variants.
         case failed
@@ -114,7 +114,7 @@ struct CaveatSearch {
 
     var all: [Caveat] {
         var found: [Caveat] = []
-        if let status = content.provenance.suiteStatus, status.caution != nil {
+        if let status = content.provenance.testSetStatus, status.caution != nil {
             found.append(Caveat(kind: .status(status)))
         }
         let facts = facts
@@ -271,7 +271,7 @@ extension ReportContent {
     /// False for a metric of single videos.
     package func hasFewSamples(for metric: MetricInfo) -> Bool {
         guard let videos = largestSet(in: metric)?.videos else { return false }
-        return min(videos, suite.samples) < Self.samplesForStableDistances
+        return min(videos, testSet.samples) < Self.samplesForStableDistances
     }
 
     func isNoise(_ metric: MetricInfo, _ ranking: Ranking?) -> Bool {

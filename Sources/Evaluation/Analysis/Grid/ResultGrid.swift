@@ -55,7 +55,7 @@ package struct ResultGrid: Sendable {
         }
         let isImported = variant.generator == nil && variant.weights == nil
         guard isImported || content.stopping != nil, !scored.isEmpty else {
-            return content.suite.videos(of: variant)
+            return content.testSet.videos(of: variant)
         }
         // A rating without a seed is of its sample's videos, and no further one.
         let seeded = Set(scored.filter { $0.seed != nil }.map(\.sample))

@@ -134,14 +134,14 @@ package enum FramesCSV {
         "variant", "category", "sample", "seed", "metric", "part", "frame", "seconds", "value",
     ]
     package static let header = CSVText.lines([columns])
-    package static let headerWithSuite = CSVText.lines([columns + ["suite"]])
+    package static let headerWithTestSet = CSVText.lines([columns + ["suite"]])
 
     /// - Parameters:
     ///   - rate: nil if it is unknown.
-    ///   - suite: the last column, under ``headerWithSuite``.
+    ///   - testSet: the last column, under ``headerWithSuite``.
     package static func lines(
         _ series: FrameSeries, of metric: String, in video: ReportContent.VideoKey, rate: Double?,
-        suite: String? = nil
+        testSet: String? = nil
     ) -> String {
         let names = [
             video.variantID, video.category, video.sample, video.seed.map(String.init) ?? "", metric,
@@ -149,7 +149,7 @@ package enum FramesCSV {
         ]
         // The names are quoted once for all rows.
         let start = String(CSVText.lines([names]).dropLast())
-        let end = suite.map { "," + CSVText.lines([[$0]]) } ?? "\r\n"
+        let end = testSet.map { "," + CSVText.lines([[$0]]) } ?? "\r\n"
         return zip(series.frames, series.values).reduce(into: "") { text, entry in
             let seconds = rate.map { NumberFormat.exact(Double(entry.0) / $0) } ?? ""
             text += "\(start),\(entry.0),\(seconds),\(NumberFormat.exact(entry.1))\(end)"

@@ -66,7 +66,7 @@ package enum SlurmCluster {
         package var tasks: Int
         package var plan: String
         package var planText: String
-        /// One for each suite.
+        /// One for each test set.
         package var previews: [PlanPreview]
         /// The command line that submits it again.
         package var command: String?
@@ -186,10 +186,10 @@ package enum SlurmCluster {
         var planned = Array(repeating: 0, count: submission.shards)
         var finished = planned
         for preview in previews {
-            let suite = division.add(preview.plan, samples: preview.samples)
+            let testSet = division.add(preview.plan, samples: preview.samples)
             for index in planned.indices {
-                let part = suite.applied(to: .shard(try Shard(position: index + 1, of: submission.shards)))
-                planned[index] += part.units(suite.videos).count
+                let part = testSet.applied(to: .shard(try Shard(position: index + 1, of: submission.shards)))
+                planned[index] += part.units(testSet.videos).count
                 finished[index] += part.units(preview.finishedVideos).count
             }
         }

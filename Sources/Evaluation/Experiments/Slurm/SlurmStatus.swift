@@ -152,16 +152,16 @@ extension SlurmStatus.Task {
     {
         let store = try Store(path: backup.store, access: .readOnly)
         defer { try? store.close() }
-        let suites = try store.lastExperiment()?.suites ?? []
-        let runs = try suites.filter { $0.status != .outdated }.compactMap(\.run).map(store.run)
+        let testSets = try store.lastExperiment()?.testSets ?? []
+        let runs = try testSets.filter { $0.status != .outdated }.compactMap(\.run).map(store.run)
         // A task of the submission before has saved while this one was waiting for it.
         if state == "PENDING", let hashes = jobs.planHashes, hashes != runs.map(\.planHash) { return }
         var division = ShardDivision()
         var units: [RunUnit] = []
         for run in runs {
             let plan = try run.decodedPlan()
-            let suite = division.add(plan, samples: try store.samples(run: run.id))
-            let part = suite.applied(to: .shard(try Shard(position: shard, of: jobs.shards)))
+            let testSet = division.add(plan, samples: try store.samples(run: run.id))
+            let part = testSet.applied(to: .shard(try Shard(position: shard, of: jobs.shards)))
             let own = part.units(try store.units(run: run.id))
             units += own
             scores += try store.countScores(run: run.id, videos: own.map(\.video))[.finished] ?? 0

@@ -33,7 +33,7 @@ extension StudyWords {
     private static func read(_ text: String, file: String, known: [String: Entry]? = nil) throws
         -> [String: Entry]
     {
-        func wrong(_ line: Int, _ field: String, _ expected: String, _ found: String) -> SuiteError {
+        func wrong(_ line: Int, _ field: String, _ expected: String, _ found: String) -> TestSetError {
             .badField(file: file, line: line, column: field, expected: expected, found: found)
         }
         func mapping(_ node: Node, _ name: String) throws -> [(name: String, line: Int, node: Node)] {

@@ -3,25 +3,27 @@ import Files
 import Foundation
 import Harness
 
-/// Where `--data` and `--annotations` say that the suites of a plan have their files.
+/// Where `--data` and `--annotations` say that the test sets of a plan have their files.
 struct DatasetLocations {
     /// The values of one option: those of the form `SUITE=PATH`, and at most one other.
     private struct Paths {
-        var bySuite: [String: String] = [:]
+        var byTestSet: [String: String] = [:]
         var common: String?
     }
 
     private let data: Paths
     private let annotations: Paths
-    /// Ids of the plan's suites that read the user's files or a dataset.
+    /// Ids of the plan's test sets that read the user's files or a dataset.
     private let readers: [String]
 
-    /// - Throws: `RunnerError.option` for a value that fits no suite of the plan, or several.
-    init(data: [String], annotations: [String], for planned: [SuiteDefinition], suites: SuiteRegistry) throws
-    {
+    /// - Throws: `RunnerError.option` for a value that fits no test set of the plan, or several.
+    init(
+        data: [String], annotations: [String], for planned: [TestSetDefinition],
+        testSetRegistry: TestSetRegistry
+    ) throws {
         readers = planned.filter { [.dataset, .user].contains($0.source) }.map(\.id).uniqued()
-        self.data = try Self.paths(data, "--data", readers: readers, suites)
-        self.annotations = try Self.paths(annotations, "--annotations", readers: readers, suites)
+        self.data = try Self.paths(data, "--data", readers: readers, testSetRegistry)
+        self.annotations = try Self.paths(annotations, "--annotations", readers: readers, testSetRegistry)
         if let file = self.annotations.common, readers.count > 1 {
             throw RunnerError.option(
                 "--annotations", expected: "NAME=FILE, because the plan has several datasets", found: file,
@@ -30,16 +32,18 @@ struct DatasetLocations {
     }
 
     private static func paths(
-        _ values: [String], _ option: String, readers: [String], _ suites: SuiteRegistry
+        _ values: [String], _ option: String, readers: [String], _ testSetRegistry: TestSetRegistry
     )
         throws -> Paths
     {
         var paths = Paths()
         for value in values {
             let parts = value.split(separator: "=", maxSplits: 1).map(String.init)
-            // A suite that --table has left out may be named, so that one command line serves all tables.
-            if parts.count == 2, PathKind(at: value) == nil, let suite = suites.ids.spelt(like: parts[0]) {
-                paths.bySuite[suite] = parts[1]
+            // A test set that --table has left out may be named, so that one command line serves all tables.
+            if parts.count == 2, PathKind(at: value) == nil,
+                let testSet = testSetRegistry.ids.spelt(like: parts[0])
+            {
+                paths.byTestSet[testSet] = parts[1]
             } else if readers.isEmpty {
                 throw RunnerError.option(
                     option, expected: "a plan with a dataset", found: value,
@@ -55,28 +59,28 @@ struct DatasetLocations {
         return paths
     }
 
-    func annotations(of suite: SuiteDefinition) -> String? {
-        readers.contains(suite.id) ? annotations.bySuite[suite.id] ?? annotations.common : nil
+    func annotations(of definition: TestSetDefinition) -> String? {
+        readers.contains(definition.id) ? annotations.byTestSet[definition.id] ?? annotations.common : nil
     }
 
     /// nil where the plan's own path stays.
-    func data(of suite: SuiteDefinition) -> String? {
-        guard readers.contains(suite.id) else { return nil }
-        if let path = data.bySuite[suite.id] { return path }
+    func data(of definition: TestSetDefinition) -> String? {
+        guard readers.contains(definition.id) else { return nil }
+        if let path = data.byTestSet[definition.id] { return path }
         guard let root = data.common else { return nil }
-        guard let dataset = suite.dataset else { return root }
+        guard let dataset = definition.dataset else { return root }
         let names = ((try? FileManager.default.contentsOfDirectory(atPath: root)) ?? []).sorted()
         // A list from `suite prepare` fixes the samples, so it counts before the folder that it was made of.
-        if let list = names.first(where: { Spelling($0) == Spelling("\(suite.id).json") }) {
+        if let list = names.first(where: { Spelling($0) == Spelling("\(definition.id).json") }) {
             return "\(root)/\(list)"
         }
-        let folders = names.filter { Spelling($0) == Spelling(suite.id) }.map { "\(root)/\($0)" }
+        let folders = names.filter { Spelling($0) == Spelling(definition.id) }.map { "\(root)/\($0)" }
         // UCF-101's own folder has a subfolder of that name, with the videos but without the annotations.
         let annotated = (folders + [root]).first { folder in
             dataset.annotations.contains { PathKind(at: "\(folder)/\($0)") != nil }
         }
         if let found = annotated ?? folders.first { return found }
         let isOnlyDataset = readers.count == 1 && PathKind(at: root) != nil
-        return isOnlyDataset ? root : "\(root)/\(suite.id)"
+        return isOnlyDataset ? root : "\(root)/\(definition.id)"
     }
 }

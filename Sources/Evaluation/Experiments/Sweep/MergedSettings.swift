@@ -47,13 +47,13 @@ struct MergedSettings {
     private func write(
         _ settings: [GivenSetting], intoTestSetsOf fields: inout Node.Mapping, _ plan: Plan
     ) throws {
-        var entries = fields.suiteEntries
+        var entries = fields.testSetEntries
         guard entries.count == plan.testSets.count else {
             throw RunnerError.plan(file: plan.file, problems: reader.problems.list.uniqued())
         }
-        for (index, suite) in plan.testSets.enumerated() {
+        for (index, testSet) in plan.testSets.enumerated() {
             var options: Node.Mapping = [:]
-            for setting in SettingResolver.winners(among: settings + suite.settings) {
+            for setting in SettingResolver.winners(among: settings + testSet.settings) {
                 options[setting.name] = setting.node
             }
             entries[index].mapping?["options"] = .mapping(options)

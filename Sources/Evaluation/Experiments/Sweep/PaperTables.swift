@@ -1,10 +1,10 @@
 import Foundation
 import Reports
 
-/// The tables of the ConsistI2V paper that the suites of a plan fill, each from its own suites.
+/// The tables of the ConsistI2V paper that the test sets of a plan fill, each from its own test sets.
 struct PaperTables {
     struct Run {
-        /// Number of the table in the paper; nil for a suite that fills none.
+        /// Number of the table in the paper; nil for a test set that fills none.
         var table: Int?
         var report: Report
     }
@@ -14,15 +14,15 @@ struct PaperTables {
 
     private let documents: [(number: Int, document: Document)]
 
-    /// nil where no suite names a table.
+    /// nil where no test set names a table.
     init?(_ runs: [Run]) {
         documents = Self.numbers.compactMap { number in
             // A cheaper run must not replace the table of an earlier one that followed the paper.
             let reports = runs.filter { $0.table == number }.map(\.report).filter {
-                $0.content.followsPublishedProtocols && $0.content.provenance.suiteStatus != .outdated
+                $0.content.followsPublishedProtocols && $0.content.provenance.testSetStatus != .outdated
             }
             guard !reports.isEmpty else { return nil }
-            let status = reports.compactMap(\.content.provenance.suiteStatus).first { $0 != .current }
+            let status = reports.compactMap(\.content.provenance.testSetStatus).first { $0 != .current }
             return (number, PaperDocument(reports).document(ofTable: number).marked(status))
         }
         if documents.isEmpty { return nil }

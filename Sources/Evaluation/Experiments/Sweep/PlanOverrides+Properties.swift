@@ -4,7 +4,7 @@ import Harness
 
 // Typed access to `values` for users of the library. A new option needs none.
 extension PlanOverrides {
-    /// Maximum number of samples of each suite.
+    /// Maximum number of samples of each test set.
     public var limit: Int? {
         get { values["limit"]?.integer }
         set { values["limit"] = newValue.map { PlanValue(.integer($0)) } }
@@ -15,7 +15,7 @@ extension PlanOverrides {
         set { values["categories"] = PlanValue(texts: newValue) }
     }
 
-    /// Reference videos or statistics for every suite.
+    /// Reference videos or statistics for every test set.
     public var reference: [String] {
         get { values["reference"]?.texts ?? [] }
         set { values["reference"] = PlanValue(texts: newValue) }
@@ -75,7 +75,7 @@ extension PlanOverrides {
         set { values["until-decided"] = PlanValue(texts: newValue) }
     }
 
-    /// For the suites that are the user's own folders or manifests.
+    /// For the test sets that are the user's own folders or manifests.
     public var input: InputOptions {
         get { values.of { $0.group == .files }.configuration.input }
         set {

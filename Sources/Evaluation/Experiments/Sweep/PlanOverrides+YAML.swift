@@ -9,35 +9,36 @@ import Yams
 extension PlanOverrides {
     /// The plan with the chosen models and test sets, and with the places of their data.
     ///
-    /// - Throws: `RunnerError.option` for a value that no suite of the plan has a use for.
-    func choosingEntries(of plan: Node, suites: SuiteRegistry) throws -> Node {
+    /// - Throws: `RunnerError.option` for a value that no test set of the plan has a use for.
+    func choosingEntries(of plan: Node, testSetRegistry: TestSetRegistry) throws -> Node {
         guard var fields = plan.mapping else { return plan }
         if !generators.isEmpty {
             let models = generators.map { PathKind(at: $0) == .file ? Self.fullPath($0) : $0 }
             fields.set("models", Node(models.map { Node($0) }))
         }
         if let ablations { fields.replaceEverywhere("ablations", with: Node(ablations)) }
-        let changesSuites = hasCustomGenerator || !tables.isEmpty || !data.isEmpty || !annotations.isEmpty
-        guard changesSuites else { return .mapping(fields) }
+        let changesTestSets = hasCustomGenerator || !tables.isEmpty || !data.isEmpty || !annotations.isEmpty
+        guard changesTestSets else { return .mapping(fields) }
 
-        var entries = try entriesOfTables(among: fields.suiteEntries)
-        var planned = entries.map(suites.definition(of:))
+        var entries = try entriesOfTables(among: fields.testSetEntries)
+        var planned = entries.map(testSetRegistry.definition(of:))
         if !planned.contains(where: { [.dataset, .user].contains($0?.source) }) {
             // Without a dataset, `--data` is the folder of the plan's tables.
             for (index, entry) in entries.enumerated()
             where FileKind(path: entry["test_set"]?.string ?? "") == .text
                 || ManifestText.isTable(entry["test_set"]?.string ?? "")
             {
-                planned[index] = try suites.definition("folder")
+                planned[index] = try testSetRegistry.definition("folder")
             }
         }
         let locations = try DatasetLocations(
-            data: data, annotations: annotations, for: planned.compactMap(\.self), suites: suites)
-        for case (let index, let suite?) in planned.enumerated() {
-            if let path = locations.data(of: suite) {
+            data: data, annotations: annotations, for: planned.compactMap(\.self),
+            testSetRegistry: testSetRegistry)
+        for case (let index, let definition?) in planned.enumerated() {
+            if let path = locations.data(of: definition) {
                 entries[index].mapping?.set("data", Node(Self.fullPath(path)))
             }
-            if let path = locations.annotations(of: suite) {
+            if let path = locations.annotations(of: definition) {
                 entries[index].mapping?.set("annotations", Node(Self.fullPath(path)))
             }
         }
@@ -73,7 +74,7 @@ extension PlanOverrides {
     }
 
     /// The plan with the keys of the command line. `MergedSettings` writes the settings of models.
-    func writingKeys(into plan: Node, suites: SuiteRegistry) -> Node {
+    func writingKeys(into plan: Node, testSetRegistry: TestSetRegistry) -> Node {
         guard var fields = plan.mapping else { return plan }
         for option in PlanOption.all where option.isCommon && values.replacedNames.contains(option.name) {
             fields[option.key] = nil
@@ -81,11 +82,11 @@ extension PlanOverrides {
         let given = fullValues
         fields.set(given.of(\.isCommon))
 
-        guard !values.of(\.isOfSuite).isEmpty else { return .mapping(fields) }
-        let entries = fields.suiteEntries
+        guard !values.of(\.isOfTestSet).isEmpty else { return .mapping(fields) }
+        let entries = fields.testSetEntries
         let completed = entries.map { listed -> Node in
             var entry = listed
-            entry.mapping?.set(given.of(testSet: listed, among: entries, suites: suites))
+            entry.mapping?.set(given.of(testSet: listed, among: entries, testSetRegistry: testSetRegistry))
             return entry
         }
         fields["test_sets"] = Node(completed)
@@ -95,7 +96,7 @@ extension PlanOverrides {
 
 extension PlanOption {
     /// Whether it holds for all test sets and is no setting of models.
-    var isCommon: Bool { !isOfSuite && !Self.settingNames.contains(name) }
+    var isCommon: Bool { !isOfTestSet && !Self.settingNames.contains(name) }
 }
 
 // The values of the command line, beside a plan.
@@ -108,20 +109,20 @@ extension PlanValues {
     }
 
     /// Values about the user's own files skip the bundled test sets; if there are only such, each gets them and rejects them.
-    func of(testSet entry: Node, among entries: [Node], suites: SuiteRegistry) -> PlanValues {
+    func of(testSet entry: Node, among entries: [Node], testSetRegistry: TestSetRegistry) -> PlanValues {
         func isOwn(_ entry: Node) -> Bool {
-            ![.dataset, .procedural].contains(suites.definition(of: entry)?.source)
+            ![.dataset, .procedural].contains(testSetRegistry.definition(of: entry)?.source)
         }
         let takesAll = isOwn(entry) || !entries.contains(where: isOwn)
         return of { option in
-            option.isOfSuite && (takesAll || ![.files, .prompts, .images].contains(option.group))
+            option.isOfTestSet && (takesAll || ![.files, .prompts, .images].contains(option.group))
         }
     }
 }
 
-extension SuiteRegistry {
+extension TestSetRegistry {
     /// nil for an entry of `test_sets` that names a folder or a manifest, or nothing.
-    fileprivate func definition(of entry: Node) -> SuiteDefinition? {
+    fileprivate func definition(of entry: Node) -> TestSetDefinition? {
         let name = entry.scalar?.string ?? entry["test_set"]?.string
         return name.flatMap(ids.spelt).flatMap { try? definition($0) }
     }
@@ -129,7 +130,7 @@ extension SuiteRegistry {
 
 extension Node.Mapping {
     /// With a name written out as `test_set: NAME`. A plan of folders needs none, and has one without fields.
-    var suiteEntries: [Node] {
+    var testSetEntries: [Node] {
         let listed = self["test_sets"] ?? .mapping([:])
         let entries = listed.sequence.map(Array.init) ?? [listed]
         return entries.map { $0.scalar == nil ? $0 : .mapping(Node.Mapping([(Node("test_set"), $0)])) }
@@ -148,7 +149,7 @@ extension Node.Mapping {
     fileprivate mutating func replaceEverywhere(_ key: String, with value: Node) {
         self[key] = value
 
-        var entries = suiteEntries
+        var entries = testSetEntries
         guard entries.contains(where: { $0[key] != nil }) else { return }
         for index in entries.indices { entries[index].mapping?[key] = nil }
         self["test_sets"] = Node(entries)

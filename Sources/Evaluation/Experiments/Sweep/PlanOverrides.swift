@@ -9,13 +9,13 @@ import Harness
 ///
 /// Paths are relative to the working directory.
 public struct PlanOverrides: Sendable {
-    /// Numbers of the paper's tables to fill; empty for all suites of the plan.
+    /// Numbers of the paper's tables to fill; empty for all test sets of the plan.
     public var tables: [Int] = []
-    /// A folder that holds the datasets under the names of their suites, or `SUITE=PATH` for one of them.
+    /// A folder that holds the datasets under the names of their test sets, or `SUITE=PATH` for one of them.
     public var data: [String] = []
     /// The annotation file of the only dataset, or `SUITE=FILE`.
     public var annotations: [String] = []
-    /// Over the plan's common generator options. Those of a single suite or variant still take precedence.
+    /// Over the plan's common generator options. Those of a single test set or variant still take precedence.
     public var options = GeneratorOptionValues()
     /// Factors, each as `--vary` takes it: `text-guidance=1,4,7.5`. They replace the plan's values of the same settings.
     public var vary: [String] = []

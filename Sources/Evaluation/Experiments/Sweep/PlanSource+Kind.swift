@@ -57,7 +57,7 @@ extension PlanSource {
             document.root = .record(record)
             do {
                 return try !document.records(idsMayNameFiles: true).isEmpty
-            } catch SuiteError.definition {
+            } catch TestSetError.definition {
                 // It has a list of files, and another list of the wrong length.
                 return true
             } catch {

@@ -58,7 +58,7 @@ package struct PlanSource: Sendable {
     private var hasAblations: Bool {
         get throws {
             guard let fields = try written().mapping else { return false }
-            return fields["ablations"] != nil || fields.suiteEntries.contains { $0["ablations"] != nil }
+            return fields["ablations"] != nil || fields.testSetEntries.contains { $0["ablations"] != nil }
         }
     }
 
@@ -68,7 +68,7 @@ package struct PlanSource: Sendable {
         switch kind {
         case .file:
             guard PathKind(at: name) != nil else {
-                throw SuiteError.unreadable(
+                throw TestSetError.unreadable(
                     file: name, reason: "no such file or folder" + NearestNames.hint(forPath: name))
             }
             return try ManifestText.read(name)
@@ -84,13 +84,15 @@ package struct PlanSource: Sendable {
     /// - Parameters:
     ///   - options: further options of the command that runs the plan.
     ///   - allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
-    /// - Throws: `SuiteError.syntax` for a file that is no YAML, `RunnerError.plan` with every problem.
+    /// - Throws: `TestSetError.syntax` for a file that is no YAML, `RunnerError.plan` with every problem.
     package func read(
-        suites: SuiteRegistry, options: [PlanCommand.Option] = [], allowsMissingDatasets: Bool = false
+        testSetRegistry: TestSetRegistry, options: [PlanCommand.Option] = [],
+        allowsMissingDatasets: Bool = false
     )
         throws -> Plan
     {
-        var plan = try reader(suites, allowsMissingDatasets: allowsMissingDatasets).read(root(suites))
+        var plan = try reader(testSetRegistry, allowsMissingDatasets: allowsMissingDatasets).read(
+            root(testSetRegistry))
         if overrides.ablations != nil { plan.name += "-ablation" }
         plan.run.planText = try originalText()
         plan.run.planValues = try Self.possiblePaths(in: written()).uniqued()
@@ -101,12 +103,13 @@ package struct PlanSource: Sendable {
         let whole = withAllTables(beside: plan)
         plan.command = whole.command(with: options)
         // Where no plan can express the options, the recorded command still has them.
-        plan.text = try (try? whole.text(suites: suites)) ?? originalText()
+        plan.text = try (try? whole.text(testSetRegistry: testSetRegistry)) ?? originalText()
         guard !overrides.tables.isEmpty else { return plan }
 
         // The data of the other tables may be missing.
         let all =
-            try whole.reader(suites, allowsMissingDatasets: true).draft(whole.root(suites))?.testSets ?? []
+            try whole.reader(testSetRegistry, allowsMissingDatasets: true).draft(whole.root(testSetRegistry))?
+            .testSets ?? []
         let selected = plan.testSets
         plan.testSets = all.uniqued(by: \.name).map { testSet in
             var other = testSet
@@ -133,7 +136,7 @@ package struct PlanSource: Sendable {
         guard !overrides.tables.isEmpty else { return self }
         var all = overrides
         all.tables = []
-        // An annotation file without a suite belongs to the only dataset of the selected tables.
+        // An annotation file without a test set belongs to the only dataset of the selected tables.
         if let dataset = selected.testSets.first(where: { $0.annotations != nil })?.id {
             all.annotations = all.annotations.map { PathKind(at: $0) == nil ? $0 : "\(dataset)=\($0)" }
         }
@@ -144,29 +147,31 @@ package struct PlanSource: Sendable {
     ///
     /// - Parameter metrics: in place of those of the plan and its test sets.
     /// - Throws: `RunnerError` for settings that cannot be read, or that no plan can express.
-    package func text(suites: SuiteRegistry, metrics: [String]? = nil) throws -> String {
+    package func text(testSetRegistry: TestSetRegistry, metrics: [String]? = nil) throws -> String {
         let original = try originalText()
         guard !overrides.commandOptions.isEmpty || metrics != nil else { return original }
         // Only the opening comment survives the way through the parser.
         let comment = original.split(separator: "\n").prefix { $0.hasPrefix("#") }.map { $0 + "\n" }
-        var reader = try reader(suites, allowsMissingDatasets: true)
+        var reader = try reader(testSetRegistry, allowsMissingDatasets: true)
         reader.allowsMissingWeights = true
-        let withSettings = try MergedSettings(reader: reader).written(into: root(suites))
-        var plan = overrides.writingKeys(into: withSettings, suites: suites)
+        let withSettings = try MergedSettings(reader: reader).written(into: root(testSetRegistry))
+        var plan = overrides.writingKeys(into: withSettings, testSetRegistry: testSetRegistry)
         if let metrics { plan.mapping?.replaceMetrics(with: metrics) }
         return try comment.joined() + Yams.serialize(node: plan, width: -1, allowUnicode: true)
     }
 
-    private func reader(_ suites: SuiteRegistry, allowsMissingDatasets: Bool) throws -> SweepPlanReader {
+    private func reader(_ testSetRegistry: TestSetRegistry, allowsMissingDatasets: Bool) throws
+        -> SweepPlanReader
+    {
         SweepPlanReader(
-            file: file, isImplied: kind == .testSet, suites: suites,
+            file: file, isImplied: kind == .testSet, testSetRegistry: testSetRegistry,
             allowsMissingDatasets: allowsMissingDatasets,
             givenValues: overrides.fullValues,
             givenSettings: try overrides.settings())
     }
 
-    private func root(_ suites: SuiteRegistry) throws -> Node {
-        try overrides.choosingEntries(of: written(), suites: suites)
+    private func root(_ testSetRegistry: TestSetRegistry) throws -> Node {
+        try overrides.choosingEntries(of: written(), testSetRegistry: testSetRegistry)
     }
 
     /// The plan under the keys that the reader knows.

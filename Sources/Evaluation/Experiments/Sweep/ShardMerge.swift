@@ -23,7 +23,7 @@ public struct ShardMerge {
         var folder: SweepFolder
         var database: String
         var shard: ShardRecord
-        /// The run of each suite of the plan.
+        /// The run of each test set of the plan.
         var runs: [Run]
     }
 
@@ -187,15 +187,15 @@ public struct ShardMerge {
                 matching.first { known[$0].1.invocation.reportFolder == plan.invocation.reportFolder }
                 ?? matching.first
             let named = known.firstIndex { $0.1.invocation.reportFolder == plan.invocation.reportFolder }
-            guard let place = own ?? named ?? known.firstIndex(where: { $0.1.suite.id == plan.suite.id })
+            guard let place = own ?? named ?? known.firstIndex(where: { $0.1.testSet.id == plan.testSet.id })
             else {
                 throw RunnerError.unlike(
                     planFile, folder.path, what: "the test sets",
-                    first: plans.map(\.suite.id).joined(separator: ", "),
-                    second: known.reversed().map(\.1.suite.id).uniqued().joined(separator: ", "))
+                    first: plans.map(\.testSet.id).joined(separator: ", "),
+                    second: known.reversed().map(\.1.testSet.id).uniqued().joined(separator: ", "))
             }
             let (record, found) = known[place]
-            if found.suite.hash != plan.suite.hash,
+            if found.testSet.hash != plan.testSet.hash,
                 let today = zip(plans, inputs).first(where: { $0.0 == plan })?.1
             {
                 try requireSameFiles(today, as: RunInputs(run: record.id, in: store), of: folder)
@@ -254,8 +254,8 @@ public struct ShardMerge {
 extension ShardMerge {
     /// What two plans can differ in, as a person would name it, with the text that is shown of each.
     private static let aspects: [(what: String, text: @Sendable (RunPlan) throws -> String)] = [
-        ("the test set", { "\($0.suite.id) \($0.suite.version)" }), ("the protocol", settings),
-        ("the test set's contents", { "\($0.suite.id), hash \($0.suite.hash.prefix(12))…" }),
+        ("the test set", { "\($0.testSet.id) \($0.testSet.version)" }), ("the protocol", settings),
+        ("the test set's contents", { "\($0.testSet.id), hash \($0.testSet.hash.prefix(12))…" }),
         ("the samples", { "\($0.selection.count): \($0.selection.joined(separator: ", "))" }),
         ("the seeds", { SeedList.describe($0.seeds) }), ("the weights", { $0.weights }),
         ("the variants", { $0.variants.map(\.id).joined(separator: ", ") }),
@@ -270,7 +270,7 @@ extension ShardMerge {
     ]
 
     private static func settings(_ plan: RunPlan) -> String {
-        let settings = plan.suite.settings
+        let settings = plan.testSet.settings
         return "\(settings.width)×\(settings.height), \(settings.frames) frames, "
             + "\(settings.framesPerSecond) fps"
     }

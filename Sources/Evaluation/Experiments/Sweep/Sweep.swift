@@ -4,9 +4,9 @@ import Harness
 import Store
 import Tensor
 
-/// A plan file, resolved: one plan per suite. ``SweepEvaluation`` runs a plan file.
+/// A plan file, resolved: one plan per test set. ``SweepEvaluation`` runs a plan file.
 public struct Sweep: Sendable {
-    /// The plan of one suite.
+    /// The plan of one test set.
     public struct Run: Sendable {
         /// The name of its test set.
         public var name: String
@@ -14,7 +14,7 @@ public struct Sweep: Sendable {
     }
 
     package let plan: Plan
-    /// One run per suite, in the plan's order.
+    /// One run per test set, in the plan's order.
     public let runs: [Run]
 
     /// Reads and resolves the whole plan, so that all errors are reported before any work.
@@ -26,10 +26,11 @@ public struct Sweep: Sendable {
     ///   - directory: where that is given.
     /// - Throws: `RunnerError.plan` with lines, and the errors of `PlanResolver.resolve`.
     public init(
-        file: String, suites: SuiteRegistry, resolver: PlanResolver, only part: PlanFilter = .init(),
+        file: String, suites testSetRegistry: TestSetRegistry, resolver: PlanResolver,
+        only part: PlanFilter = .init(),
         threads: Int, device: Device? = nil, command: String, directory: String? = nil
     ) throws {
-        var plan = try PlanSource(file).read(suites: suites)
+        var plan = try PlanSource(file).read(testSetRegistry: testSetRegistry)
         plan.run.command = command
         plan.run.directory = directory
         try self.init(plan, resolver: resolver, only: part, threads: threads, device: device)

@@ -7,7 +7,7 @@ import Reports
 import Store
 import Tensor
 
-/// Runs an experiment plan: one ``Evaluation`` for each of its suites, in one store.
+/// Runs an experiment plan: one ``Evaluation`` for each of its test sets, in one store.
 ///
 ///     var overrides = PlanOverrides()
 ///     overrides.tables = [3]
@@ -53,25 +53,28 @@ public struct SweepEvaluation: Sendable {
     /// - Parameters:
     ///   - plan: a plan file, a test set, or `paper` for the tables of the ConsistI2V paper.
     ///   - folder: where results go; `runs/` and the plan's name unless told otherwise.
-    /// - Throws: `RunnerError.plan` with every problem of the plan, `SuiteError`.
+    /// - Throws: `RunnerError.plan` with every problem of the plan, `TestSetError`.
     public init(
         plan: String, overrides: PlanOverrides = PlanOverrides(), folder: String? = nil,
-        suites: SuiteRegistry? = nil, locator: WeightLocator = .standard
+        suites testSetRegistry: TestSetRegistry? = nil, locator: WeightLocator = .standard
     ) throws {
         try self.init(
-            PlanSource(plan, overrides: overrides), folder: folder, suites: try suites ?? SuiteRegistry(),
+            PlanSource(plan, overrides: overrides), folder: folder,
+            testSetRegistry: try testSetRegistry ?? TestSetRegistry(),
             locator: locator)
     }
 
     /// - Parameter options: further options of the command that repeats the sweep.
     package init(
-        _ source: PlanSource, folder: String?, suites: SuiteRegistry, locator: WeightLocator = .standard,
+        _ source: PlanSource, folder: String?, testSetRegistry: TestSetRegistry,
+        locator: WeightLocator = .standard,
         options: [PlanCommand.Option] = [], allowsMissingDatasets: Bool = false
     ) throws {
-        plan = try source.read(suites: suites, options: options, allowsMissingDatasets: allowsMissingDatasets)
+        plan = try source.read(
+            testSetRegistry: testSetRegistry, options: options, allowsMissingDatasets: allowsMissingDatasets)
 
         let root = folder.map { ResultFolder($0) } ?? ResultFolder(name: plan.name, for: source.input)
-        context = EvaluationContext(folder: root, suites: suites, locator: locator)
+        context = EvaluationContext(folder: root, testSetRegistry: testSetRegistry, locator: locator)
     }
 
     /// The results of the whole plan, or of this shard. A shard has a folder of its own unless the user named one.
@@ -114,7 +117,7 @@ public struct SweepEvaluation: Sendable {
         return driver
     }
 
-    /// Downloads missing weights, generates and scores what is missing, and writes a report for each suite and one for all.
+    /// Downloads missing weights, generates and scores what is missing, and writes a report for each test set and one for all.
     ///
     /// - Throws: ``Evaluation/Interrupted``, with everything finished kept, and what ``Evaluation`` throws.
     public func run(
@@ -167,17 +170,17 @@ public struct SweepEvaluation: Sendable {
     {
         let entries = try plan.testSets(in: filter)
         let runs = plan.testSets.compactMap { entry in
-            results.reportsBySuite[entry.name].map { PaperTables.Run(table: entry.table, report: $0) }
+            results.reportsByTestSet[entry.name].map { PaperTables.Run(table: entry.table, report: $0) }
         }
         let home = URL(fileURLWithPath: folder.path, isDirectory: true)
         try PaperTables(runs)?.write(to: home, note: observer.report)
 
-        // A table that this command touches is filled from all its suites.
+        // A table that this command touches is filled from all its test sets.
         let tables = PaperTables(runs.filter { entries.map(\.table).contains($0.table) })
         return SweepReport(
             names: entries.map(\.name), runs: results.reports, outcomes: results.outcomes, folder: home,
             paperTables: tables?.markdown, experiment: results.experiment,
-            reportsBySuite: results.reportsBySuite,
+            reportsByTestSet: results.reportsByTestSet,
             hasWholePaper: try refreshPaper(results, of: driver, observer),
             lacksNamedMetric: results.lacksNamedMetric)
     }
@@ -200,35 +203,35 @@ public struct SweepEvaluation: Sendable {
 
 /// The result of a sweep.
 public struct SweepReport: Sendable {
-    /// Names of the plan's suites, in its order.
+    /// Names of the plan's test sets, in its order.
     public let names: [String]
-    /// The report of each suite.
+    /// The report of each test set.
     public let runs: [EvaluationReport]
-    /// What is finished, failed and missing in each suite.
+    /// What is finished, failed and missing in each test set.
     public let outcomes: [RunOutcome]
     /// The folder with the store, the videos and the report. Several test sets have a subfolder each.
     public let folder: URL
-    /// The paper's tables as Markdown; nil unless the plan's suites name some.
+    /// The paper's tables as Markdown; nil unless the plan's test sets name some.
     public let paperTables: String?
-    /// All suites of the folder, also those that this command did not work on.
+    /// All test sets of the folder, also those that this command did not work on.
     package let experiment: ExperimentResults?
     /// Their reports, by their names.
-    let reportsBySuite: [String: Report]
+    let reportsByTestSet: [String: Report]
     /// False if a table or a figure of the plan's paper could not be made.
     let hasWholePaper: Bool
     /// Whether some test set cannot have a metric that the user has named.
     let lacksNamedMetric: Bool
 
-    /// The first page for all suites; nil after an interruption, and for a shard.
+    /// The first page for all test sets; nil after an interruption, and for a shard.
     package var page: FirstPage? {
         guard let experiment else { return nil }
-        let suites = experiment.suites.map {
-            SweepDocument.Suite($0.name, reportsBySuite[$0.name].map(ReportPages.init))
+        let testSets = experiment.testSets.map {
+            SweepDocument.TestSet($0.name, reportsByTestSet[$0.name].map(ReportPages.init))
         }
-        return SweepDocument(title: experiment.title, suites, paperTables: experiment.paperTables).page
+        return SweepDocument(title: experiment.title, testSets, paperTables: experiment.paperTables).page
     }
 
-    /// 0, 2 (some samples or metrics are missing), 69 (no metric of any suite has its weights), 130 (interrupted).
+    /// 0, 2 (some samples or metrics are missing), 69 (no metric of any test set has its weights), 130 (interrupted).
     public var exitCode: Int32 {
         let codes = Set(outcomes.map(\.exitCode))
         if codes.contains(130) { return 130 }

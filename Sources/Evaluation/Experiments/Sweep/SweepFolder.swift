@@ -3,7 +3,7 @@ import Foundation
 import Harness
 import Store
 
-/// The results of a sweep or of one shard: a store, its videos, and a report per suite.
+/// The results of a sweep or of one shard: a store, its videos, and a report per test set.
 public struct SweepFolder: Sendable, Hashable {
     public let path: String
 

@@ -98,9 +98,9 @@ extension SweepPlanReader {
         request.options.width = width(in: fields(with: "width"))
         request.variants = texts("variants")
         request.metrics = texts("metrics")
-        // Released plans say `suites`. An entry's own choice counts, whichever key the common one has.
+        // Released plans say `testSets`. An entry's own choice counts, whichever key the common one has.
         let keys = ["test_sets", "suites"]
-        request.suites = keys.first { own?.node($0) != nil }.map(texts) ?? keys.flatMap(texts)
+        request.testSets = keys.first { own?.node($0) != nil }.map(texts) ?? keys.flatMap(texts)
         request.samples = texts("samples")
         request.frames = texts("frames")
         request.categories = texts("categories")

@@ -6,7 +6,7 @@ import Harness
 import Yams
 
 extension SweepPlanReader {
-    /// What holds for all suites.
+    /// What holds for all test sets.
     func configuration(
         _ fields: PlanFields, _ values: PlanValues, _ generators: [NamedGenerator], folders: [String]
     )
@@ -27,17 +27,17 @@ extension SweepPlanReader {
         return run
     }
 
-    /// What one suite does differently from the rest of the plan.
+    /// What one test set does differently from the rest of the plan.
     ///
-    /// - Parameter common: what holds for all suites.
+    /// - Parameter common: what holds for all test sets.
     func addSettings(
-        _ fields: PlanFields, to entry: inout Plan.TestSet, _ generators: [NamedGenerator],
+        _ fields: PlanFields, to entry: inout Plan.PlannedTestSet, _ generators: [NamedGenerator],
         common: RunConfiguration
     ) {
         entry.metrics = metrics(fields)
         if fields.node("ablations") != nil { entry.ablations = ablations(fields, generators) }
         guard let field = fields.node("options") else { return }
-        entry.settings = options(field, origin: .suite, for: common.generators)
+        entry.settings = options(field, origin: .testSet, for: common.generators)
         var run = common
         run.settings += entry.settings
         check(run, generators, line: field.line)

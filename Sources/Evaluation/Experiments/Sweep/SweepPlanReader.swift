@@ -21,7 +21,7 @@ struct SweepPlanReader {
     let file: String
     /// Whether the user has named only a test set.
     let isImplied: Bool
-    let suites: SuiteRegistry
+    let testSetRegistry: TestSetRegistry
     /// Whether a public dataset may be absent, as in a dry run.
     let allowsMissingDatasets: Bool
     /// What the command line puts in place of the plan's keys and `options`, with full paths.
@@ -70,7 +70,7 @@ struct SweepPlanReader {
         var run = configuration(fields, values, generators, folders: models.folders)
         run.comparison = sharedProtocol(of: models, run.comparison)
         let devices = values[PlanOption.device.name].flatMap { try? DeviceList($0.text) } ?? .cpu
-        var entries = suiteEntries(fields, models, common: run)
+        var entries = testSetEntries(fields, models, common: run)
         nameTablesThatCanRun(entries)
         assign(models.imported, to: &entries, comparison: run.comparison)
         // A misspelt generator is told already.
@@ -125,13 +125,13 @@ struct SweepPlanReader {
 }
 
 extension SweepPlanReader {
-    private static let suiteFields =
+    private static let testSetFields =
         ["test_set", "data", "name", "annotations", "metrics", "ablations", "options", "table"]
-        + PlanOption.all.filter(\.isOfSuite).map(\.key)
+        + PlanOption.all.filter(\.isOfTestSet).map(\.key)
 
-    private func suiteEntries(
+    private func testSetEntries(
         _ fields: PlanFields, _ models: Models, common: RunConfiguration
-    ) -> [Plan.TestSet] {
+    ) -> [Plan.PlannedTestSet] {
         let generators = models.generators
         let needsNoTestSet = !models.folders.isEmpty && generators.isEmpty && models.imported.isEmpty
         let implied = needsNoTestSet ? [Placed(value: Node.mapping([:]), line: fields.line)] : nil
@@ -142,8 +142,8 @@ extension SweepPlanReader {
             problems.add("test_sets: expected at least one test set, found none", at: fields.line)
             return []
         }
-        let defaults = fields.values(of: \.isOfSuite)
-        var entries: [Plan.TestSet] = []
+        let defaults = fields.values(of: \.isOfTestSet)
+        var entries: [Plan.PlannedTestSet] = []
         for node in nodes {
             let lacksTestSet = needsNoTestSet && node.value.mapping != nil && node.value["test_set"] == nil
             guard let (read, own) = lacksTestSet ? entry(ofFolders: node) : entry(ofTestSet: node) else {
@@ -151,8 +151,9 @@ extension SweepPlanReader {
             }
             var entry = read
             if let own { addSettings(own, to: &entry, generators, common: common) }
-            let given = givenValues.of(testSet: node.value, among: nodes.map(\.value), suites: suites)
-            entry.values = checked(defaults.replaced(by: own?.values(of: \.isOfSuite) ?? [:], given))
+            let given = givenValues.of(
+                testSet: node.value, among: nodes.map(\.value), testSetRegistry: testSetRegistry)
+            entry.values = checked(defaults.replaced(by: own?.values(of: \.isOfTestSet) ?? [:], given))
             if let images = entry.values["images"], !entry.scoresFolders {
                 problems.add(
                     "images: the test set “\(entry.name)” has its own input images; remove it",
@@ -168,14 +169,16 @@ extension SweepPlanReader {
         return entries
     }
 
-    private func entry(ofTestSet node: Placed<Node>) -> (Plan.TestSet, PlanFields?)? {
-        guard let (id, own) = named(node, in: "test_sets", "ID", known: Self.suiteFields) else { return nil }
-        return suiteEntry(id, own).map { ($0, own) }
+    private func entry(ofTestSet node: Placed<Node>) -> (Plan.PlannedTestSet, PlanFields?)? {
+        guard let (id, own) = named(node, in: "test_sets", "ID", known: Self.testSetFields) else {
+            return nil
+        }
+        return testSetEntry(id, own).map { ($0, own) }
     }
 
     /// Scores the plan's folders as `score` does.
-    private func entry(ofFolders node: Placed<Node>) -> (Plan.TestSet, PlanFields?)? {
-        let known = Self.suiteFields.filter {
+    private func entry(ofFolders node: Placed<Node>) -> (Plan.PlannedTestSet, PlanFields?)? {
+        let known = Self.testSetFields.filter {
             !["data", "annotations", "ablations", "options", "table"].contains($0)
         }
         guard let fields = PlanFields(node.value, "test_sets", known: known, problems: problems) else {
@@ -187,41 +190,41 @@ extension SweepPlanReader {
     }
 
     private func entry(named name: String, id: String, _ fields: PlanFields?, line: Int)
-        -> Plan.TestSet
+        -> Plan.PlannedTestSet
     {
-        Plan.TestSet(
+        Plan.PlannedTestSet(
             name: fields.flatMap(folderName) ?? name, id: id,
             line: line)
     }
 
-    private func suiteEntry(_ given: Placed<String>, _ fields: PlanFields?) -> Plan.TestSet? {
+    private func testSetEntry(_ given: Placed<String>, _ fields: PlanFields?) -> Plan.PlannedTestSet? {
         var id = given.value
         var name = id
         var data = fields?.text("data")
         var annotations = fields?.text("annotations")
         let place = FieldPattern.place(ofTestSet: path(id))
-        if !suites.ids.contains(id), data == nil || PathKind(at: place) == .file, !id.isEmpty,
+        if !testSetRegistry.ids.contains(id), data == nil || PathKind(at: place) == .file, !id.isEmpty,
             PathKind(at: place) != nil || place != path(id),
-            suites.ids.spelt(like: id).map(isDataset) != true
+            testSetRegistry.ids.spelt(like: id).map(isDataset) != true
         {
-            // A folder or manifest of the user's is a suite by itself.
+            // A folder or manifest of the user's is a test set by itself.
             let url = URL(fileURLWithPath: place).standardizedFileURL
             name = (PathKind(at: url.path) == .folder ? url : url.deletingPathExtension()).lastPathComponent
             if data == nil { data = given } else { annotations = annotations ?? given }
             id = "folder"
-        } else if let known = suites.ids.spelt(like: id) {
+        } else if let known = testSetRegistry.ids.spelt(like: id) {
             id = known
             name = known
         }
-        let definition: SuiteDefinition
+        let definition: TestSetDefinition
         do {
-            definition = try suites.definition(id)
-        } catch SuiteError.unknownSuite {
+            definition = try testSetRegistry.definition(id)
+        } catch TestSetError.unknownTestSet {
             let nearPath = NearestNames.nearestPath(to: path(id)).map {
                 id.dropLast(id.fileName.count) + $0.fileName
             }
             problems.addUnknown(
-                "test set", id, suites.ids + (nearPath.map { [String($0)] } ?? []), at: given.line)
+                "test set", id, testSetRegistry.ids + (nearPath.map { [String($0)] } ?? []), at: given.line)
             return nil
         } catch {
             problems.add("\(error)", at: given.line)
@@ -236,39 +239,43 @@ extension SweepPlanReader {
         return entry
     }
 
-    private func isDataset(_ id: String) -> Bool { (try? suites.definition(id))?.source == .dataset }
+    private func isDataset(_ id: String) -> Bool { (try? testSetRegistry.definition(id))?.source == .dataset }
 
     /// - Parameter isOfPaper: whether the entry fills a table of the paper. Its path is then where the dataset is expected, so a
     ///   dry run goes on without it; in other plans a path that leads nowhere is a mistake.
-    private func check(_ data: Placed<String>?, of suite: SuiteDefinition, at line: Int, isOfPaper: Bool) {
-        let needsData = suite.source == .user || suite.source == .dataset
-        let mayBeMissing = allowsMissingDatasets && suite.source == .dataset
+    private func check(
+        _ data: Placed<String>?, of definition: TestSetDefinition, at line: Int, isOfPaper: Bool
+    ) {
+        let needsData = definition.source == .user || definition.source == .dataset
+        let mayBeMissing = allowsMissingDatasets && definition.source == .dataset
         guard let data else {
             if needsData, !mayBeMissing {
                 let remedy = isImplied ? "--data FOLDER" : "“data: PATH”"
-                problems.add("the test set “\(suite.id)” needs its files: add \(remedy)", at: line)
+                problems.add("the test set “\(definition.id)” needs its files: add \(remedy)", at: line)
             }
             return
         }
         if !needsData {
-            problems.add("the test set “\(suite.id)” has its own samples; remove “data”", at: data.line)
+            problems.add("the test set “\(definition.id)” has its own samples; remove “data”", at: data.line)
         }
-        let place = suite.source == .user ? FieldPattern.place(ofTestSet: path(data.value)) : path(data.value)
+        let place =
+            definition.source == .user ? FieldPattern.place(ofTestSet: path(data.value)) : path(data.value)
         guard PathKind(at: place) == nil, !(mayBeMissing && isOfPaper)
         else { return }
-        guard isOfPaper, suite.source == .dataset else {
+        guard isOfPaper, definition.source == .dataset else {
             return problems.add(
                 "data: \(place) does not exist"
                     + (isImplied ? "" : " (paths are relative to the plan)"), at: data.line)
         }
-        let advice = (try? DatasetRelease(suiteFolder: suites.folder(of: suite)))?.advice(for: suite)
+        let advice = (try? DatasetRelease(testSetFolder: testSetRegistry.folder(of: definition)))?.advice(
+            for: definition)
         problems.add(
-            "the dataset \(suite.title) is not at \(path(data.value)); name its place with --data."
+            "the dataset \(definition.title) is not at \(path(data.value)); name its place with --data."
                 + (advice.map { " \($0)" } ?? ""), at: PlanProblem.commandLine)
     }
 
     /// If datasets of the paper are missing, says which of its tables can do without them.
-    private func nameTablesThatCanRun(_ entries: [Plan.TestSet]) {
+    private func nameTablesThatCanRun(_ entries: [Plan.PlannedTestSet]) {
         let lacking = entries.filter { entry in entry.data.map { PathKind(at: $0) == nil } ?? false }
         let blocked = Set(lacking.compactMap(\.table))
         let ready = entries.compactMap(\.table).uniqued().filter { !blocked.contains($0) }
@@ -472,15 +479,15 @@ extension SweepPlanReader {
         return shared
     }
 
-    /// Gives every variant to the suite that it was imported for, and holds all of them to one protocol.
+    /// Gives every variant to the test set that it was imported for, and holds all of them to one protocol.
     private func assign(
-        _ importedModels: [Imported], to entries: inout [Plan.TestSet], comparison: String?
+        _ importedModels: [Imported], to entries: inout [Plan.PlannedTestSet], comparison: String?
     ) {
         for (file, importedModel, line) in importedModels {
-            let places = entries.indices.filter { entries[$0].id == importedModel.suite }
+            let places = entries.indices.filter { entries[$0].id == importedModel.testSet }
             if places.isEmpty {
                 problems.add(
-                    "models: “\(importedModel.name)” was imported for the test set “\(importedModel.suite)”, which is not "
+                    "models: “\(importedModel.name)” was imported for the test set “\(importedModel.testSet)”, which is not "
                         + "in the plan", at: line)
             }
             for place in places { entries[place].importedModels.append(file) }

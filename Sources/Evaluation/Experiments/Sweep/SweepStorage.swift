@@ -81,8 +81,8 @@ final class SweepStorage: ResultStorage {
         for source in sources where !own.contains(source) && source.lastSaved != nil {
             if interruption.isRequested { break }
             func take() throws {
-                for suite in work {
-                    count += try suite.take(from: source.store, into: store, videos: folder.videoDirectory)
+                for testSet in work {
+                    count += try testSet.take(from: source.store, into: store, videos: folder.videoDirectory)
                 }
             }
             do {

@@ -40,21 +40,21 @@ package struct UnmergedShards: Sendable, Equatable {
         guard let experiment = try store.lastExperiment() else { return nil }
 
         var saved = Saved(folder: folder, date: date, requested: experiment.requested)
-        for suite in experiment.suites where suite.status != .outdated {
-            guard let run = suite.run else { continue }
+        for testSet in experiment.testSets where testSet.status != .outdated {
+            guard let run = testSet.run else { continue }
             let plan = try store.run(run).decodedPlan().version.key
             saved.plans.insert(plan)
-            if suite.status == .current { saved.currentPlans.insert(plan) }
+            if testSet.status == .current { saved.currentPlans.insert(plan) }
         }
         return saved
     }
 
     /// Marks the merged results as outdated where the shards work on another plan.
     package func outdate(_ results: inout ExperimentResults) throws {
-        for (index, suite) in results.suites.enumerated() {
-            guard let run = suite.run else { continue }
+        for (index, testSet) in results.testSets.enumerated() {
+            guard let run = testSet.run else { continue }
             let plan = try run.store.run(run.id).decodedPlan().version.key
-            if shards.last?.plans.contains(plan) == false { results.suites[index].run?.status = .outdated }
+            if shards.last?.plans.contains(plan) == false { results.testSets[index].run?.status = .outdated }
         }
     }
 

@@ -127,8 +127,8 @@ package struct UnusedFiles {
 
     /// What custom models had delivered when a command was killed. An unfinished test set may still take it up.
     private mutating func addDeliveries(of store: Store) throws {
-        let suites = try store.lastExperiment(in: URL(fileURLWithPath: root.path))?.suites ?? []
-        guard suites.allSatisfy({ $0.status == .current }) else { return }
+        let testSets = try store.lastExperiment(in: URL(fileURLWithPath: root.path))?.testSets ?? []
+        guard testSets.allSatisfy({ $0.status == .current }) else { return }
         let names = (try? FileManager.default.contentsOfDirectory(atPath: root.videos)) ?? []
         for folder in names.filter({ $0.hasPrefix(".delivered-") }).sorted().map({ "videos/\($0)" }) {
             let contents =

@@ -26,8 +26,9 @@ package struct GeneratorValidation {
     private let clips: [DemoClip]
     private let scoring: MetricValidation
 
-    package init(locator: WeightLocator, suites: SuiteRegistry, clipsPerCategory: Int = 4) throws {
-        let demo = try DemoValidationClips(suites: suites, clipsPerCategory: clipsPerCategory)
+    package init(locator: WeightLocator, testSetRegistry: TestSetRegistry, clipsPerCategory: Int = 4) throws {
+        let demo = try DemoValidationClips(
+            testSetRegistry: testSetRegistry, clipsPerCategory: clipsPerCategory)
         self.locator = locator
         clips = demo.clips
         scoring = MetricValidation(demo, weights: .demo, locator: locator)

@@ -27,13 +27,14 @@ package struct MetricValidation {
         reference = demo.reference.map { ValidationClip($0, settings: demo.settings) }
     }
 
-    /// Uses clips of the demo suite. Distribution metrics compare them with twice as many others.
+    /// Uses clips of the demo test set. Distribution metrics compare them with twice as many others.
     package init(
-        locator: WeightLocator, suites: SuiteRegistry, clipsPerCategory: Int = 4,
+        locator: WeightLocator, testSetRegistry: TestSetRegistry, clipsPerCategory: Int = 4,
         weights: WeightChoice = .demo
     ) throws {
         self.init(
-            try DemoValidationClips(suites: suites, clipsPerCategory: clipsPerCategory), weights: weights,
+            try DemoValidationClips(testSetRegistry: testSetRegistry, clipsPerCategory: clipsPerCategory),
+            weights: weights,
             locator: locator)
     }
 

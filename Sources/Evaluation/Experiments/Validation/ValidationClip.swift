@@ -33,7 +33,7 @@ package struct ValidationClip {
 }
 
 extension ValidationClip {
-    init(_ clip: DemoClip, settings: SuiteProtocol) {
+    init(_ clip: DemoClip, settings: TestSetProtocol) {
         self.init(
             id: clip.id, videoID: clip.id, frames: clip.frames(settings.frames),
             framesPerSecond: settings.framesPerSecond, prompt: clip.caption,
@@ -103,14 +103,14 @@ package struct ClipCutter {
     }
 }
 
-/// The clips of the demo suite's test split that are validated, and twice as many others as their reference.
+/// The clips of the demo test set's test split that are validated, and twice as many others as their reference.
 struct DemoValidationClips {
-    let settings: SuiteProtocol
+    let settings: TestSetProtocol
     let clips: [DemoClip]
     let reference: [DemoClip]
 
-    init(suites: SuiteRegistry, clipsPerCategory: Int) throws {
-        let settings = try suites.suite("demo").protocolSettings
+    init(testSetRegistry: TestSetRegistry, clipsPerCategory: Int) throws {
+        let settings = try testSetRegistry.testSet("demo").protocolSettings
         func drawn(_ numbers: Range<Int>) -> [DemoClip] {
             numbers.flatMap { number in
                 DemoClip.categories.compactMap {

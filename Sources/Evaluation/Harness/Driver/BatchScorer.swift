@@ -27,8 +27,10 @@ package final class BatchScorer {
         context.folder = ResultFolder(URL(fileURLWithPath: store.path).deletingLastPathComponent().path)
         // No batch should wait for a download, so everything that any of them may need is fetched now.
         if !context.isOffline {
-            try NeededWeights(of: [configuration], suites: context.suites, locator: context.locator)
-                .download(settings: context.downloads, observer: observer)
+            try NeededWeights(
+                of: [configuration], testSetRegistry: context.testSetRegistry, locator: context.locator
+            )
+            .download(settings: context.downloads, observer: observer)
         }
         context.isOffline = true
     }

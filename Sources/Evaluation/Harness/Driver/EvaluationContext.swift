@@ -15,7 +15,7 @@ package struct EvaluationContext: Sendable {
     package var folder: ResultFolder
     /// Path of the store; nil for `store.sqlite` in the folder.
     package var store: String?
-    package var suites: SuiteRegistry
+    package var testSetRegistry: TestSetRegistry
     package var locator: WeightLocator
     /// Whether to go without missing weights instead of downloading them.
     package var isOffline = false
@@ -47,9 +47,9 @@ package struct EvaluationContext: Sendable {
     var programs = ExternalPrograms()
     var survey = NeighbourSurvey()
 
-    package init(folder: ResultFolder, suites: SuiteRegistry, locator: WeightLocator) {
+    package init(folder: ResultFolder, testSetRegistry: TestSetRegistry, locator: WeightLocator) {
         self.folder = folder
-        self.suites = suites
+        self.testSetRegistry = testSetRegistry
         self.locator = locator
     }
 
@@ -88,7 +88,8 @@ package struct EvaluationContext: Sendable {
         results.neighbours = { [self] in survey.programRecords(in: neighbours) }
         if let originalStore, let originalRun { results.original = (originalStore, originalRun) }
 
-        var resolver = PlanResolver(suites: suites, locator: locator, programs: programs, host: results)
+        var resolver = PlanResolver(
+            testSetRegistry: testSetRegistry, locator: locator, programs: programs, host: results)
         resolver.networks = networks
         return resolver
     }

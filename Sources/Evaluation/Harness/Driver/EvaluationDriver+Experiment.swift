@@ -10,9 +10,9 @@ extension EvaluationDriver {
     func experiment(with plans: [RunPlan], in store: Store, _ observer: any RunObserver) throws
         -> ExperimentRequest
     {
-        let earlierRuns = try store.lastRunsOfSuites()
+        let earlierRuns = try store.lastRunsOfTestSets()
         let names = allRequests.map(\.reportFolder)
-        let suites = try zip(plan.testSets, names).map { testSet, name in
+        let testSets = try zip(plan.testSets, names).map { testSet, name in
             var versions: [ExperimentRequest.Version] = []
             if let resolved = plans.first(where: { $0.invocation.reportFolder == name }) {
                 versions = [try resolved.version]
@@ -20,14 +20,14 @@ extension EvaluationDriver {
                 // Resolving reads the whole test set, which is of no use for one without results.
                 versions = self.versions(of: testSet, observer)
             }
-            return ExperimentRequest.Suite(name: name, versions: versions, paperTable: testSet.table)
+            return ExperimentRequest.TestSet(name: name, versions: versions, paperTable: testSet.table)
         }
 
         let last = names.lastIndex(of: plans.last?.invocation.reportFolder) ?? 0
         var command = plan.command
         command?.options += filter.metricOptions
         var experiment = ExperimentRequest(
-            command: command?.text ?? plans[0].command, suites: suites, lastSuite: last)
+            command: command?.text ?? plans[0].command, testSets: testSets, lastTestSet: last)
         experiment.name = plan.origin == .configuration ? nil : plan.name
         experiment.plan = plan.text
         experiment.folder = context.store == nil ? "." : store.name(ofResultsFolder: home)
@@ -35,7 +35,7 @@ extension EvaluationDriver {
     }
 
     /// Results of any of these are current. Other metrics for one test set do not outdate those that have the plan's.
-    private func versions(of testSet: Plan.TestSet, _ observer: any RunObserver) -> [ExperimentRequest
+    private func versions(of testSet: Plan.PlannedTestSet, _ observer: any RunObserver) -> [ExperimentRequest
         .Version]
     {
         var versions: [ExperimentRequest.Version] = []

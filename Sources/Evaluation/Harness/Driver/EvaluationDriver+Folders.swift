@@ -13,17 +13,17 @@ extension EvaluationDriver {
     ///
     /// - Throws: `RunnerError.option`, `ReportError.unwritable`.
     func checkFolders() throws {
-        let suiteFolders = requests.map {
-            ExperimentResults.folder(ofSuite: $0.reportFolder, among: plan.testSets.count, in: home)
+        let testSetFolders = requests.map {
+            ExperimentResults.folder(ofTestSet: $0.reportFolder, among: plan.testSets.count, in: home)
         }
-        let reports = ([home] + suiteFolders).map(\.path.realFolder)
+        let reports = ([home] + testSetFolders).map(\.path.realFolder)
         for configuration in allRequests {
             try checkInputs(of: configuration, against: reports)
         }
 
         guard !part.isShard else { return }
         try ReportFolder(home).requireFree(["report.md", "details.md", "report.html"])
-        for folder in suiteFolders { try ReportFolder(folder).requireFree(ReportFolder.mainFiles) }
+        for folder in testSetFolders { try ReportFolder(folder).requireFree(ReportFolder.mainFiles) }
     }
 
     private func checkInputs(of configuration: RunConfiguration, against reports: [String]) throws {
@@ -49,7 +49,7 @@ extension EvaluationDriver {
         }
     }
 
-    /// A manifest may name files in the folder that its suite's report would get.
+    /// A manifest may name files in the folder that its test set's report would get.
     func checkFiles(of plans: [ResolvedPlan]) throws {
         for plan in plans where self.plan.testSets.count > 1 {
             let report = reportFolder(of: plan.plan).path.realFolder

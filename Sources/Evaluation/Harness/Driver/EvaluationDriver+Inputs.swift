@@ -8,14 +8,14 @@ import Tensor
 
 /// A run cannot be repeated, because its inputs are no longer those that it had.
 struct ChangedInputs: UserFacingError {
-    var suite: String
+    var testSet: String
     var run: Int64
     var changes: [PlanChange]
 
     var exitCode: Int32 { 65 }
 
     var description: String {
-        "the experiment on \(suite) cannot be reproduced, because its inputs have changed:\n"
+        "the experiment on \(testSet) cannot be reproduced, because its inputs have changed:\n"
             + changes.map { "  \($0.text)\n" }.joined()
             + "Restore them. To evaluate today's inputs instead, use the command that is printed without --execute."
     }
@@ -40,7 +40,7 @@ extension EvaluationDriver {
 
         // Further samples leave the recorded scores as they are, and another version is what a user may want to test.
         guard changes.allSatisfy({ $0.isAddition || $0.kind == .version }) else {
-            throw ChangedInputs(suite: resolved.plan.suiteName, run: run, changes: changes)
+            throw ChangedInputs(testSet: resolved.plan.testSetName, run: run, changes: changes)
         }
         if !changes.isEmpty { observer.report(.routine("since the experiment: \(changes.summary)")) }
     }

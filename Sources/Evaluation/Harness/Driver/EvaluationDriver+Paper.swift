@@ -5,10 +5,10 @@ import Store
 
 extension EvaluationDriver {
     /// The results of a test set as the plan would give them in a fresh folder, for the files of a paper.
-    package func plannedResults(of run: ExperimentResults.Run) throws -> ExcerptMaker.Suite {
+    package func plannedResults(of run: ExperimentResults.Run) throws -> ExcerptMaker.TestSet {
         // A report links its cells to the number of their run.
         var stored = try StoredRun(store: run.store, run: run.id, status: nil)
-        stored.suiteCount = run.suiteCount ?? 1
+        stored.testSetCount = run.testSetCount ?? 1
         var joined = try JoinedReport(stored, home: run.home, withPublished: self.plan.withPublished)
         joined.content.provenance.reference = nil
         joined.content.provenance.experiment = nil
@@ -21,6 +21,6 @@ extension EvaluationDriver {
             }
         }
         let content = joined.content.shortening(try ShortPaths(of: [run]))
-        return ExcerptMaker.Suite(run.name, try Report(content)) { joined }
+        return ExcerptMaker.TestSet(run.name, try Report(content)) { joined }
     }
 }

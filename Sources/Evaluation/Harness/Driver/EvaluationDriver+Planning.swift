@@ -115,7 +115,8 @@ extension EvaluationDriver {
     }
 
     func draft(_ configuration: RunConfiguration, _ resolver: PlanResolver) throws -> Draft {
-        let needed = try NeededWeights(of: [configuration], suites: context.suites, locator: context.locator)
+        let needed = try NeededWeights(
+            of: [configuration], testSetRegistry: context.testSetRegistry, locator: context.locator)
         func draftWithStandIn() throws -> Draft {
             var resolver = resolver
             resolver.hasStandInGenerators = true
@@ -138,7 +139,7 @@ extension EvaluationDriver {
     /// The configuration with random weights for the metrics whose own are still to be downloaded. They have the same cost.
     private func withStandIns(_ configuration: RunConfiguration) throws -> RunConfiguration {
         var result = configuration
-        let definition = try context.suites.definition(configuration.task.suite)
+        let definition = try context.testSetRegistry.definition(configuration.task.testSet)
         result.generatorWeights =
             configuration.generatorWeights ?? configuration.weights ?? definition.weights.rawValue
         var sources = WeightChoice(configuration.metricWeights(on: definition)).entries

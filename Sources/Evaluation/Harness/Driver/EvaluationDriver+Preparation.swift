@@ -46,7 +46,7 @@ extension EvaluationDriver {
                 observer.report(.routine(ResolvedPlan.unusedReferenceNote))
             }
             if !request.task.isGenerating { try noteChanges(in: store, plan, observer) }
-            let names = requests.count > 1 ? [plan.plan.suiteName] : []
+            let names = requests.count > 1 ? [plan.plan.testSetName] : []
             let overwritten = try OverwrittenVideos(of: plan, in: store)
             if let warning = overwritten.regenerationWarning {
                 observer.report(.warning(warning).inTestSets(names))
@@ -68,8 +68,8 @@ extension EvaluationDriver {
         var division = ShardDivision()
         let work = plans.map { plan in
             guard part.isShard else { return ReuseDecision.Work(plan: plan) }
-            let suite = division.add(plan.plan, samples: plan.members)
-            return ReuseDecision.Work(plan: plan, shard: suite.applied(to: part).units(suite.videos))
+            let testSet = division.add(plan.plan, samples: plan.members)
+            return ReuseDecision.Work(plan: plan, shard: testSet.applied(to: part).units(testSet.videos))
         }
         return try ReuseDecision(work, stores: context.stores, keepsVideos: context.keepsVideos)
     }
@@ -99,7 +99,7 @@ extension EvaluationDriver {
         }
     }
 
-    /// Names the settings that do not take effect, once for all suites that they concern.
+    /// Names the settings that do not take effect, once for all test sets that they concern.
     private func noteSettings(of plans: [ResolvedPlan], _ observer: any RunObserver) {
         for warning in plans.flatMap(\.settingWarnings).uniqued() {
             let concerned = plans.filter { $0.settingWarnings.contains(warning) }.compactMap(

@@ -58,7 +58,7 @@ extension EvaluationDriver {
         -> PlanPreview
     {
         var resolver = context.resolver(.dryRun)
-        let outline = try DatasetOutline(insteadOf: request.task, suites: context.suites)
+        let outline = try DatasetOutline(insteadOf: request.task, testSetRegistry: context.testSetRegistry)
         resolver.outline = outline
         var draft = try draft(request, resolver)
         try checkEncoder(for: draft.resolved)

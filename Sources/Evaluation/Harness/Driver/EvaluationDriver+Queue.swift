@@ -35,7 +35,7 @@ extension EvaluationDriver {
         let folderNames = try Self.folderNames(for: plans.map(\.plan))
 
         return plans.indices.map { index in
-            var assignment = RunAssignment(role: .suite(of: experiment, hasAllVariants: true))
+            var assignment = RunAssignment(role: .testSet(of: experiment, hasAllVariants: true))
             assignment.relatedStores = relatedStores[index]
             assignment.folderNames = folderNames
             return QueuedPlan(selected: plans[index], whole: wholes[index], assignment: assignment)
@@ -49,7 +49,7 @@ extension EvaluationDriver {
             configuration.selecting(variants: []), with: context.resolver(.everything))
     }
 
-    /// Suites may share a generator and call it differently. Whichever of them generates a video, it gets the same path: that of
+    /// Test sets may share a generator and call it differently. Whichever of them generates a video, it gets the same path: that of
     /// the generator's first name.
     private static func folderNames(for plans: [RunPlan]) throws -> [String: String] {
         let names = try plans.flatMap { plan in
@@ -71,9 +71,9 @@ extension EvaluationDriver {
         }
 
         let plan = wider ?? entry.selected
-        if case .suite(let experiment, _) = assignment.role {
+        if case .testSet(let experiment, _) = assignment.role {
             let hasAllVariants = plan.sources.count == entry.whole.sources.count
-            assignment.role = .suite(of: experiment, hasAllVariants: hasAllVariants)
+            assignment.role = .testSet(of: experiment, hasAllVariants: hasAllVariants)
         }
         return AssignedPlan(resolved: plan, assignment: assignment)
     }

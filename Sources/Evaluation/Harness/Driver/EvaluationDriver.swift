@@ -22,9 +22,9 @@ package struct EvaluationDriver: Sendable {
         package var outcomes: [RunOutcome] = []
         /// One for each request that has ended; none for a shard.
         package var reports: [EvaluationReport] = []
-        /// What the report of each suite of a sweep shows, by the suite's name. That includes suites and variants that
+        /// What the report of each test set of a sweep shows, by the test set's name. That includes test sets and variants that
         /// the command did not work on.
-        package var reportsBySuite: [String: Report] = [:]
+        package var reportsByTestSet: [String: Report] = [:]
         /// All test sets of the results folder; nil for a shard, and after an interruption.
         package var experiment: ExperimentResults?
         /// Whether some test set cannot have a metric that the user has named.
@@ -239,7 +239,7 @@ package struct EvaluationDriver: Sendable {
             }
         }
         guard part.isShard, queue.count > 1 else { return }
-        // So the backup of a shard tells of all its suites, also if it is stopped during the first.
+        // So the backup of a shard tells of all its test sets, also if it is stopped during the first.
         for entry in queue {
             _ = try entry.selected.register(in: store, RunEnvironment(), as: entry.assignment.role)
         }
@@ -290,7 +290,7 @@ package struct EvaluationDriver: Sendable {
         } else if plan.origin != .configuration,
             case let last = try ExperimentResults(in: store.withoutSecrets(), folder: home), last.isSweep
         {
-            results.reportsBySuite = try files.writeOverview(of: last)
+            results.reportsByTestSet = try files.writeOverview(of: last)
             results.experiment = last
         }
         store.discardCopyBeforeUpgrade()
@@ -320,7 +320,7 @@ package struct EvaluationDriver: Sendable {
 
     func reportFolder(of plan: RunPlan) -> URL {
         ExperimentResults.folder(
-            ofSuite: plan.invocation.reportFolder, among: self.plan.testSets.count, in: home)
+            ofTestSet: plan.invocation.reportFolder, among: self.plan.testSets.count, in: home)
     }
 
     private func report(
@@ -370,7 +370,7 @@ package struct EvaluationDriver: Sendable {
                 return Results()
             }
             var division = ShardDivision()
-            // Earlier suites decide which videos belong to a shard.
+            // Earlier test sets decide which videos belong to a shard.
             for request in requests[..<index] where part.isShard {
                 let earlier = try self.plan.resolve(request, with: resolver)
                 _ = division.add(earlier.plan, samples: earlier.members)

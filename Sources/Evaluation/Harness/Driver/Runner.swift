@@ -73,7 +73,7 @@ package final class Runner {
         let reader = try FeatureReader(
             FeatureCache(store, resolved.plan, engine: recorded.origin.engine), resolved.features,
             environment,
-            framesPerSecond: resolved.plan.suite.settings.framesPerSecond)
+            framesPerSecond: resolved.plan.testSet.settings.framesPerSecond)
         intake = try VideoIntake(run: recorded, share: share, videoRoot: videoRoot)
         scorer = VideoScorer(
             run: recorded, pipeline: VideoPipeline(reader: reader, share: share, lanes: resolved.lanes(jobs)),

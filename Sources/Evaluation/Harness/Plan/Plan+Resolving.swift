@@ -24,7 +24,7 @@ extension Plan {
 
     /// Videos of one table are compared, so all of them have to have one size, length and rate where the plan fixes
     /// these. The variants of one model may differ in them if they are factors.
-    private func checkProtocol(of resolved: ResolvedPlan, _ suite: TestSet) throws {
+    private func checkProtocol(of resolved: ResolvedPlan, _ testSet: PlannedTestSet) throws {
         func refuse(_ text: String) -> RunnerError {
             problem("contradictory protocols: " + text, at: comparisonLine)
         }
@@ -47,18 +47,18 @@ extension Plan {
         let isAllowed = [BasisDifference.Kind.size, .length].contains(where: allowed.contains)
         if !isAllowed, let other = models.first(where: { forms.isDisjoint(with: $0.map(\.form)) })?.first {
             throw refuse(
-                "in the test set “\(suite.id)”, “\(first.label)” generates videos of \(first.form), "
+                "in the test set “\(testSet.id)”, “\(first.label)” generates videos of \(first.form), "
                     + "“\(other.label)” of \(other.form); set the same size and length under “options”, or add --allow size,length"
             )
         }
-        let imported = try suite.importedModels.first.flatMap { try ImportedModel(file: $0).comparison }
+        let imported = try testSet.importedModels.first.flatMap { try ImportedModel(file: $0).comparison }
         guard let named = run.comparison ?? imported, named != Variant.nativeProtocol else { return }
         let rule = try ComparisonProtocol.named(named)
-        let rate = resolved.plan.suite.settings.framesPerSecond
+        let rate = resolved.plan.testSet.settings.framesPerSecond
         let form = "\(rule.width)×\(rule.height), \(rule.frames) frames"
         if let first = rate == rule.framesPerSecond ? made.first(where: { $0.form != form }) : first {
             throw refuse(
-                "\(rule.id) is \(form), \(rule.framesPerSecond) fps; in the test set “\(suite.id)”, "
+                "\(rule.id) is \(form), \(rule.framesPerSecond) fps; in the test set “\(testSet.id)”, "
                     + "“\(first.label)” generates videos of \(first.form), \(rate) fps; set that size and "
                     + "length under “options”, or use the protocol native"
             )

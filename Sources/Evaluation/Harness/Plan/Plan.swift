@@ -16,7 +16,7 @@ package struct Plan: Sendable {
     }
 
     /// A test set with its own run and report.
-    package struct TestSet: Sendable {
+    package struct PlannedTestSet: Sendable {
         /// Unique in the plan.
         package var name: String
         package var id: String
@@ -53,7 +53,7 @@ package struct Plan: Sendable {
     package let file: String
     /// Name of the results folder.
     package var name: String
-    package var testSets: [TestSet]
+    package var testSets: [PlannedTestSet]
     /// What holds for all test sets.
     package var run: RunConfiguration
     /// nil for the device's default.
@@ -74,9 +74,11 @@ package struct Plan: Sendable {
     package var changingOptions: [PlanCommand.Option] = []
 
     /// Stands for the name of each test set in paths.
-    package static let suiteField = "{suite}"
+    package static let testSetField = "{suite}"
 
-    package init(_ origin: Origin, file: String, name: String, testSets: [TestSet], run: RunConfiguration) {
+    package init(
+        _ origin: Origin, file: String, name: String, testSets: [PlannedTestSet], run: RunConfiguration
+    ) {
         self.origin = origin
         self.file = file
         self.name = name
@@ -85,8 +87,8 @@ package struct Plan: Sendable {
     }
 
     package init(_ configuration: RunConfiguration) {
-        let id = configuration.task.suite
-        let testSet = TestSet(name: id, id: id, line: PlanProblem.commandLine)
+        let id = configuration.task.testSet
+        let testSet = PlannedTestSet(name: id, id: id, line: PlanProblem.commandLine)
         self.init(.configuration, file: "", name: id, testSets: [testSet], run: configuration)
     }
 }
@@ -100,10 +102,10 @@ extension Plan {
     }
 
     /// - Throws: `RunnerError.unknown` with the nearest names.
-    package func testSets(in part: PlanFilter) throws -> [TestSet] {
+    package func testSets(in part: PlanFilter) throws -> [PlannedTestSet] {
         let selected = testSets.filter(\.isSelected)
         let known = selected.map(\.name)
-        let wanted = try part.suites.flatMap { name -> [String] in
+        let wanted = try part.testSets.flatMap { name -> [String] in
             if let own = known.spelt(like: name) { return [own] }
             // The id of a test set stands for all entries that run it.
             let entries = selected.filter { Spelling($0.id) == Spelling(name) }.map(\.name)
@@ -112,23 +114,23 @@ extension Plan {
             }
             return entries
         }
-        return part.suites.isEmpty ? selected : selected.filter { wanted.contains($0.name) }
+        return part.testSets.isEmpty ? selected : selected.filter { wanted.contains($0.name) }
     }
 
     package func configurations(_ part: PlanFilter = PlanFilter()) throws -> [RunConfiguration] {
         try testSets(in: part).map { configuration(of: $0, part) }
     }
 
-    package func configuration(of testSet: TestSet, _ part: PlanFilter) -> RunConfiguration {
+    package func configuration(of testSet: PlannedTestSet, _ part: PlanFilter) -> RunConfiguration {
         guard origin != .configuration else { return run }
-        func filled(_ path: String) -> String { path.replacing(Self.suiteField, with: testSet.name) }
+        func filled(_ path: String) -> String { path.replacing(Self.testSetField, with: testSet.name) }
 
         var run = run
         run.folders = Self.named(run.folders).map(filled)
         run.task =
             testSet.scoresFolders
             ? .score(videos: run.folders, prompts: nil, images: nil)
-            : .generate(suite: testSet.id, files: testSet.data)
+            : .generate(testSet: testSet.id, files: testSet.data)
         let paths = testSet.values.of { $0.paths != nil }.mapValues { $0.mapTexts(filled) }
         run.apply(checked: testSet.values.replaced(by: paths))
         run.importedModels = testSet.importedModels
@@ -136,13 +138,13 @@ extension Plan {
         run.metrics = part.metrics ?? testSet.metrics ?? run.metrics
         run.onlyVariants = part.variants
         run.ablations = testSet.ablations ?? run.ablations
-        if testSet.ablations != nil { run.ablationsOrigin = .suite }
+        if testSet.ablations != nil { run.ablationsOrigin = .testSet }
         run.settings += testSet.settings
         run.reportFolder = testSet.name
-        run.suiteCount = testSets.count(where: \.isSelected)
+        run.testSetCount = testSets.count(where: \.isSelected)
         // A run has one test set, and its command makes that one.
-        let isPlain = origin == .testSet || run.suiteCount == 1 && testSet.name == testSet.id
-        run.request?.options += part.options(suite: isPlain ? nil : testSet.name)
+        let isPlain = origin == .testSet || run.testSetCount == 1 && testSet.name == testSet.id
+        run.request?.options += part.options(testSet: isPlain ? nil : testSet.name)
         return run
     }
 
@@ -151,10 +153,10 @@ extension Plan {
         // The parts of each path that are the same for all its videos and test sets.
         let parts = folders.map { folder -> [String] in
             let fixed = folder.split(separator: "/").prefix { part in
-                !part.replacing(suiteField, with: "").contains(where: "{*?[".contains)
+                !part.replacing(testSetField, with: "").contains(where: "{*?[".contains)
             }
             guard folder.hasPrefix("/"), !folder.contains("{model}"),
-                fixed.contains(where: { $0.contains(suiteField) })
+                fixed.contains(where: { $0.contains(testSetField) })
             else { return [] }
             let isWholePath = fixed.count == folder.split(separator: "/").count
             guard isWholePath || folders.count > 1 else { return [] }

@@ -2,24 +2,24 @@ import Planning
 
 /// Restricts a run to parts of a plan. An empty filter selects everything.
 public struct PlanFilter: Sendable, Hashable {
-    /// Names of suites in the plan; empty for all.
-    public var suites: [String]
+    /// Names of test sets in the plan; empty for all.
+    package var testSets: [String]
     /// Names of variants; empty for all.
     package var variants: [String]
     /// Metrics that replace the plan's.
     public var metrics: [String]?
 
-    public init(suites: [String] = [], systems variants: [String] = [], metrics: [String]? = nil) {
-        (self.suites, self.variants, self.metrics) = (suites, variants, metrics)
+    public init(suites testSets: [String] = [], systems variants: [String] = [], metrics: [String]? = nil) {
+        (self.testSets, self.variants, self.metrics) = (testSets, variants, metrics)
     }
 
     package var isWhole: Bool { self == PlanFilter() }
 
-    /// The options that ask for this of one suite.
+    /// The options that ask for this of one test set.
     ///
-    /// - Parameter suite: nil for the only one.
-    package func options(suite: String?) -> [PlanCommand.Option] {
-        .init("--suite", each: [suite]) + .init("--row", each: variants) + metricOptions
+    /// - Parameter testSet: nil for the only one.
+    package func options(testSet: String?) -> [PlanCommand.Option] {
+        .init("--suite", each: [testSet]) + .init("--row", each: variants) + metricOptions
     }
 
     package var metricOptions: [PlanCommand.Option] {

@@ -56,7 +56,7 @@ package struct PlannedPaper: Sendable {
         from experiment: ExperimentResults, of driver: EvaluationDriver, name: String, options: [String],
         note: @escaping (Note) -> Void
     ) throws -> Bool {
-        let pending = experiment.suites.filter { $0.status != .current }.map {
+        let pending = experiment.testSets.filter { $0.status != .current }.map {
             "\($0.name) is \($0.status.label)"
         }
         guard pending.isEmpty else {
@@ -64,20 +64,20 @@ package struct PlannedPaper: Sendable {
             return true
         }
 
-        let suites = try experiment.runs.map(driver.plannedResults)
-        let contents = suites.map(\.report.content)
+        let testSets = try experiment.runs.map(driver.plannedResults)
+        let contents = testSets.map(\.report.content)
 
         let path = RelativePath.text(to: identifyingPath(name: name), from: folder.standardizedPath)
         var origin = ReportFolder.Origin("the plan “\(name)”", plan: path, options: options)
         if !options.isEmpty {
-            origin.videos = contents.flatMap { $0.variants.map($0.suite.videos) }.reduce(0, +)
+            origin.videos = contents.flatMap { $0.variants.map($0.testSet.videos) }.reduce(0, +)
         }
         if let reason = reasonToKeepFiles(from: origin) {
             note(reasonToKeep(reason))
             return true
         }
 
-        var maker = ExcerptMaker(suites)
+        var maker = ExcerptMaker(testSets)
         maker.allowsEmpty = true
         var files: [ExcerptFiles] = []
         var failed: [String] = []
@@ -94,7 +94,7 @@ package struct PlannedPaper: Sendable {
             }
         }
 
-        if let page { files += try firstPage(named: page, of: suites, in: experiment) }
+        if let page { files += try firstPage(named: page, of: testSets, in: experiment) }
 
         let written = try ReportFolder.write(files, to: url, origin: origin, sparing: failed, note: note)
         let changed = ReportFolder.WrittenExcerpts.list(written.changed)
@@ -109,15 +109,15 @@ package struct PlannedPaper: Sendable {
 
     /// What `report --out NAME.md` writes.
     private func firstPage(
-        named name: String, of suites: [ExcerptMaker.Suite], in experiment: ExperimentResults
+        named name: String, of testSets: [ExcerptMaker.TestSet], in experiment: ExperimentResults
     ) throws -> [ExcerptFiles] {
         let document = SweepDocument(
             title: experiment.title,
             command: try ShortPaths(of: experiment.runs).commands([experiment].commands()),
-            suites.map { SweepDocument.Suite($0.name, ReportPages($0.report)) },
+            testSets.map { SweepDocument.TestSet($0.name, ReportPages($0.report)) },
             paperTables: experiment.paperTables)
-        let page = try document.standalonePage(named: name) { suite, videos in
-            try suites.first { $0.name == suite }?.runs().animation(of: videos)
+        let page = try document.standalonePage(named: name) { testSet, videos in
+            try testSets.first { $0.name == testSet }?.runs().animation(of: videos)
         }
         return page.map { [ExcerptFiles($0, name: name)] } ?? []
     }

@@ -32,7 +32,7 @@ package struct BarSurvey {
             let pictures = Parallel.map(videos.count) { try? Self.picture(of: videos[$0]) }
             let barred = videos.indices.filter { index in
                 pictures[index] != nil
-                    && members[videos[index].sample]?.pictureOfInput(in: resolved.suite) == nil
+                    && members[videos[index].sample]?.pictureOfInput(in: resolved.testSet) == nil
             }
             guard let first = barred.first, let picture = pictures[first] else { continue }
             let found =
@@ -81,12 +81,12 @@ package struct BarSurvey {
 extension SampleRecord {
     /// The picture between the bars of the input image; nil without an image or bars. An image that cannot be read fails with its
     /// reason when it is needed.
-    func pictureOfInput(in suite: any Suite, decoder: GuardedDecoder? = nil) -> FrameCrop.Window? {
+    func pictureOfInput(in testSet: any TestSet, decoder: GuardedDecoder? = nil) -> FrameCrop.Window? {
         guard let imageHash else { return nil }
         let stamp = FileStamp(path: "\(sample.image ?? sample.reference ?? sample.id)?bars", text: imageHash)
         let findings = try? FileDigests.current.fact(stamp) {
             PictureFindings(
-                ofImage: try decoder?.firstFrame(of: sample, in: suite) ?? suite.firstFrame(of: sample))
+                ofImage: try decoder?.firstFrame(of: sample, in: testSet) ?? testSet.firstFrame(of: sample))
         }
         return findings?.insideBars
     }

@@ -115,9 +115,9 @@ extension FramePlanner {
                 pair.pace = .stride(isCut ? 1 : stride)
                 continue
             }
-            // A suite's protocol has chosen the frames of its clips already.
+            // A test set's protocol has chosen the frames of its clips already.
             guard let path = clips.file(at: video.place), let sample = samplesByID[video.address.sample],
-                !clips.isPreparedBySuite(sample)
+                !clips.isPreparedByTestSet(sample)
             else { continue }
 
             let mayCropReference =

@@ -30,17 +30,17 @@ struct FramePlanner: Sendable {
     private(set) var videos: [Video]
     private(set) var variants: [Variant]
     /// The format of generated videos.
-    let settings: SuiteProtocol
+    let settings: TestSetProtocol
     /// Opens the record of the files that crash the decoder.
     let makeDecoder: @Sendable () throws -> GuardedDecoder?
 
-    /// - Throws: `RunnerError` for an unknown model, and for options that the suite's protocol overrides.
+    /// - Throws: `RunnerError` for an unknown model, and for options that the test set's protocol overrides.
     init(
         _ sources: RunSources, _ variants: PlannedVariants, _ members: [SampleRecord],
         _ configuration: RunConfiguration,
         makeDecoder: @escaping @Sendable () throws -> GuardedDecoder?
     ) throws {
-        let suite = sources.suite
+        let testSet = sources.testSet
         let plannedVariants = variants.variants
         self.variants = plannedVariants.map(\.variant)
         settings = variants.settings
@@ -53,7 +53,7 @@ struct FramePlanner: Sendable {
         videos = plannedVariants.enumerated().flatMap {
             Self.videos(of: $1, at: $0, samples: ids, variants.settings)
         }
-        try check(configuration, plannedVariants.map(\.variant), suite)
+        try check(configuration, plannedVariants.map(\.variant), testSet)
         // Where all clips are cut by a stated stride, the rates of a test set would only change the plan's hash.
         let needsRates = zip(plannedVariants, frames.variants).contains { planned, selection in
             let hasStride = selection.referenceStride != nil || planned.abilities?.frameStride != nil
@@ -63,7 +63,7 @@ struct FramePlanner: Sendable {
         try takeRates(
             ofVideos: sources.finished.all.map(\.found),
             references: readsOwnRates ? sources.samples : sources.references.videos)
-        if frames.removesBars { try findBars(inImagesOf: members, suite) }
+        if frames.removesBars { try findBars(inImagesOf: members, testSet) }
     }
 
     mutating func add(_ column: RealClipColumn, samples: [String]) {
@@ -72,17 +72,17 @@ struct FramePlanner: Sendable {
         variants.append(column.variant.variant)
     }
 
-    private mutating func findBars(inImagesOf members: [SampleRecord], _ suite: any Suite) throws {
+    private mutating func findBars(inImagesOf members: [SampleRecord], _ testSet: any TestSet) throws {
         guard members.contains(where: { $0.imageHash != nil }) else { return }
         let decoder = try makeDecoder()
         var pictures: [String: FrameCrop.Window] = [:]
-        for member in members { pictures[member.id] = member.pictureOfInput(in: suite, decoder: decoder) }
+        for member in members { pictures[member.id] = member.pictureOfInput(in: testSet, decoder: decoder) }
         frames.inputPictures = pictures.isEmpty ? nil : pictures
         if let note = frames.noteOnInputBars { notes.append(.routine(note)) }
     }
 
     static func videos(
-        of planned: PlannedVariant, at position: Int, samples: [String], _ settings: SuiteProtocol
+        of planned: PlannedVariant, at position: Int, samples: [String], _ settings: TestSetProtocol
     )
         -> [Video]
     {
@@ -111,26 +111,28 @@ struct FramePlanner: Sendable {
         }
     }
 
-    private mutating func check(_ configuration: RunConfiguration, _ variants: [Variant], _ suite: any Suite)
+    private mutating func check(
+        _ configuration: RunConfiguration, _ variants: [Variant], _ testSet: any TestSet
+    )
         throws
     {
         let names = variants.flatMap(\.optionNames).uniqued()
         for model in configuration.frames.models
         where !names.contains(model) && configuration.onlyVariants.isEmpty {
-            // The suites of a sweep share their options, but not all of their models.
+            // The test sets of a sweep share their options, but not all of their models.
             guard configuration.reportFolder != nil else {
                 throw RunnerError.unknownName(kind: "model", model, names)
             }
             unusedOptions.append(
                 "the frame options for “\(model)” have no effect: this test set has no model of that name")
         }
-        guard configuration.reference.isEmpty, suite.definition.prescribesClips
+        guard configuration.reference.isEmpty, testSet.definition.prescribesClips
         else { return }
         for option in [FrameOptions.Option.referenceFPS, .referenceCrop, .referenceStride] {
             guard let text = configuration.frames.text(of: option) else { continue }
             throw RunnerError.option(
                 option.flag,
-                expected: "no value, because the test set “\(suite.id)” prepares its own reference videos",
+                expected: "no value, because the test set “\(testSet.id)” prepares its own reference videos",
                 found: text, advice: "Use it together with --reference.")
         }
     }

@@ -1,8 +1,8 @@
 import Benchmarks
 
-/// Gives each video of a suite the file of `--reference` that has its name, or that of its row or input image.
+/// Gives each video of a test set the file of `--reference` that has its name, or that of its row or input image.
 struct ClipMatching {
-    /// All videos of the suite.
+    /// All videos of the test set.
     let places: [VideoPlace]
     private(set) var files: [VideoPlace: Result<String, Reason>] = [:]
     private(set) var origins: [VideoPlace: VideoRow.Origin] = [:]

@@ -70,7 +70,7 @@ extension ResolvedPlan {
             }
             first = first ?? lack
         }
-        return suite.finished == nil ? first?.descriptionForTestSet : first?.description
+        return testSet.finished == nil ? first?.descriptionForTestSet : first?.description
     }
 
     /// Only videos that are still to be generated have a length and size that is known for all of them.
@@ -82,7 +82,7 @@ extension ResolvedPlan {
             let largest = sizes.map({ min($0.width, $0.height) }).max()
         else { return nil }
 
-        let demands = metric.demands(framesPerSecond: plan.suite.settings.framesPerSecond)
+        let demands = metric.demands(framesPerSecond: plan.testSet.settings.framesPerSecond)
         if longest < demands.frames {
             return
                 "the videos will have \(CountText.text(longest, "frame")), and at least \(demands.frames) are needed"

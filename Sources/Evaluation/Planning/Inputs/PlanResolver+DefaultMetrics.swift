@@ -66,7 +66,7 @@ extension PlanResolver {
 
     /// Plans the metrics of a built-in test set or a dataset. Like those of a folder, its distribution metrics are left out if they
     /// would fail, as with too few samples.
-    func withMetricsOfSuite(_ metrics: [any Metric], _ draft: Draft) throws -> ResolvedPlan {
+    func withMetricsOfTestSet(_ metrics: [any Metric], _ draft: Draft) throws -> ResolvedPlan {
         let resolved = try draft.complete(metrics)
         let omissions = try metrics.filter { $0 is any SetMetric }.compactMap { metric -> Omission? in
             // A metric that is skipped for want of references keeps its column, and fails nothing.
@@ -137,14 +137,14 @@ extension PlanResolver {
             }
         }
 
-        let demands = metric.demands(framesPerSecond: plan.suite.settings.framesPerSecond)
+        let demands = metric.demands(framesPerSecond: plan.testSet.settings.framesPerSecond)
         let side = resolved.planned(metric).weights == .demo ? 0 : demands.side
         var reader = VideoHeader.Reader(host.guardedDecoder)
         for (position, source) in resolved.sources.enumerated() {
             var vectors = 0
             var reason = "needs \(demands.vectors) videos"
             let videos = FramePlanner.videos(
-                of: source, at: position, samples: plan.selection, plan.suite.settings)
+                of: source, at: position, samples: plan.selection, plan.testSet.settings)
             for video in videos where vectors < demands.vectors {
                 let stored = try video.path.flatMap {
                     try reader.headerWithLength(of: $0, exactUpTo: demands.frames + 1)
@@ -177,7 +177,8 @@ extension PlanResolver {
                 switch input {
                 case .objectLabel, .sceneLabel: "no labels"
                 case .prompt: "no prompts; add --prompts FILE"
-                case .firstFrame where resolved.suite.finished != nil: "no input images; add --images FOLDER"
+                case .firstFrame where resolved.testSet.finished != nil:
+                    "no input images; add --images FOLDER"
                 default: input.lack
                 }
             return Omission(metric: metric, reason: reason)

@@ -13,14 +13,14 @@ extension PlanResolver {
     ///
     /// - Returns: what was decided, in words.
     func settlePictures(
-        of selection: inout [Place], _ task: RunConfiguration.Task, in suite: any Suite
+        of selection: inout [Place], _ task: RunConfiguration.Task, in testSet: any TestSet
     ) throws -> [String] {
         let plain = selection.indices.filter { selection[$0].sample.imageGuess == .sameName }
         let named = selection.indices.filter { selection[$0].sample.imageGuess == .firstFrame }
         guard let first = (named + plain).first else { return [] }
         // Among several models, a picture is compared with the video that it lies beside.
         var videosByPicture: [String: String] = [:]
-        for found in (suite.finished?.table.rows.map(\.found) ?? []).sorted(by: {
+        for found in (testSet.finished?.table.rows.map(\.found) ?? []).sorted(by: {
             $0.video ?? "" > $1.video ?? ""
         }) {
             if let image = found.image { videosByPicture[image] = found.video }

@@ -30,7 +30,7 @@ extension PlanResolver {
             }
             if let first = reasons.first {
                 guard !videos.isEmpty else {
-                    throw SuiteError.definition(file: model.variant.id, reason: first)
+                    throw TestSetError.definition(file: model.variant.id, reason: first)
                 }
                 let problem =
                     "\(CountText.text(reasons.count, "video")) of \(model.variant.id) cannot be converted to \(name)"

@@ -8,18 +8,18 @@ import Metrics
 // Reads finished videos without a test set, so that their names and first frames define the samples.
 extension PlanResolver {
     func sources(
-        scoring videos: [String], prompts: String?, images: String?, _ registry: SuiteRegistry,
+        scoring videos: [String], prompts: String?, images: String?, _ registry: TestSetRegistry,
         _ configuration: RunConfiguration
     ) throws -> RunSources {
         if videos.count == 1, let advice = advice(toAddMetricsTo: videos[0], configuration) {
-            throw SuiteError.definition(file: videos[0], reason: advice)
+            throw TestSetError.definition(file: videos[0], reason: advice)
         }
-        let suite = try registry.importedModels(
+        let testSet = try registry.importedModels(
             videos, prompts: locator.path(ofPrompts: prompts), images: images,
             categories: configuration.categories, by: configuration.match)
-        guard let found = suite.finished else { preconditionFailure("a suite of scored videos has them") }
-        try Limits.checkTexts(of: suite)
-        let selection = try selection(configuration, in: suite)
+        guard let found = testSet.finished else { preconditionFailure("a suite of scored videos has them") }
+        try Limits.checkTexts(of: testSet)
+        let selection = try selection(configuration, in: testSet)
         let scored = found.videos(of: selection.samples)
         let references = try GivenReferences(configuration.reference, scored: Set(scored.map(\.sha256)))
         let matching = try ClipMatching(references.videos, with: found.table, configuration)
@@ -34,9 +34,9 @@ extension PlanResolver {
         }
 
         var sources = RunSources(
-            suite: suite, selection: selection,
-            weights: configuration.metricWeights(on: suite.definition), finished: checked.videos,
-            references: references, matching: matching, files: suite.files,
+            testSet: testSet, selection: selection,
+            weights: configuration.metricWeights(on: testSet.definition), finished: checked.videos,
+            references: references, matching: matching, files: testSet.files,
             matchSummary: checked.videos.summary,
             groups: RunSources.groups(of: checked.videos.selected.rows.map(\.sample)))
         sources.files?.select(scored.count)
@@ -66,7 +66,7 @@ extension PlanResolver {
     }
 
     /// - Parameter clips: nil unless a metric compares each video with its reference video.
-    /// - Throws: `SuiteError.unmatched` if a score would depend on a contradicted guess.
+    /// - Throws: `TestSetError.unmatched` if a score would depend on a contradicted guess.
     private func check(
         _ found: VideoSet, _ selection: SampleSelection, clips: ClipMatching?,
         _ configuration: RunConfiguration
@@ -96,7 +96,7 @@ extension PlanResolver {
         }
         let mayStop = !read.isEmpty && !check.areSamplesSettled
         if let advice, check.hasWrongGuesses, mayStop || found.unmatchedImages != nil {
-            throw SuiteError.unmatched(advice)
+            throw TestSetError.unmatched(advice)
         }
         if let error = found.unmatchedImages { throw error }
 
@@ -119,7 +119,7 @@ extension PlanResolver {
                 "the prompts were matched by position with samples that the first frames contradict; "
                     + (summary.names ?? "state the samples with a pattern or a manifest"))
         }
-        if mayStop, let doubt = doubts.first { throw SuiteError.unmatched(doubt) }
+        if mayStop, let doubt = doubts.first { throw TestSetError.unmatched(doubt) }
 
         let models = zip(found.importedModels, found.table.models).map { importedModel, rows in
             var model = PlannedVariant(

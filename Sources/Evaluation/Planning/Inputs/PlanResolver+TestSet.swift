@@ -8,7 +8,7 @@ import Media
 // Reads a test set, with its generators, folders and imported models.
 extension PlanResolver {
     func sources(
-        ofTestSet id: String, files: String?, _ registry: SuiteRegistry, _ configuration: RunConfiguration
+        ofTestSet id: String, files: String?, _ registry: TestSetRegistry, _ configuration: RunConfiguration
     ) throws -> RunSources {
         guard registry.ids.contains(id) else {
             throw RunnerError.unknownName(
@@ -19,38 +19,39 @@ extension PlanResolver {
             $0.bundled?.descriptor.isControl != true
         }
         registry.inputOptions.sharesPatterns = !(configuration.folders + configuration.importedModels).isEmpty
-        var suite: any Suite =
-            try outline ?? registry.suite(id, files: files, annotations: configuration.annotations)
-        if let naming = try storedNaming(of: suite.samples) {
+        var testSet: any TestSet =
+            try outline ?? registry.testSet(id, files: files, annotations: configuration.annotations)
+        if let naming = try storedNaming(of: testSet.samples) {
             registry.inputOptions.naming = naming
-            suite = try registry.suite(id, files: files, annotations: configuration.annotations)
+            testSet = try registry.testSet(id, files: files, annotations: configuration.annotations)
         }
-        try Limits.checkTexts(of: suite)
-        let selection = try selection(configuration, in: suite)
+        try Limits.checkTexts(of: testSet)
+        let selection = try selection(configuration, in: testSet)
         let samples = selection.samples
-        let weights = configuration.weights ?? suite.definition.weights.rawValue
-        let generators = try VariantPlanner(configuration, suite: suite, weights: weights, self)
+        let weights = configuration.weights ?? testSet.definition.weights.rawValue
+        let generators = try VariantPlanner(configuration, testSet: testSet, weights: weights, self)
 
-        Self.hashFiles(of: suite)
+        Self.hashFiles(of: testSet)
 
-        let patterns = suite.patternsForVideos(of: configuration.input)
-        var finished = try imports(configuration, of: samples, in: suite, patterns)
-        finished.append(try folders(configuration, of: selection, in: suite, patterns))
+        let patterns = testSet.patternsForVideos(of: configuration.input)
+        var finished = try imports(configuration, of: samples, in: testSet, patterns)
+        finished.append(try folders(configuration, of: selection, in: testSet, patterns))
 
         let references = try GivenReferences(configuration.reference)
-        let own = Self.realVideos(of: suite, in: files, namedBy: references)
+        let own = Self.realVideos(of: testSet, in: files, namedBy: references)
         var sources = RunSources(
-            suite: suite, selection: selection, weights: configuration.metricWeights(on: suite.definition),
+            testSet: testSet, selection: selection,
+            weights: configuration.metricWeights(on: testSet.definition),
             finished: finished, references: references,
             matching: try ClipMatching(
-                own.isEmpty ? references.videos : [], with: suite.samples, configuration),
-            files: suite.files, notes: finished.summary.map(Note.routine),
+                own.isEmpty ? references.videos : [], with: testSet.samples, configuration),
+            files: testSet.files, notes: finished.summary.map(Note.routine),
             groups: RunSources.groups(of: samples))
         sources.files?.select(samples.count)
-        sources.notes += ((suite as? DatasetSuite)?.notes ?? []).map(Note.routine)
+        sources.notes += ((testSet as? DatasetTestSet)?.notes ?? []).map(Note.routine)
         sources.notes += patterns.unusedPatterns(among: finished.listed).map(Note.routine)
         let mixesImagesAndVideos =
-            suite.definition.source == .user && Set(samples.map(\.hasRealVideo)).count > 1
+            testSet.definition.source == .user && Set(samples.map(\.hasRealVideo)).count > 1
         if mixesImagesAndVideos,
             let warning = try reader(of: [], configuration).warningAboutRepeatedClips(among: samples)
         {
@@ -59,9 +60,9 @@ extension PlanResolver {
         }
         sources.warnings += sources.matching.warnings.texts
         sources.generators = generators
-        sources.readInput = try firstFrames(of: samples, in: suite)
+        sources.readInput = try firstFrames(of: samples, in: testSet)
         sources.testSetVideos = own
-        sources.scoresRealClips = configuration.scoresRealClips && suite.definition.source != .procedural
+        sources.scoresRealClips = configuration.scoresRealClips && testSet.definition.source != .procedural
         return sources
     }
 
@@ -78,11 +79,11 @@ extension PlanResolver {
     }
 
     /// A seed follows from the sample's id, so a renamed file or folder gets other videos and scores.
-    func warningAboutRenamed(_ members: [SampleRecord], of suite: any Suite) throws -> String? {
-        guard suite.definition.source == .user else { return nil }
+    func warningAboutRenamed(_ members: [SampleRecord], of testSet: any TestSet) throws -> String? {
+        guard testSet.definition.source == .user else { return nil }
         let stored = try host.storedSamples()
         let storedIDs = Set(stored.map(\.id))
-        let currentIDs = Set(suite.samples.map(\.id))
+        let currentIDs = Set(testSet.samples.map(\.id))
         let gone = stored.filter { $0.imageHash != nil && !currentIDs.contains($0.id) }
         let formerIDs = Dictionary(gone.map { ([$0.imageHash, $0.prompt], $0.id) }) { _, later in later }
         let renamed = members.filter { !storedIDs.contains($0.id) }.compactMap { member in
@@ -96,18 +97,20 @@ extension PlanResolver {
 
     /// The test set's hash covers all its files. Shards that start together take them in different orders, and find each other's
     /// digests in the journal.
-    private static func hashFiles(of suite: any Suite) {
-        let files = Set(suite.samples.flatMap { [$0.image, $0.video, $0.reference] }.compactMap(\.self))
+    private static func hashFiles(of testSet: any TestSet) {
+        let files = Set(testSet.samples.flatMap { [$0.image, $0.video, $0.reference] }.compactMap(\.self))
         _ = PlanningProgress.map(files.shuffled(), "hashing file") { try? FileHash.of($0) }
     }
 
     /// See `RunSources.testSetVideos`.
-    private static func realVideos(of suite: any Suite, in folder: String?, namedBy given: GivenReferences)
+    private static func realVideos(
+        of testSet: any TestSet, in folder: String?, namedBy given: GivenReferences
+    )
         -> [String: String]
     {
-        guard !suite.definition.prescribesClips, given.planned?.kind != .statistics else { return [:] }
+        guard !testSet.definition.prescribesClips, given.planned?.kind != .statistics else { return [:] }
         var files: [String: String] = [:]
-        for sample in suite.samples { files[sample.id] = sample.reference ?? sample.video }
+        for sample in testSet.samples { files[sample.id] = sample.reference ?? sample.video }
         guard let paths = given.planned?.paths else { return files }
 
         // `--exclude` leaves files of the same folder out of the test set, but not out of the references.
@@ -119,25 +122,26 @@ extension PlanResolver {
     }
 
     /// Reads first frames while the plan is made.
-    private func firstFrames(of samples: [Sample], in suite: any Suite) throws -> (Sample) throws -> RGBImage
+    private func firstFrames(of samples: [Sample], in testSet: any TestSet) throws -> (Sample) throws ->
+        RGBImage
     {
         let areInVideos = samples.contains { $0.image == nil && ($0.reference ?? $0.video) != nil }
         guard areInVideos, let decoder = try host.guardedDecoder() else {
-            return { try suite.firstFrame(of: $0) }
+            return { try testSet.firstFrame(of: $0) }
         }
-        return { try decoder.firstFrame(of: $0, in: suite) }
+        return { try decoder.firstFrame(of: $0, in: testSet) }
     }
 
     /// The folders and manifests of a plan with a test set.
     ///
-    /// - Throws: `SuiteError.unmatched` with a corrected table, if the first frames know better than the names.
+    /// - Throws: `TestSetError.unmatched` with a corrected table, if the first frames know better than the names.
     private func folders(
-        _ configuration: RunConfiguration, of selection: SampleSelection, in suite: any Suite,
+        _ configuration: RunConfiguration, of selection: SampleSelection, in testSet: any TestSet,
         _ patterns: InputOptions
     ) throws -> FinishedVideos {
         guard !configuration.folders.isEmpty else { return FinishedVideos() }
         let found = try VideoMatch(
-            configuration.folders, of: suite.samples, by: configuration.match, patterns: patterns)
+            configuration.folders, of: testSet.samples, by: configuration.match, patterns: patterns)
         let reader = try reader(of: found.table.rows, configuration)
         let all = found.table.rows
         let selected = Set(selection.samples.map(\.id))
@@ -151,12 +155,12 @@ extension PlanResolver {
         }
         let needsAll = isByOrder || mayFillGap
         var starts = try InputImageCheck(
-            all.filter { needsAll || selected.contains($0.sample.id) }, of: suite, reader: reader,
+            all.filter { needsAll || selected.contains($0.sample.id) }, of: testSet, reader: reader,
             isByOrder: isByOrder)
         if starts.check.table.rows.count < all.count, !starts.check.correctable.isEmpty {
-            starts = try InputImageCheck(all, of: suite, reader: reader)
+            starts = try InputImageCheck(all, of: testSet, reader: reader)
         }
-        let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
+        let limit = configuration.testSetCount > 1 ? ", in a plan with only this test set" : ""
         let advice = try starts.require(
             found, needsPartners: !selection.partners.isEmpty, saving: host.save
         ) {
@@ -180,10 +184,11 @@ extension PlanResolver {
 
     /// The models that `import` has matched.
     private func imports(
-        _ configuration: RunConfiguration, of samples: [Sample], in suite: any Suite, _ patterns: InputOptions
+        _ configuration: RunConfiguration, of samples: [Sample], in testSet: any TestSet,
+        _ patterns: InputOptions
     ) throws -> FinishedVideos {
         var finished = FinishedVideos()
-        for var importedModel in try importedModels(configuration.importedModels, suite: suite) {
+        for var importedModel in try importedModels(configuration.importedModels, testSet: testSet) {
             let listed = importedModel.videos.map {
                 Sample(id: $0.sample, category: Manifest.defaultCategory, video: $0.original ?? $0.file)
             }
@@ -196,31 +201,32 @@ extension PlanResolver {
             var model = PlannedVariant(importedModel)
             // The import knew neither this run's samples nor its crop and offset.
             if importedModel.warning != nil {
-                let starts = try InputImageCheck(rows, of: suite, reader: reader(of: rows, configuration))
+                let starts = try InputImageCheck(rows, of: testSet, reader: reader(of: rows, configuration))
                 model.wrongStarts = starts.wrongStarts(of: importedModel.name)
             }
             finished.append(
                 FinishedVideos(
-                    models: [model], listed: listed, all: importedModel.rows(of: suite.samples),
+                    models: [model], listed: listed, all: importedModel.rows(of: testSet.samples),
                     selected: VideoTable(rows)))
         }
         return finished
     }
 
-    /// Throws: `SuiteError` for a variant of another suite, `RunnerError.otherSamples`, `.changedSystem` naming every video that
+    /// Throws: `TestSetError` for a variant of another test set, `RunnerError.otherSamples`, `.changedSystem` naming every video that
     /// is gone or is not the one that was imported.
-    private func importedModels(_ files: [String], suite: any Suite) throws -> [ImportedModel] {
+    private func importedModels(_ files: [String], testSet: any TestSet) throws -> [ImportedModel] {
         guard !files.isEmpty else { return [] }
-        let hash = try suite.hash
+        let hash = try testSet.hash
         return try files.map { file in
             let importedModel = try ImportedModel(file: file)
-            guard importedModel.suite == suite.id else {
-                throw SuiteError.otherSuite(file: file, expected: suite.id, found: importedModel.suite)
+            guard importedModel.testSet == testSet.id else {
+                throw TestSetError.otherTestSet(
+                    file: file, expected: testSet.id, found: importedModel.testSet)
             }
-            guard importedModel.suiteHash == hash else {
+            guard importedModel.testSetHash == hash else {
                 throw RunnerError.otherSamples(
-                    variantID: importedModel.name, suite: suite.id, expected: hash,
-                    found: importedModel.suiteHash)
+                    variantID: importedModel.name, testSet: testSet.id, expected: hash,
+                    found: importedModel.testSetHash)
             }
             let odd = try importedModel.videos.compactMap { video -> DatasetFinding? in
                 guard MediaPath(video.file).exists else {
@@ -235,7 +241,7 @@ extension PlanResolver {
     }
 }
 
-extension SuiteDefinition {
+extension TestSetDefinition {
     /// Whether the test set's protocol says which frames and pixels are the reference, whatever the models make.
     var prescribesClips: Bool {
         source == .procedural

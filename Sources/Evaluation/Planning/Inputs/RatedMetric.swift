@@ -18,12 +18,12 @@ package struct RatedMetric: Metric {
     }
 
     /// - Parameter lower: the names of metrics in which lower values are better.
-    /// - Throws: `SuiteError` for names that would give one id.
+    /// - Throws: `TestSetError` for names that would give one id.
     package static func all(in table: Ratings, lower: [String]) throws -> [RatedMetric] {
         for (id, names) in Dictionary(grouping: table.metrics, by: ExternalJudge.id)
         where id == ExternalJudge.id("") || names.count > 1 {
             let list = names.map { "“\($0)”" }.joined(separator: " and ")
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: table.file,
                 reason: "expected metric names that differ in their letters or digits, found \(list)")
         }
@@ -76,7 +76,7 @@ package struct PlannedRatings: Sendable {
 
     package init() {}
 
-    /// - Throws: `SuiteError` if the table rates a model that the plan lacks.
+    /// - Throws: `TestSetError` if the table rates a model that the plan lacks.
     package mutating func add(_ metrics: [RatedMetric], from table: ScoreTable, in plan: RunPlan) throws {
         let variants = plan.variants
         let ids = metrics.map(\.descriptor.id)
@@ -89,7 +89,7 @@ package struct PlannedRatings: Sendable {
                 let position = variants.firstIndex(where: { $0.id == name })
                     ?? variants.firstIndex(where: { $0.id == id })
             else {
-                throw SuiteError.definition(
+                throw TestSetError.definition(
                     file: metrics[0].table.file,
                     reason:
                         "it rates “\(name)”, but the models are \(variants.map(\.id).joined(separator: ", ")); "
@@ -120,7 +120,7 @@ extension RunSources {
         let models = plan.variants.filter { $0.kind != .reference }
         for metrics in selection.metrics.compactMap({ $0 as? RatedMetric }).grouped(by: \.table.file) {
             let table = try ScoreTable(
-                metrics[0].table, samples: suite.samples, videos: videos,
+                metrics[0].table, samples: testSet.samples, videos: videos,
                 onlyModel: models.count == 1 ? models[0].id : nil)
             try ratings.add(metrics, from: table, in: plan)
             guard let stray = table.strays.first else { continue }

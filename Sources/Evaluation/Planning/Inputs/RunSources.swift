@@ -8,7 +8,7 @@ import Media
 /// There is one reader for a test set with its models, and one for videos without a test set. Released ids and seeds come from
 /// their ways of matching names. Everything after them is the same for all commands.
 struct RunSources {
-    let suite: any Suite
+    let testSet: any TestSet
     var selection: SampleSelection
     /// Those of the metrics.
     let weights: String
@@ -64,7 +64,7 @@ struct FinishedVideos {
 
 extension PlanResolver {
     func sources(_ configuration: RunConfiguration) throws -> RunSources {
-        var registry = suites
+        var registry = testSetRegistry
         registry.inputOptions = configuration.input
         registry.inputOptions.checksFrames = true
         registry.inputOptions.match = configuration.match

@@ -28,12 +28,12 @@ struct SampleSelection {
 extension PlanResolver {
     typealias Place = (position: Int, sample: Sample)
 
-    func selection(_ configuration: RunConfiguration, in suite: any Suite) throws -> SampleSelection {
-        let usual = configuration.metrics ?? suite.definition.metrics
-        let ofImages = configuration.metrics == nil ? suite.definition.imageMetrics ?? [] : []
+    func selection(_ configuration: RunConfiguration, in testSet: any TestSet) throws -> SampleSelection {
+        let usual = configuration.metrics ?? testSet.definition.metrics
+        let ofImages = configuration.metrics == nil ? testSet.definition.imageMetrics ?? [] : []
         let all = try metrics(usual + ofImages, configuration)
         try all.compactMap { $0 as? RatedMetric }.require(configuration.lowerMetrics)
-        var chosen = try select(configuration, from: suite, for: all)
+        var chosen = try select(configuration, from: testSet, for: all)
         let names = (configuration.metrics ?? []).filter { !MetricRegistry.isGroup($0) }
         chosen.namedMetrics = try names.map { name in
             let found = try metrics([name], configuration)
@@ -44,7 +44,7 @@ extension PlanResolver {
         }
         let isWhole =
             configuration.limit == nil && configuration.skip == nil && configuration.categories.isEmpty
-        if isWhole, suite.finished != nil, chosen.places.count < suite.samples.count {
+        if isWhole, testSet.finished != nil, chosen.places.count < testSet.samples.count {
             chosen.notes.append(
                 .routine("the list of prompts assigns the other videos to dimensions that were not requested")
             )
@@ -53,7 +53,7 @@ extension PlanResolver {
             configuration.task.isGenerating, all.contains(where: Self.readsInputImage)
         )
         if readsImages {
-            chosen.notes += try settlePictures(of: &chosen.places, configuration.task, in: suite).map(
+            chosen.notes += try settlePictures(of: &chosen.places, configuration.task, in: testSet).map(
                 Note.routine)
         }
         if !isGenerating, !ofImages.isEmpty, chosen.places.allSatisfy({ $0.sample.image == nil }) {
@@ -93,7 +93,7 @@ extension PlanResolver {
                 if let same = chosen.first(where: { $0.descriptor.id == metric.descriptor.id }) {
                     try (metric as? ExternalJudge)?.tell(from: same)
                     if let rated = metric as? RatedMetric, rated.descriptor != same.descriptor {
-                        throw SuiteError.definition(
+                        throw TestSetError.definition(
                             file: name, reason: "another metric is called “\(rated.name)” too; rename one")
                     }
                 } else {
@@ -106,11 +106,11 @@ extension PlanResolver {
 
     /// The selected samples that at least one metric uses.
     private func select(
-        _ configuration: RunConfiguration, from suite: any Suite, for metrics: [any Metric]
+        _ configuration: RunConfiguration, from testSet: any TestSet, for metrics: [any Metric]
     ) throws -> SampleSelection {
-        let names = suite.categoryCounts.map(\.name)
+        let names = testSet.categoryCounts.map(\.name)
         if let odd = configuration.categories.first(where: { !names.contains($0) }) {
-            if let pattern = suite.samples.lazy.compactMap({ $0.pattern(withCategory: odd) }).first {
+            if let pattern = testSet.samples.lazy.compactMap({ $0.pattern(withCategory: odd) }).first {
                 throw RunnerError.option(
                     "--categories", expected: "an innermost folder, such as \(names[0])", found: odd,
                     advice:
@@ -122,17 +122,17 @@ extension PlanResolver {
         let used = Set(
             names.filter { name in
                 (configuration.categories.isEmpty || configuration.categories.contains(name))
-                    && metrics.contains { suite.definition.computes($0.descriptor.id, on: name) }
+                    && metrics.contains { testSet.definition.computes($0.descriptor.id, on: name) }
             })
-        if used.isEmpty, configuration.categories.isEmpty, let listed = suite.finished?.vbenchDimensions,
+        if used.isEmpty, configuration.categories.isEmpty, let listed = testSet.finished?.vbenchDimensions,
             !listed.isEmpty
         {
-            throw SuiteError.unmatched(
+            throw TestSetError.unmatched(
                 "the list of prompts assigns these videos only to the dimensions "
                     + "\(Set(listed.values.joined()).sorted().joined(separator: ", ")); choose one of them with --metrics, "
                     + "or remove the dimensions from the list")
         }
-        var places: [Place] = suite.samples.enumerated().map { ($0, $1) }
+        var places: [Place] = testSet.samples.enumerated().map { ($0, $1) }
         places.removeAll { !used.contains($0.sample.category) }
         let total = places.count
         let skip = configuration.skip ?? 0
@@ -151,8 +151,8 @@ extension PlanResolver {
         }
         guard !places.isEmpty else {
             throw RunnerError.noSamples(
-                suite: suite.id,
-                found: "\(CountText.text(suite.samples.count, "sample")) before --limit and --categories",
+                testSet: testSet.id,
+                found: "\(CountText.text(testSet.samples.count, "sample")) before --limit and --categories",
                 categories: names)
         }
         let subset = ScoreFact.Kind.subset(samples: places.count, total: total)

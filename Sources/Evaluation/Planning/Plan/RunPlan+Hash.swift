@@ -5,7 +5,7 @@ extension RunPlan.Hashed {
     /// What the hash is computed from. Whether weights are on this machine today is not among it, so a run can be completed once
     /// its weights have arrived.
     private struct Essence: Codable {
-        var suite: String
+        var testSet: String
         var selection: [String]
         var variants: [[String]]
         var seeds: [UInt64]
@@ -25,7 +25,7 @@ extension RunPlan.Hashed {
         var sortsSets: Bool?
 
         private enum CodingKeys: String, CodingKey {
-            case suite, selection, variants, seeds, metrics, weights, encoding, arithmetic,
+            case testSet = "suite", selection, variants, seeds, metrics, weights, encoding, arithmetic,
                 reference, inputs, frames, stopping, networkArithmetic, metricArithmetic, cuts, imageWindows,
                 sortsSets
         }
@@ -37,7 +37,7 @@ extension RunPlan.Hashed {
             [variant.id, try variant.generatorHash(arithmetic: arithmetic)]
         }
         var essence = Essence(
-            suite: suite.hash, selection: selection, variants: generators, seeds: seeds,
+            testSet: testSet.hash, selection: selection, variants: generators, seeds: seeds,
             metrics: metrics.map { "\($0.id) \($0.version)" }, weights: weights, encoding: encoding,
             arithmetic: arithmetic)
         essence.reference = requestedReference?.hash.unlessEmpty
@@ -83,5 +83,5 @@ extension RunPlan.Hashed {
     }
 
     /// A dataset without a published cut gets the numbers that its folder would get.
-    package var isDatasetLikeFolder: Bool { !suite.areUserFiles && cuts != nil && files == nil }
+    package var isDatasetLikeFolder: Bool { !testSet.areUserFiles && cuts != nil && files == nil }
 }

@@ -4,9 +4,9 @@ import Benchmarks
 // The public names of the fields. Each is stored in one of the four parts of `RunPlan`.
 extension RunPlan {
     /// The test set.
-    package var suite: SuiteReference {
-        get { hashed.suite }
-        set { hashed.suite = newValue }
+    package var testSet: TestSetReference {
+        get { hashed.testSet }
+        set { hashed.testSet = newValue }
     }
 
     /// Ids of the selected samples, in order.
@@ -63,8 +63,8 @@ extension RunPlan {
         set { hashed.files = newValue }
     }
 
-    /// The suite's own video format, if generated videos differ from it.
-    package var prescribed: SuiteProtocol? {
+    /// The test set's own video format, if generated videos differ from it.
+    package var prescribed: TestSetProtocol? {
         get { findings.prescribed }
         set { findings.prescribed = newValue }
     }

@@ -6,10 +6,10 @@ import Metrics
 extension RunPlan {
     /// What planning has found. The terminal shows all but the details before the first video.
     package var notes: [Note] {
-        guard suite.isSuperseded else { return findings.notes }
+        guard testSet.isSuperseded else { return findings.notes }
         let superseded =
-            "This run keeps the protocol of \(suite.title) version \(suite.version): FVD and FID compare with the "
-            + "first \(suite.settings.frames) consecutive frames of each video, not with a clip at stride 3 from the "
+            "This run keeps the protocol of \(testSet.title) version \(testSet.version): FVD and FID compare with the "
+            + "first \(testSet.settings.frames) consecutive frames of each video, not with a clip at stride 3 from the "
             + "input frame. Its scores are not comparable with those of later versions or with published ones"
         return [Note.fact(ScoreFact(.alteredDataset, note: superseded)).at(.warning)] + findings.notes
     }
@@ -24,8 +24,8 @@ extension RunPlan {
         command = request.text
     }
 
-    /// What lists of runs call the test set: its name in a sweep, the name of a custom one, or the suite's id.
-    package var suiteName: String { invocation.reportFolder ?? suite.dataName ?? suite.id }
+    /// What lists of runs call the test set: its name in a sweep, the name of a custom one, or the test set's id.
+    package var testSetName: String { invocation.reportFolder ?? testSet.dataName ?? testSet.id }
 
     /// Total number of videos.
     package var videoCount: Int { variants.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
@@ -48,8 +48,8 @@ extension RunPlan {
     ///
     /// - Parameter unit: one of its videos, which may have inputs of its own.
     package func lack(of metric: MetricInfo, on sample: SampleRecord, unit: RunUnit? = nil) -> Reason? {
-        if suite.omits?[sample.category]?.contains(metric.id) == true {
-            return .otherSamples(suite: suite.title)
+        if testSet.omits?[sample.category]?.contains(metric.id) == true {
+            return .otherSamples(testSet: testSet.title)
         }
         if let reason = lackOfCounterpart(for: metric, unit: unit) { return reason }
         let given = unit?.inputs?.values ?? VideoInputs(sample)

@@ -18,7 +18,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
     ///
     /// `digest()` says which details of each field count.
     package struct Hashed: Sendable, Hashable, Codable {
-        package var suite: SuiteReference
+        package var testSet: TestSetReference
         package var selection: [String]
         package var variants: [Variant]
         package var seeds: [UInt64]
@@ -46,7 +46,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var files: FileCounts?
 
         private enum CodingKeys: String, CodingKey {
-            case suite, selection, variants, seeds, metrics, weights, encoding, arithmetic,
+            case testSet = "suite", selection, variants, seeds, metrics, weights, encoding, arithmetic,
                 metricArithmetic, reference, cuts, imageWindows, frames, ownInputsHash, stopping,
                 reportSettings,
                 files
@@ -79,7 +79,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
 
     /// What planning has found out for the user and for the report.
     package struct Findings: Sendable, Hashable, Codable {
-        package var prescribed: SuiteProtocol?
+        package var prescribed: TestSetProtocol?
         package var notes: [Note] = []
         /// nil in plans of the versions that did not record the factors of all variants.
         package var hasRecordedFactors: Bool?
@@ -121,7 +121,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         /// The folder of the report below that of the store, if a sweep has one for each test set.
         package var reportFolder: String?
         /// The number of test sets in that sweep, for advice before the run. It is not stored, because the experiment lists them.
-        var suiteCount = 1
+        var testSetCount = 1
 
         private enum CodingKeys: String, CodingKey {
             case command, request, directory, planText, planValues, reportFolder
@@ -129,14 +129,14 @@ public struct RunPlan: Sendable, Hashable, Codable {
     }
 
     package init(
-        suite: SuiteReference, selection: [String], variants: [Variant], seeds: [UInt64],
+        testSet: TestSetReference, selection: [String], variants: [Variant], seeds: [UInt64],
         metrics: [MetricInfo], weights: String, encoding: String, arithmetic: String,
         scoringArithmetic: String? = nil, promptSource: String? = nil, command: PlanCommand?,
         directory: String? = nil,
-        reference: PlannedReference? = nil, prescribed: SuiteProtocol? = nil, files: FileCounts? = nil
+        reference: PlannedReference? = nil, prescribed: TestSetProtocol? = nil, files: FileCounts? = nil
     ) {
         hashed = Hashed(
-            suite: suite, selection: selection, variants: variants, seeds: seeds, metrics: metrics,
+            testSet: testSet, selection: selection, variants: variants, seeds: seeds, metrics: metrics,
             weights: weights, encoding: encoding, arithmetic: arithmetic,
             metricArithmetic: scoringArithmetic == arithmetic ? nil : scoringArithmetic, reference: reference,
             files: files)
@@ -148,7 +148,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
     }
 
     init(
-        _ configuration: RunConfiguration, _ suite: SuiteReference, _ samples: [Sample],
+        _ configuration: RunConfiguration, _ testSet: TestSetReference, _ samples: [Sample],
         _ planned: [PlannedVariant],
         _ metrics: [MetricInfo], weights: String
     ) {
@@ -168,7 +168,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             return metric
         }
         self.init(
-            suite: suite, selection: samples.map(\.id), variants: variants,
+            testSet: testSet, selection: samples.map(\.id), variants: variants,
             seeds: areMade ? configuration.seeds : [0],
             metrics: metrics, weights: weights, encoding: areMade ? configuration.encoding.label : "as found",
             arithmetic: areMade ? generating : scoring, scoringArithmetic: scoring,
@@ -178,7 +178,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         invocation.planText = configuration.planText
         invocation.planValues = configuration.planValues
         invocation.reportFolder = configuration.reportFolder
-        invocation.suiteCount = configuration.suiteCount
+        invocation.testSetCount = configuration.testSetCount
         if configuration.reportSettings != ReportSettings() {
             hashed.reportSettings = configuration.reportSettings
         }

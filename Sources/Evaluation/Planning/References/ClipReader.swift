@@ -36,7 +36,7 @@ package final class ClipReader {
         guard let format = spec.format, framesReturned < format.frames else { return nil }
         guard let real = try frame(spec.number(ofFrame: framesReturned)) else {
             guard case .window = spec.resampler else {
-                throw SuiteError.tooShort(file: name, expected: format.frames, found: framesRead)
+                throw TestSetError.tooShort(file: name, expected: format.frames, found: framesRead)
             }
             let needed = spec.neededFrames(for: format.frames)
             throw Reason.about(name, .tooShort(for: "its clip", needed: needed, found: framesRead))

@@ -7,7 +7,7 @@ package struct ClipSpec: Sendable, Hashable {
         /// The window that the model saw, cropped and then resized. With nil, the video's first frame decides.
         case window(ReferenceWindow.Fit?)
         /// As a public dataset prescribes: scaled until it covers this format, then cropped. A video of another shape gets `otherwise`.
-        case published(SuiteProtocol, otherwise: FrameSelection.Fit?)
+        case published(TestSetProtocol, otherwise: FrameSelection.Fit?)
         /// For a reference that is not the sample's own video. With nil, the sizes have to be equal.
         case requested(FrameSelection.Fit?)
     }
@@ -20,11 +20,11 @@ package struct ClipSpec: Sendable, Hashable {
     package var pairing = FramePairing()
     package var resampler: Resampler
     /// nil for a clip that is read beside its video, and takes its length and size from that.
-    package var format: SuiteProtocol?
+    package var format: TestSetProtocol?
 
     package init(
         published: PublishedClip? = nil, inputFrame: Int = 0, pairing: FramePairing = FramePairing(),
-        resampler: Resampler, format: SuiteProtocol? = nil
+        resampler: Resampler, format: TestSetProtocol? = nil
     ) {
         self.published = published
         self.inputFrame = inputFrame
@@ -57,7 +57,7 @@ package struct ClipSpec: Sendable, Hashable {
 
 extension ClipSpec {
     /// The clip that a dataset's protocol prescribes. Without published frames, it has the first ones.
-    init(prescribed format: SuiteProtocol, frames: PublishedClip? = nil) {
+    init(prescribed format: TestSetProtocol, frames: PublishedClip? = nil) {
         self.init(published: frames, resampler: .published(format, otherwise: nil), format: format)
     }
 }

@@ -100,7 +100,7 @@ extension ClipTable {
         func clip(of sample: String, framesPerSecond: Double) -> ClipSpec? {
             guard let frames = length(of: sample), let size = formats[sample]?.size else { return nil }
             var clip = clipWithoutFormat(of: sample)
-            clip?.format = SuiteProtocol(
+            clip?.format = TestSetProtocol(
                 frames: frames, width: size.width, height: size.height, framesPerSecond: framesPerSecond)
             return clip
         }

@@ -60,7 +60,7 @@ package struct ClipTable {
     subscript(variant: Int, sample: String) -> ClipSpec? {
         if plan.variants[variant].competes, models[variant].isOpen(sample) { return nil }
         // A model's own frame rate would keep models from sharing a clip.
-        return models[variant].clip(of: sample, framesPerSecond: plan.suite.settings.framesPerSecond)
+        return models[variant].clip(of: sample, framesPerSecond: plan.testSet.settings.framesPerSecond)
     }
 
     /// The clips of a sample's real video that are known so far: one for all variants, or else one for each.

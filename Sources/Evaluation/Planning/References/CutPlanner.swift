@@ -115,18 +115,18 @@ struct CutPlanner {
         if let demands {
             let realRate = try selection.referenceRate ?? reader.header(of: path)?.rate
             let limit = demands.map { $0.decidingLength(realRate: realRate) }.max() ?? .max
-            let startsAtZero = sources.suite.definition.conditioningFrame == .first
+            let startsAtZero = sources.testSet.definition.conditioningFrame == .first
             header = try reader.headerWithLength(of: path, exactUpTo: startsAtZero ? limit : .max)
         } else if sample.image == nil, sample.video ?? sample.reference == path, let read = sources.readInput
         {
-            header = InputImage(of: sample, in: sources.suite, read: read).pixels.map {
+            header = InputImage(of: sample, in: sources.testSet, read: read).pixels.map {
                 VideoHeader(width: $0.width, height: $0.height)
             }
         } else {
             header = try reader.header(of: path)
         }
         header?.apply(rate: selection.referenceRate, crop: selection.referenceCrop)
-        let inputFrame = header == nil ? nil : try? sources.suite.inputFrame(of: sample)
+        let inputFrame = header == nil ? nil : try? sources.testSet.inputFrame(of: sample)
         return CutRules.Source(
             content: String(content?.prefix(16) ?? ""), inputFrame: inputFrame ?? 0, header: header)
     }

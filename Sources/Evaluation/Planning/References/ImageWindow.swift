@@ -53,14 +53,14 @@ package struct ImageWindow: Sendable, Hashable, Codable {
 extension FramePlanner {
     /// By the position of the variant; nil for one that saw all its images whole.
     func imageWindows(
-        of variants: [PlannedVariant], _ members: [SampleRecord], in suite: any Suite
+        of variants: [PlannedVariant], _ members: [SampleRecord], in testSet: any TestSet
     ) throws -> [ImageWindow?] {
         // VBench-I2V prescribes its images, and has them in each shape.
-        guard suite.id != PublishedResults.TableID.vbenchSuite else { return variants.map { _ in nil } }
+        guard testSet.id != PublishedResults.TableID.vbenchTestSet else { return variants.map { _ in nil } }
         let decoder = try makeDecoder()
         let samples = Dictionary(
             uniqueKeysWithValues: members.filter { $0.imageHash != nil }.map { ($0.id, $0.sample) })
-        let own = suite.finishedVideos(of: members.map(\.sample))
+        let own = testSet.finishedVideos(of: members.map(\.sample))
         var images: [String: InputImage] = [:]
         func imageSize(of video: Video) -> ReferenceWindow.Size? {
             let listed = own[video.place].flatMap { $0.image == nil ? nil : $0 }
@@ -68,8 +68,8 @@ extension FramePlanner {
             let name = sample.image ?? sample.id
             images[name] =
                 images[name]
-                ?? InputImage(of: sample, in: suite) {
-                    try decoder?.firstFrame(of: $0, in: suite) ?? suite.firstFrame(of: $0)
+                ?? InputImage(of: sample, in: testSet) {
+                    try decoder?.firstFrame(of: $0, in: testSet) ?? testSet.firstFrame(of: $0)
                 }
             return images[name]?.pixels.map { .init(width: $0.width, height: $0.height) }
         }
@@ -80,7 +80,7 @@ extension FramePlanner {
             let window = ImageWindow(
                 fit: variant.imageFit ?? selection.statedFit,
                 crop: selection.referenceCrop)
-            let isDrawn = variant.variant.kind == .reference && suite.definition.source == .procedural
+            let isDrawn = variant.variant.kind == .reference && testSet.definition.source == .procedural
             let isNeeded = try videos.contains { video in
                 guard video.address.variantIndex == position, let image = imageSize(of: video) else {
                     return false

@@ -19,7 +19,7 @@ struct PlannedClips {
 
 extension PlanResolver {
     func clips(
-        _ sources: RunSources, _ variants: PlannedVariants, _ members: [SampleRecord], suiteHash: String,
+        _ sources: RunSources, _ variants: PlannedVariants, _ members: [SampleRecord], testSetHash: String,
         _ configuration: RunConfiguration
     ) throws -> PlannedClips {
         var variants = variants
@@ -32,7 +32,7 @@ extension PlanResolver {
         if sources.scoresRealClips {
             let given = sources.testSetVideos.isEmpty ? sources.references.planned?.hash : nil
             let column = try RealClipColumn(
-                own, variants: variants.variants, videosHash: suiteHash + (given ?? ""), frames)
+                own, variants: variants.variants, videosHash: testSetHash + (given ?? ""), frames)
             variants.variants.append(column.variant)
             variants.notes.append(.routine(column.note))
             own?.cuts.rules.append(column.rule)
@@ -41,13 +41,14 @@ extension PlanResolver {
 
         var reference = reference(sources, variants.variants)
         if let own { reference.take(own.files, of: sources.samples) }
-        let suite = sources.suite
+        let testSet = sources.testSet
         let readsPairs = sources.selection.reads(.realClip)
-        let mayCutSet = !suite.definition.prescribesClips && suite.definition.source != .procedural
+        let mayCutSet = !testSet.definition.prescribesClips && testSet.definition.source != .procedural
         var checked: VideoPairs?
         if readsPairs || readsClips && mayCutSet {
             checked = try VideoPairs(
-                sources.matching, own: own, for: sources.samples, in: suite, hash: suiteHash, configuration,
+                sources.matching, own: own, for: sources.samples, in: testSet, hash: testSetHash,
+                configuration,
                 frames)
         }
         try checked?.questions.requireAnswers(for: Self.named(sources.selection.metrics, in: configuration))

@@ -46,11 +46,12 @@ extension PlanResolver {
         }
     }
 
-    /// What sets are compared with: what was asked for, else the real clips of the suite.
+    /// What sets are compared with: what was asked for, else the real clips of the test set.
     func reference(_ sources: RunSources, _ variants: [PlannedVariant]) -> Reference {
         let given = sources.references
         guard given.planned == nil else { return Reference(source: given.source, planned: given.planned) }
-        return referenceByVariant(variants, sources) ?? ownReference(variants, sources.suite, sources.samples)
+        return referenceByVariant(variants, sources)
+            ?? ownReference(variants, sources.testSet, sources.samples)
     }
 
     /// Each variant's reference videos, where their manifests name different ones for a sample; nil if they do not.
@@ -74,11 +75,11 @@ extension PlanResolver {
                 hash: SHA256.hex(of: paths.map(GivenReferences.hash(of:)).joined(separator: " ").utf8)))
     }
 
-    /// The real clips that a suite renders, or that its samples name.
-    private func ownReference(_ variants: [PlannedVariant], _ suite: any Suite, _ samples: [Sample])
+    /// The real clips that a test set renders, or that its samples name.
+    private func ownReference(_ variants: [PlannedVariant], _ testSet: any TestSet, _ samples: [Sample])
         -> Reference
     {
-        if suite.definition.source == .procedural,
+        if testSet.definition.source == .procedural,
             let position = variants.firstIndex(where: { $0.variant.kind == .reference })
         {
             let title = "\(CountText.text(samples.count, "real clip")) of the test set"
@@ -89,8 +90,9 @@ extension PlanResolver {
         }
         let videos = samples.compactMap { sample -> ReferenceVideo? in
             guard let path = sample.reference else { return nil }
-            guard suite.definition.source == .dataset else { return ReferenceVideo(path: path) }
-            let clip = ClipSpec(prescribed: suite.protocolSettings, frames: suite.publishedClip(of: sample))
+            guard testSet.definition.source == .dataset else { return ReferenceVideo(path: path) }
+            let clip = ClipSpec(
+                prescribed: testSet.protocolSettings, frames: testSet.publishedClip(of: sample))
             return ReferenceVideo(path: path, clip: clip)
         }
         guard let first = videos.first else { return Reference() }
@@ -98,7 +100,7 @@ extension PlanResolver {
         // Without clips, all videos are converted alike, and stored runs name that conversion once.
         let conversions = first.clip?.published == nil ? [first] : videos
         let ids = conversions.compactMap(\.clip?.storedID)
-        let conversion = ComparisonProtocol(suite.protocolSettings).summary(of: first.clip?.published)
+        let conversion = ComparisonProtocol(testSet.protocolSettings).summary(of: first.clip?.published)
         return Reference(
             source: .videos(videos),
             planned: PlannedReference(
@@ -114,14 +116,14 @@ extension PlanResolver {
 /// `PlannedReference` is what the plan keeps of them.
 package enum ReferenceSource: Sendable {
     case none
-    /// The suite's own real clips, as a variant of the plan.
+    /// The test set's own real clips, as a variant of the plan.
     case variant(Int)
     /// Real videos by path. A separate set is used as it is; the samples' own videos are cut to their clips.
     case videos([ReferenceVideo])
     case statistics(paths: [String], [ReferenceStatistics])
 
     /// Videos that are all converted alike.
-    package static func videos(_ paths: [String], _ format: SuiteProtocol? = nil) -> ReferenceSource {
+    package static func videos(_ paths: [String], _ format: TestSetProtocol? = nil) -> ReferenceSource {
         let clip = format.map { ClipSpec(prescribed: $0) }
         return .videos(paths.map { ReferenceVideo(path: $0, clip: clip) })
     }

@@ -27,7 +27,7 @@ struct ReferenceLinks {
         self.configuration = configuration
         frames = planner.frames
         reader = VideoHeader.Reader(planner.makeDecoder)
-        guard !sources.suite.definition.prescribesClips else { return }
+        guard !sources.testSet.definition.prescribesClips else { return }
 
         var all = sources.testSetVideos
         if all.isEmpty, sources.references.planned == nil {
@@ -157,11 +157,11 @@ struct ReferenceLinks {
         // A picture beside a video may be its preview.
         guard let hash = member.imageHash, member.sample.imageGuess != .sameName else { return nil }
         let crop = frames.shared.referenceCrop
-        let suite = sources.suite
+        let testSet = sources.testSet
         return try reader.fact(
             "\(name) of \(hash) \(startFrames) \(frames.shared.text)", of: real, beside: hash
         ) {
-            let image = try suite.firstFrame(of: member.sample)
+            let image = try testSet.firstFrame(of: member.sample)
             let video = try ClipReader(ClipSpec(resampler: .window(nil)), in: VideoReader(path: real))
             return try find { number in
                 guard let whole = try video.frame(number) else { return nil }

@@ -68,33 +68,33 @@ package struct VideoPairs: Sendable {
     let areReferenceSet: Bool
     /// Whether more than equal names says that they belong to their videos.
     let areLinked: Bool
-    private let suite: any Suite
+    private let testSet: any TestSet
     private let hash: String
     package let fitting: PairFitting
     /// nil unless a dataset prescribes the clips.
-    private let prescribed: SuiteProtocol?
+    private let prescribed: TestSetProtocol?
     /// nil unless the clips are cut from the samples' own videos.
     let cuts: CutRules?
 
     /// - Parameters:
     ///   - own: the samples' own videos, if they are the references.
-    ///   - hash: the suite's; making it reads every file of a data set.
+    ///   - hash: the test set's; making it reads every file of a data set.
     init(
         _ matching: ClipMatching, own: CutPlanner.Result?, for samples: [Sample],
-        in suite: any Suite, hash: String,
+        in testSet: any TestSet, hash: String,
         _ configuration: RunConfiguration, _ frames: FramePlanner
     ) throws {
-        (self.suite, self.hash, fitting) = (suite, hash, configuration.fitting)
+        (self.testSet, self.hash, fitting) = (testSet, hash, configuration.fitting)
         cuts = own?.cuts.areCutAlready == true ? nil : own?.cuts
-        prescribed = suite.definition.clipStride == nil ? nil : suite.protocolSettings
+        prescribed = testSet.definition.clipStride == nil ? nil : testSet.protocolSettings
         let matched = matching.files
-        hasProtocol = suite.definition.source == .procedural || suite.definition.prescribesClips
+        hasProtocol = testSet.definition.source == .procedural || testSet.definition.prescribesClips
         areLinked = own != nil || configuration.reference.isEmpty
         areReferenceSet = !hasProtocol && (areLinked || !matched.isEmpty)
         notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
         var reasons: [String: [(video: String, parts: [String]?)]] = [:]
-        let finished = suite.finishedVideos(of: samples)
+        let finished = testSet.finishedVideos(of: samples)
         for place in matching.places {
             guard let sample = finished[place] ?? chosen[place.sample] else { continue }
             var reason: Reason?
@@ -102,7 +102,7 @@ package struct VideoPairs: Sendable {
             if let file = linked ?? sample.reference {
                 files[place] = file
                 if let content = try? FileHash.of(file) {
-                    let clip = suite.publishedClip(of: sample).map { "-\($0.id)" } ?? ""
+                    let clip = testSet.publishedClip(of: sample).map { "-\($0.id)" } ?? ""
                     pairs.append((sample.id, content.prefix(16) + clip))
                 }
             } else if case .failure(let doubt)? = matched[place] {
@@ -134,7 +134,7 @@ package struct VideoPairs: Sendable {
         unanswered = Set(videos.filter { $0.path != nil }.map(\.pair.address).filter(found.isOpen))
     }
 
-    private var areRendered: Bool { suite.definition.source == .procedural }
+    private var areRendered: Bool { testSet.definition.source == .procedural }
 
     /// The strides of the real videos that are paired by time, by path.
     func stridesByTime(of videos: [FramePlanner.Video]) -> [String: Double] {
@@ -162,7 +162,7 @@ package struct VideoPairs: Sendable {
         let lines =
             pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
             + unanswered.map { "\($0.key) unanswered" }.sorted()
-        let stride = prescribed == nil ? "" : " at stride \(suite.definition.clipStride ?? 1)"
+        let stride = prescribed == nil ? "" : " at stride \(testSet.definition.clipStride ?? 1)"
         for place in columns.indices where columns[place].neededInputs.contains(.realClip) {
             columns[place].counterpart =
                 "real clips \(fitting.label)\(areRendered ? " \(hash)" : "")\(stride)"
@@ -180,12 +180,12 @@ package struct VideoPairs: Sendable {
         return FramePairing(planned.selection, step: planned.pace(for: video).step)
     }
 
-    /// Whether the suite's protocol chooses the frames of a clip.
-    func isPreparedBySuite(_ sample: Sample) -> Bool { prescribedClip(of: sample) != nil }
+    /// Whether the test set's protocol chooses the frames of a clip.
+    func isPreparedByTestSet(_ sample: Sample) -> Bool { prescribedClip(of: sample) != nil }
 
     private func prescribedClip(of sample: Sample) -> ClipSpec? {
         guard let prescribed, sample.reference != nil else { return nil }
-        return ClipSpec(prescribed: prescribed, frames: suite.publishedClip(of: sample))
+        return ClipSpec(prescribed: prescribed, frames: testSet.publishedClip(of: sample))
     }
 
     /// Cost: decodes a real video whose length decides where the clip starts.
@@ -205,21 +205,21 @@ package struct VideoPairs: Sendable {
 
         let fit = pairing.selection.referenceFit ?? (fitting.matchesSize ? .crop : nil)
         var clip = ClipSpec(
-            published: suite.publishedClip(of: sample), pairing: pairing, resampler: .requested(fit))
+            published: testSet.publishedClip(of: sample), pairing: pairing, resampler: .requested(fit))
         if let format = prescribedClip(of: sample)?.format {
             clip.resampler = .published(format, otherwise: fit)
         }
         // A file from --reference has a length of its own. If it is a clip already, all its frames are used.
         if file(at: video.place) != sample.reference { clip.published?.videoLength = nil }
-        if clip.published == nil, suite.definition.conditioningFrame != .first {
-            clip.inputFrame = try suite.start(inClipOf: sample)
+        if clip.published == nil, testSet.definition.conditioningFrame != .first {
+            clip.inputFrame = try testSet.start(inClipOf: sample)
         }
         return clip
     }
 
     package func reader(of clip: ClipSpec, for video: Video) throws -> ClipReader {
         if let file = file(at: video.place) { return try ClipReader(clip, in: VideoReader(path: file)) }
-        guard var drawn = try suite.referenceFrames(of: video.sample)?[...] else {
+        guard var drawn = try testSet.referenceFrames(of: video.sample)?[...] else {
             throw MetricError.missingInput(sample: video.sample.id, input: .realClip)
         }
         return ClipReader(clip, name: video.sample.id) { drawn.popFirst() }
@@ -254,9 +254,9 @@ extension VideoPairs {
         }
         let content = (try? FileHash.of(file)) ?? "unreadable"
         if let clip = prescribedClip(of: sample) { return "\(content) \(clip.storedID)" }
-        // The frame that such a suite starts from is drawn by the sample's id.
-        return suite.definition.conditioningFrame == .first
-            ? content : "\(content) from \(suite.id) \(sample.id)"
+        // The frame that such a test set starts from is drawn by the sample's id.
+        return testSet.definition.conditioningFrame == .first
+            ? content : "\(content) from \(testSet.id) \(sample.id)"
     }
 
     private func windowID(of video: PlannedFrames.Address) -> String {

@@ -38,11 +38,11 @@ package struct GuardedDecoder {
     }
 
     /// The image that a sample's video begins with: a file, or cut out of a video.
-    package func firstFrame(of sample: Sample, in suite: any Suite) throws -> RGBImage {
+    package func firstFrame(of sample: Sample, in testSet: any TestSet) throws -> RGBImage {
         let video = sample.reference ?? sample.video
         let content = try? sample.image.map(FileHash.ofImage) ?? video.map(FileHash.of)
         return try decode(sample.image ?? video ?? sample.id, content: content) {
-            try suite.firstFrame(of: sample)
+            try testSet.firstFrame(of: sample)
         }
     }
 
@@ -50,8 +50,8 @@ package struct GuardedDecoder {
     ///
     /// - Parameter hash: what the plan has for it; nil for an image that could not be read then.
     /// - Throws: a `Reason` if it is another image by now.
-    package func firstFrame(of sample: Sample, in suite: any Suite, hash: String?) throws -> RGBImage {
-        let image = try firstFrame(of: sample, in: suite)
+    package func firstFrame(of sample: Sample, in testSet: any TestSet, hash: String?) throws -> RGBImage {
+        let image = try firstFrame(of: sample, in: testSet)
         let found = sample.image.map(FileHash.identifying(imageAt:)) ?? image.contentHash
         guard found == hash else {
             throw Reason.about(

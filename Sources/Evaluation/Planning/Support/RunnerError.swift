@@ -11,7 +11,7 @@ package enum RunnerError: Error, Sendable, Equatable {
     case noSeeds(found: String)
     /// An invalid value of an option.
     case option(_ name: String, expected: String, found: String, advice: String)
-    case noSamples(suite: String, found: String, categories: [String])
+    case noSamples(testSet: String, found: String, categories: [String])
     /// The generator does not support ablations.
     case notAblatable(generator: String)
     case unwritable(path: String, found: String)
@@ -20,10 +20,10 @@ package enum RunnerError: Error, Sendable, Equatable {
     case damagedPlan(run: Int64, found: String)
     /// Videos of an imported model were changed or deleted.
     case changedModel(name: String, videos: [DatasetFinding])
-    /// A variant was imported for a different version of the suite.
-    case otherSamples(variantID: String, suite: String, expected: String, found: String)
+    /// A variant was imported for a different version of the test set.
+    case otherSamples(variantID: String, testSet: String, expected: String, found: String)
     /// There is neither a generator nor an imported model.
-    case noModels(suite: String)
+    case noModels(testSet: String)
     /// Two variants have the same name.
     case sameLabel(String)
     /// An invalid plan file, with all its problems.
@@ -73,9 +73,9 @@ extension RunnerError: UserFacingError {
             return start + "Known: \(names)."
         case .noSeeds(let found):
             return "--seeds: expected numbers such as 0, 0..2 or 1,5,9, found “\(found)”."
-        case .noSamples(let suite, let found, let categories):
+        case .noSamples(let testSet, let found, let categories):
             return
-                "no sample of the test set “\(suite)” matches --limit and --categories (\(found)). Its "
+                "no sample of the test set “\(testSet)” matches --limit and --categories (\(found)). Its "
                 + "categories: \(categories.joined(separator: ", "))."
         case .option(let name, let expected, let found, let advice):
             return "\(name): expected \(expected), found “\(found)”. \(advice)"
@@ -98,13 +98,13 @@ extension RunnerError: UserFacingError {
                 "\(videos.count) of the videos of the model “\(name)” changed or disappeared after the "
                 + "import; import it again:\n"
                 + list
-        case .otherSamples(let variantID, let suite, let expected, let found):
+        case .otherSamples(let variantID, let testSet, let expected, let found):
             return
-                "the model “\(variantID)” was imported for different samples of “\(suite)” (test set hash "
+                "the model “\(variantID)” was imported for different samples of “\(testSet)” (test set hash "
                 + "\(found.prefix(12))…, here \(expected.prefix(12))…); import it again."
-        case .noModels(let suite):
+        case .noModels(let testSet):
             return
-                "nothing to score on “\(suite)”: there is no model."
+                "nothing to score on “\(testSet)”: there is no model."
         case .sameLabel(let label):
             return
                 "two models are named “\(label)”; give one of them another “name” in a plan, or import it under another name."

@@ -8,18 +8,18 @@ struct PlannedVariants {
     /// With those that the command has not selected.
     let all: [PlannedVariant]
     /// The format of generated videos; without any, the test set's.
-    private(set) var settings: SuiteProtocol
+    private(set) var settings: TestSetProtocol
     /// What was guessed about their design.
     var notes: [Note]
 
     init(_ sources: RunSources, _ configuration: RunConfiguration) throws {
-        let suite = sources.suite
+        let testSet = sources.testSet
         var listed = sources.generators?.variants ?? []
         guard !(listed + sources.finished.models).isEmpty else {
-            throw RunnerError.noModels(suite: suite.id)
+            throw RunnerError.noModels(testSet: testSet.id)
         }
-        if suite.definition.source == .procedural {
-            listed.append(PlannedVariant(.reference, .reference { try suite.referenceFrames(of: $0) }))
+        if testSet.definition.source == .procedural {
+            listed.append(PlannedVariant(.reference, .reference { try testSet.referenceFrames(of: $0) }))
         }
         listed += sources.finished.models
         let ids = listed.map(\.variant.id) + (sources.scoresRealClips ? [Variant.reference.id] : [])
@@ -29,14 +29,14 @@ struct PlannedVariants {
         all = design.variants
         variants = try Self.narrowed(all, to: configuration.onlyVariants)
         notes = design.notes.map(Note.routine)
-        settings = suite.protocolSettings
+        settings = testSet.protocolSettings
         // Take the size before rows are dropped, so that choosing rows changes no comparison.
         if let size = all.lazy.compactMap(\.size).first {
             (settings.frames, settings.width, settings.height) = size
         }
     }
 
-    /// The variants of these names, and the suite's real clips, which the others' sets are compared with.
+    /// The variants of these names, and the test set's real clips, which the others' sets are compared with.
     ///
     /// - Throws: `RunnerError.unknown` with the nearest names for a variant that there is not.
     private static func narrowed(_ variants: [PlannedVariant], to names: [String]) throws -> [PlannedVariant]

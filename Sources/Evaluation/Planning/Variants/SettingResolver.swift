@@ -4,16 +4,16 @@ import Generators
 
 /// Decides which of the values that a run was given each model gets.
 ///
-/// From weakest to strongest: the generator's default, the suite's protocol, the plan, the command line, the suite's entry in
-/// the plan, the variant's entry. The more specific value wins, because that is what tells suites and variants apart.
+/// From weakest to strongest: the generator's default, the test set's protocol, the plan, the command line, the test set's entry in
+/// the plan, the variant's entry. The more specific value wins, because that is what tells test sets and variants apart.
 package struct SettingResolver {
     private let configuration: RunConfiguration
-    private let suiteSettings: [GivenSetting]
+    private let testSetSettings: [GivenSetting]
 
-    /// - Parameter suiteSettings: what the suite's definition or manifest sets.
-    package init(_ configuration: RunConfiguration, suiteSettings: [GivenSetting] = []) {
+    /// - Parameter testSetSettings: what the test set's definition or manifest sets.
+    package init(_ configuration: RunConfiguration, testSetSettings: [GivenSetting] = []) {
         self.configuration = configuration
-        self.suiteSettings = suiteSettings
+        self.testSetSettings = testSetSettings
     }
 
     /// Everything that was given for a model, the weakest first.
@@ -32,7 +32,7 @@ package struct SettingResolver {
         let own = Self.settings(
             (choice.options ?? [:]).merging(choice.workerOptions) { $1 }, weights: choice.weights,
             negativePrompt: choice.negativePrompt, origin: .model)
-        return (suiteSettings + common + ofPrograms + configuration.settings + own + choice.settings)
+        return (testSetSettings + common + ofPrograms + configuration.settings + own + choice.settings)
             .filter { isCustom || !$0.isForCustomModels }
             .map { choice.original?.inOwnTerms($0) ?? $0 }
     }
@@ -78,15 +78,15 @@ package struct SettingResolver {
 }
 
 /// What a test set says about generating: the negative prompt of its definition, and columns of its manifest.
-struct SuiteSettings {
+struct TestSetSettings {
     private(set) var settings: [GivenSetting] = []
     /// Names the columns that are not used.
     private(set) var warnings: [String] = []
 
-    init(_ suite: any Suite) {
-        var negativePrompt = suite.definition.sampler.negativePrompt
-        for column in Set(suite.samples.flatMap(\.generatorColumns.keys)).sorted() {
-            let cells = Set(suite.samples.map { $0.generatorColumns[column] })
+    init(_ testSet: any TestSet) {
+        var negativePrompt = testSet.definition.sampler.negativePrompt
+        for column in Set(testSet.samples.flatMap(\.generatorColumns.keys)).sorted() {
+            let cells = Set(testSet.samples.map { $0.generatorColumns[column] })
             guard column == ManifestColumns.negativePrompt[0] else {
                 let advice =
                     column == "seed"
@@ -96,7 +96,7 @@ struct SuiteSettings {
                 continue
             }
             if cells.count == 1 {
-                negativePrompt = suite.samples[0].generatorColumns[column]
+                negativePrompt = testSet.samples[0].generatorColumns[column]
             } else {
                 warnings.append(
                     "the test set's column “\(column)” is not used, because its values differ: all samples share one "
@@ -105,7 +105,7 @@ struct SuiteSettings {
         }
         if let negativePrompt, !negativePrompt.isEmpty {
             settings = [
-                GivenSetting(VariantSetting.negativePrompt, .init(.text(negativePrompt)), origin: .suite)
+                GivenSetting(VariantSetting.negativePrompt, .init(.text(negativePrompt)), origin: .testSet)
             ]
         }
     }

@@ -57,14 +57,14 @@ struct VariantPlanner {
 
     /// - Parameter weights: those of the run, for generators that name none.
     /// - Throws: `RunnerError`, and the errors of generators, with the line of the plan if there is one.
-    init(_ configuration: RunConfiguration, suite: any Suite, weights: String, _ resolver: PlanResolver)
+    init(_ configuration: RunConfiguration, testSet: any TestSet, weights: String, _ resolver: PlanResolver)
         throws
     {
         self.configuration = configuration
         self.weights = weights
-        setup = Self.setup(for: suite, configuration, resolver.locator)
-        let suiteSettings = SuiteSettings(suite)
-        let settings = SettingResolver(configuration, suiteSettings: suiteSettings.settings)
+        setup = Self.setup(for: testSet, configuration, resolver.locator)
+        let testSetSettings = TestSetSettings(testSet)
+        let settings = SettingResolver(configuration, testSetSettings: testSetSettings.settings)
         var models = try configuration.generators.map { try model($0, settings, resolver) }
         try requireKnownSettings(models)
         try requireComponents(in: models)
@@ -82,7 +82,7 @@ struct VariantPlanner {
         }
         try requireDifferentVariants(models)
         collectVariants(of: models)
-        if models.contains(where: { !$0.isControl }) { warnings = suiteSettings.warnings }
+        if models.contains(where: { !$0.isControl }) { warnings = testSetSettings.warnings }
         warnings += models.flatMap(\.planned.warnings).uniqued()
         let retrained = RetrainedAblation(variants)
         variants = retrained.variants
@@ -91,12 +91,12 @@ struct VariantPlanner {
     }
 
     private static func setup(
-        for suite: any Suite, _ configuration: RunConfiguration, _ locator: WeightLocator
+        for testSet: any TestSet, _ configuration: RunConfiguration, _ locator: WeightLocator
     )
         -> GeneratorSetup
     {
-        let rules = suite.definition.protocolSettings
-        let sampler = suite.definition.sampler
+        let rules = testSet.definition.protocolSettings
+        let sampler = testSet.definition.sampler
         return GeneratorSetup(
             weights: .official, locator: locator,
             size: rules.width <= GeneratorSetup.demoWidth ? .demo : .full,
@@ -160,9 +160,9 @@ struct VariantPlanner {
 
     private func plan(_ variants: ModelVariants, of model: inout Model) throws {
         var factory = model.factory
-        let followsSuite = model.choice.original != nil
+        let followsTestSet = model.choice.original != nil
         model.planned = try model.choice.placing {
-            try variants.plan(with: &factory) { followsSuite ? origin(ofDefault: $0) : .standard }
+            try variants.plan(with: &factory) { followsTestSet ? origin(ofDefault: $0) : .standard }
         }
     }
 
@@ -187,12 +187,12 @@ struct VariantPlanner {
     /// Where a bundled generator has a value from that was not given as a setting.
     private func origin(ofDefault setting: VariantSetting) -> VariantSetting.Origin {
         if setting.name == VariantSetting.weights {
-            return configuration.weights == nil ? .suite : configuration.weightsOrigin
+            return configuration.weights == nil ? .testSet : configuration.weightsOrigin
         }
         let prescribed = setup.prescribed.merging(setup.format?.options ?? [:]) { $1 }
-        let isOfSuite =
+        let isOfTestSet =
             prescribed[setting.name].map { VariantSetting.text(ofNumber: $0.text) } == setting.value
-        return isOfSuite ? .suite : .standard
+        return isOfTestSet ? .testSet : .standard
     }
 
     /// A control has the size and length of the videos beside it, so that its scores compare with theirs.

@@ -96,7 +96,7 @@ package struct BundleWriter {
 
     /// The folder of a run's report in the bundle.
     private func home(of run: ExperimentResults.Run) -> URL {
-        hasSubfolders ? ExperimentResults.subfolder(ofSuite: run.name, in: folder) : folder
+        hasSubfolders ? ExperimentResults.subfolder(ofTestSet: run.name, in: folder) : folder
     }
 
     private func runs(in place: URL) -> [ExperimentResults.Run] {

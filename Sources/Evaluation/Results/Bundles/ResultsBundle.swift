@@ -66,11 +66,11 @@ extension ExperimentResults {
     package func placed(in bundle: ResultsBundle) -> ExperimentResults {
         var results = self
         // Test sets without a run were not sent.
-        results.suites.removeAll { $0.run == nil }
-        for index in results.suites.indices {
-            let home = Self.home(ofSuite: results.suites[index].name, in: bundle.folder)
-            results.suites[index].run?.home = home
-            results.suites[index].run?.destination = home
+        results.testSets.removeAll { $0.run == nil }
+        for index in results.testSets.indices {
+            let home = Self.home(ofTestSet: results.testSets[index].name, in: bundle.folder)
+            results.testSets[index].run?.home = home
+            results.testSets[index].run?.destination = home
         }
         return results
     }

@@ -5,7 +5,7 @@ import StoredWork
 
 /// Makes single tables and figures from the results of some test sets. `report` and the `paper` of a plan use it.
 package struct ExcerptMaker {
-    package struct Suite {
+    package struct TestSet {
         package var name: String
         package var report: Report
         /// Only the frame figure reads the videos.
@@ -19,30 +19,30 @@ package struct ExcerptMaker {
 
         /// A bundled test set has a title. Others go by their names.
         fileprivate var title: String {
-            let suite = report.content.suite
+            let testSet = report.content.testSet
             // Folders of videos get these names if the user gives none.
-            if suite.id == "videos", ["videos", "scores"].contains(name) { return "the scored videos" }
-            return name == suite.id ? suite.title : name
+            if testSet.id == "videos", ["videos", "scores"].contains(name) { return "the scored videos" }
+            return name == testSet.id ? testSet.title : name
         }
     }
 
     /// Whether a table or a chart that the experiment can have, but its results lack, is empty instead of an error.
     package var allowsEmpty = false
-    private let suites: [Suite]
+    private let testSets: [TestSet]
     private let catalog: NameCatalog
 
-    package init(_ suites: [Suite]) {
-        self.suites = suites
-        catalog = NameCatalog(suites.map { NameCatalog.Suite($0.name, $0.report) })
+    package init(_ testSets: [TestSet]) {
+        self.testSets = testSets
+        catalog = NameCatalog(testSets.map { NameCatalog.TestSet($0.name, $0.report) })
     }
 
     /// The reports under the selection and in the style of a request.
     package func reports(for request: ExcerptRequest) throws -> [Report] {
         let choice = try catalog.resolve(request)
-        return try chosen(choice, request).map { suite in
+        return try chosen(choice, request).map { testSet in
             var selection = choice.selection
-            selection.names.suite = choice.newSuiteNames[suite.name]
-            return suite.report.showing(selection)
+            selection.names.testSet = choice.newTestSetNames[testSet.name]
+            return testSet.report.showing(selection)
         }
     }
 
@@ -67,21 +67,21 @@ package struct ExcerptMaker {
 
     private func files(for request: ExcerptRequest, _ choice: NameCatalog.Choice) throws -> [ExcerptFiles] {
         let chosen = try chosen(choice, request)
-        let named = chosen.map { suite in
-            var named = SelectedResults.Suite(
-                suite.title, newName: choice.newSuiteNames[suite.name], suite.report)
-            named.quoted = choice.quoted[suite.name] ?? []
+        let named = chosen.map { testSet in
+            var named = SelectedResults.TestSet(
+                testSet.title, newName: choice.newTestSetNames[testSet.name], testSet.report)
+            named.quoted = choice.quoted[testSet.name] ?? []
             return named
         }
         guard !named.isEmpty else {
             throw RunnerError.option(
-                "variants", expected: "variants of \(choice.suites.joined(separator: ", "))",
+                "variants", expected: "variants of \(choice.testSets.joined(separator: ", "))",
                 found: request.variants.joined(separator: ", "), advice: "They belong to other test sets.")
         }
         let results = SelectedResults(named, selection: choice.selection)
         if request.kind == .table { return try request.files(of: table(request, in: results)) }
 
-        guard chosen.count == 1 else { throw NameCatalog.needsOneSuite(among: chosen.map(\.name)) }
+        guard chosen.count == 1 else { throw NameCatalog.needsOneTestSet(among: chosen.map(\.name)) }
         guard request.showsFrames else { return try self.files(ofChart: request, in: results) }
         let pictures = FramePictures(try chosen[0].runs())
         var files = try request.files(of: pictures.figure(for: request, results))
@@ -89,15 +89,15 @@ package struct ExcerptMaker {
         return files
     }
 
-    private func chosen(_ choice: NameCatalog.Choice, _ request: ExcerptRequest) throws -> [Suite] {
-        try choice.suites.flatMap { name in suites.filter { $0.name == name } }.compactMap { suite in
-            let variants = suite.report.content.variants
+    private func chosen(_ choice: NameCatalog.Choice, _ request: ExcerptRequest) throws -> [TestSet] {
+        try choice.testSets.flatMap { name in testSets.filter { $0.name == name } }.compactMap { testSet in
+            let variants = testSet.report.content.variants
             guard variants.contains(where: { choice.selection.shows($0.id) }) else {
                 return nil
             }
-            var styled = suite
+            var styled = testSet
             if let categories = choice.categories {
-                styled.report = try suite.report.limited(toCategories: categories)
+                styled.report = try testSet.report.limited(toCategories: categories)
             }
             styled.report.style = request.style
             styled.report.bold = request.bold
@@ -163,5 +163,5 @@ extension ExcerptRequest {
 }
 
 extension StoredRun {
-    package var suiteName: String { plan.suiteName }
+    package var testSetName: String { plan.testSetName }
 }

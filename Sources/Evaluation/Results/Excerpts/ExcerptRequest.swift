@@ -26,7 +26,7 @@ package struct ExcerptRequest: Sendable {
     /// Each is empty for all, or for the default.
     package var variants: [String] = []
     package var metrics: [String] = []
-    package var suites: [String] = []
+    package var testSets: [String] = []
     package var categories: [String] = []
     /// Factors and levels.
     package var hidden: [String] = []

@@ -14,7 +14,7 @@ extension NameCatalog {
         case factor(String)
         case level(String, factor: String)
         case metric(MetricInfo)
-        case suite(String)
+        case testSet(String)
         case category(String)
     }
 
@@ -138,8 +138,8 @@ extension NameCatalog {
         // Components have check marks in place of levels.
         var found = levels(named: name, of: factors.filter { $0.kind != .component })
         if factors.contains(where: { $0.name == name }) { found.append(.factor(name)) }
-        if suites.contains(where: { $0.name == name }) { found.append(.suite(name)) }
-        if suites.contains(where: { $0.categories.contains(name) }) { found.append(.category(name)) }
+        if testSets.contains(where: { $0.name == name }) { found.append(.testSet(name)) }
+        if testSets.contains(where: { $0.categories.contains(name) }) { found.append(.category(name)) }
         found += named([found.isEmpty ? variant(named: name) : titled.first { $0.title == name }?.id])
         if design.variants.contains(where: { $0.model == name && !$0.levels.isEmpty }) {
             found.append(.model(name))
@@ -159,7 +159,7 @@ extension NameCatalog {
         case .factor(let name): \.selection.names.factors[name]
         case .level(let level, let factor): \.selection.names[level: level, of: factor]
         case .metric(let metric): \.selection.names.metrics[metric.id]
-        case .suite(let name): \.newSuiteNames[name]
+        case .testSet(let name): \.newTestSetNames[name]
         case .category(let name): \.selection.names.categories[name]
         }
     }
@@ -172,7 +172,7 @@ extension NameCatalog {
                 switch thing {
                 case .variant(let variant): variant.renamed(by: choice.selection.names).title
                 case .metric(let metric): metric.title
-                case .model(let name), .factor(let name), .level(let name, _), .suite(let name),
+                case .model(let name), .factor(let name), .level(let name, _), .testSet(let name),
                     .category(let name):
                     name
                 }
@@ -211,7 +211,7 @@ extension NameCatalog {
         else {
             var known = variants.withShortTitles.map(\.title) + design.variants.map(\.model) + given
             known += factors.flatMap { [$0.name] + $0.levels.map(\.name) }
-            known += metrics.map(\.id) + suites.map(\.name) + suites.flatMap(\.categories)
+            known += metrics.map(\.id) + testSets.map(\.name) + testSets.flatMap(\.categories)
             throw RunnerError.unknownName(
                 kind: option == "cite" ? "name to cite" : "name to replace", readings[0].name, known.uniqued()
             )

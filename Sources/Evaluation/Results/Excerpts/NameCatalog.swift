@@ -8,7 +8,7 @@ import StoredWork
 
 /// The names that a selection can use. They are the same before an experiment has run and after it.
 package struct NameCatalog {
-    package struct Suite {
+    package struct TestSet {
         /// As the plan and `--suite` call it.
         package var name: String
         /// Of the dataset, such as `ucf-101`.
@@ -24,9 +24,9 @@ package struct NameCatalog {
 
         package init(_ name: String, _ report: Report) {
             self.name = name
-            id = report.content.suite.id
+            id = report.content.testSet.id
             variants = report.content.variants
-            categories = report.content.suite.categories.map(\.name)
+            categories = report.content.testSet.categories.map(\.name)
             setMetrics = Set(report.content.setValues.map(\.metric))
             let failed = report.grid.caveats().filter { $0.kind == .failed }.map(\.metric)
             metrics = report.content.metrics.filter { metric in
@@ -39,8 +39,8 @@ package struct NameCatalog {
         /// - Parameter knowsSamples: false for a dry run, in which a dataset may be missing.
         package init(_ plan: RunPlan, _ records: [SampleRecord], knowsSamples: Bool) {
             categories = records.map(\.category).uniqued()
-            name = plan.suiteName
-            id = plan.suite.id
+            name = plan.testSetName
+            id = plan.testSet.id
             variants = plan.variants.inOrderOfTables
             setMetrics = Set(plan.metrics.filter { $0.describesSets == true }.map(\.id))
             metrics = plan.metrics
@@ -81,15 +81,15 @@ package struct NameCatalog {
         /// Whether its reports can show a published table without being asked to.
         private var hasOwnPublishedTable: Bool {
             let ablation = PublishedResults.bundled.table(PublishedResults.TableID.ablation)
-            return id == PublishedResults.TableID.vbenchSuite || ablation?.suites.contains(id) == true
+            return id == PublishedResults.TableID.vbenchTestSet || ablation?.testSets.contains(id) == true
         }
     }
 
     /// What the names of a request stand for.
     package struct Choice {
         /// The names of the test sets, in their order.
-        package var suites: [String]
-        package var newSuiteNames: [String: String] = [:]
+        package var testSets: [String]
+        package var newTestSetNames: [String: String] = [:]
         package var selection = Selection()
         /// nil for all.
         var categories: [String]?
@@ -99,15 +99,15 @@ package struct NameCatalog {
         var warnings: [String] = []
     }
 
-    let suites: [Suite]
+    let testSets: [TestSet]
     let variants: [Variant]
     let metrics: [MetricInfo]
     let design: Design
 
-    package init(_ suites: [Suite]) {
-        self.suites = suites
-        variants = suites.flatMap(\.variants).uniqued(by: \.id)
-        metrics = suites.flatMap(\.metrics).uniqued(by: \.id)
+    package init(_ testSets: [TestSet]) {
+        self.testSets = testSets
+        variants = testSets.flatMap(\.variants).uniqued(by: \.id)
+        metrics = testSets.flatMap(\.metrics).uniqued(by: \.id)
         design = Design(variants)
     }
 
@@ -115,7 +115,7 @@ package struct NameCatalog {
     ///
     /// - Throws: `RunnerError.unknown` with the nearest names.
     package func resolve(_ request: ExcerptRequest) throws -> Choice {
-        var choice = Choice(suites: suites.map(\.name), latex: request.options.latex)
+        var choice = Choice(testSets: testSets.map(\.name), latex: request.options.latex)
         choice.selection.showsSeedDeviation = request.showsSeedDeviation
         choice.selection.showsSeconds = request.showsSeconds
         for renaming in request.renamings { try rename(renaming, in: &choice) }
@@ -124,11 +124,12 @@ package struct NameCatalog {
         let names = choice.selection.names
         let titles = variants.withShortTitles.map { names.variants[$0.id] ?? $0.title }
 
-        if !request.suites.isEmpty {
-            choice.suites = try ids(
-                request.suites, kind: "test set", known: suites.map(\.name), newNames: choice.newSuiteNames
+        if !request.testSets.isEmpty {
+            choice.testSets = try ids(
+                request.testSets, kind: "test set", known: testSets.map(\.name),
+                newNames: choice.newTestSetNames
             ) {
-                suite(named: $0).map { [$0] } ?? []
+                testSet(named: $0).map { [$0] } ?? []
             }
         }
         // Quoted rows are shown whether or not they are listed.
@@ -149,7 +150,7 @@ package struct NameCatalog {
         }
         if !request.categories.isEmpty { try chooseCategories(request.categories, in: &choice) }
         if !request.samples.isEmpty, !request.showsFrames {
-            let known = suites.filter { choice.suites.contains($0.name) }.flatMap {
+            let known = testSets.filter { choice.testSets.contains($0.name) }.flatMap {
                 $0.samples ?? request.samples
             }.uniqued()
             choice.selection.samples = try ids(request.samples, kind: "sample", known: known, newNames: [:]) {
@@ -172,7 +173,7 @@ package struct NameCatalog {
 
     /// Test sets that have none of the categories are not shown.
     private func chooseCategories(_ names: [String], in choice: inout Choice) throws {
-        let chosen = suites.filter { choice.suites.contains($0.name) }
+        let chosen = testSets.filter { choice.testSets.contains($0.name) }
         let known = chosen.flatMap(\.categories).uniqued()
         let categories = try ids(
             names, kind: "category", known: known, newNames: choice.selection.names.categories
@@ -180,10 +181,10 @@ package struct NameCatalog {
             known.filter { $0 == name }
         }
         choice.categories = categories
-        for suite in chosen
-        where !suite.categories.contains(where: categories.contains) {
-            choice.suites.removeAll { $0 == suite.name }
-            choice.warnings.append("\(suite.name) is not shown, because it has none of these categories")
+        for testSet in chosen
+        where !testSet.categories.contains(where: categories.contains) {
+            choice.testSets.removeAll { $0 == testSet.name }
+            choice.warnings.append("\(testSet.name) is not shown, because it has none of these categories")
         }
 
         let shown = metrics.filter { choice.selection.metrics?.contains($0.id) ?? true }
@@ -203,12 +204,12 @@ package struct NameCatalog {
         let choice = try resolve(request)
         try checkSubject(of: request, in: choice, withPublished: withPublished)
 
-        let withVariants = suites.filter { suite in
-            choice.suites.contains(suite.name)
-                && suite.variants.contains { choice.selection.shows($0.id) }
+        let withVariants = testSets.filter { testSet in
+            choice.testSets.contains(testSet.name)
+                && testSet.variants.contains { choice.selection.shows($0.id) }
         }
         if request.kind == .figure, withVariants.count > 1 {
-            throw Self.needsOneSuite(among: withVariants.map(\.name))
+            throw Self.needsOneTestSet(among: withVariants.map(\.name))
         }
         guard request.showsFrames, let known = withVariants.first?.samples else { return }
         let words = SampleChoice.Role.allCases.map(\.rawValue)
@@ -230,9 +231,10 @@ package struct NameCatalog {
         var possible: [String] = []
         var charts: [String] = []
         var need: ExcerptRegistry.Need?
-        for suite in suites where choice.suites.contains(suite.name) {
-            let registry = ExcerptRegistry(suite.outline(for: request, choice, withPublished: withPublished))
-            if request.kind == .figure, suite.variants.contains(where: { choice.selection.shows($0.id) }) {
+        for testSet in testSets where choice.testSets.contains(testSet.name) {
+            let registry = ExcerptRegistry(
+                testSet.outline(for: request, choice, withPublished: withPublished))
+            if request.kind == .figure, testSet.variants.contains(where: { choice.selection.shows($0.id) }) {
                 charts = registry.certainCharts(of: subject)
             }
             let entries = request.kind == .table ? registry.tables : registry.figures
@@ -268,7 +270,7 @@ package struct NameCatalog {
             advice: "Use one of these names, or select one metric.")
     }
 
-    static func needsOneSuite(among names: [String]) -> RunnerError {
+    static func needsOneTestSet(among names: [String]) -> RunnerError {
         .option(
             "figure", expected: "one test set", found: names.joined(separator: ", "),
             advice: "Choose it with --suite, or with `test_sets:` in a plan.")
@@ -304,7 +306,7 @@ package struct NameCatalog {
         }.uniqued()
     }
 
-    func suite(named name: String) -> String? { suites.map(\.name).spelt(like: name) }
+    func testSet(named name: String) -> String? { testSets.map(\.name).spelt(like: name) }
 
     func variant(named name: String) -> String? {
         if let variant = variants.called(name) { return variant.id }

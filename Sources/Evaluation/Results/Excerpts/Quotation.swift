@@ -50,7 +50,7 @@ extension NameCatalog {
             for (key, text) in values.sorted(by: { $0.key < $1.key }) {
                 let column = try column(named: key, of: quotation)
                 try column.check(text, of: quotation)
-                let earlier = rows[column.suite, default: QuotedRow(quotation.name)].values.updateValue(
+                let earlier = rows[column.testSet, default: QuotedRow(quotation.name)].values.updateValue(
                     text, forKey: column.id)
                 guard earlier == nil else {
                     throw quotation.error(
@@ -65,8 +65,8 @@ extension NameCatalog {
             throw quotation.error(
                 expected: "one row of this name", found: "two", "List all its values together.")
         }
-        for suite in suites.map(\.name).uniqued() {
-            choice.quoted[suite, default: []].append(rows[suite] ?? QuotedRow(quotation.name))
+        for testSet in testSets.map(\.name).uniqued() {
+            choice.quoted[testSet, default: []].append(rows[testSet] ?? QuotedRow(quotation.name))
         }
     }
 
@@ -74,9 +74,9 @@ extension NameCatalog {
     private func publishedRows(of quotation: Quotation) throws -> [String: QuotedRow] {
         var rows: [String: QuotedRow] = [:]
         var known: [String] = []
-        for suite in suites {
-            let all = PublishedResults.bundled.quotedRows(onSuite: suite.id, metrics: suite.metrics)
-            rows[suite.name] = all.first { $0.name == quotation.name }
+        for testSet in testSets {
+            let all = PublishedResults.bundled.quotedRows(onTestSet: testSet.id, metrics: testSet.metrics)
+            rows[testSet.name] = all.first { $0.name == quotation.name }
             known += all.map(\.name)
         }
         guard rows.isEmpty else { return rows }
@@ -89,21 +89,21 @@ extension NameCatalog {
     }
 
     private func column(named key: String, of quotation: Quotation) throws -> QuotedColumn {
-        var candidates = suites
+        var candidates = testSets
         var name = key
         if let slash = key.lastIndex(of: "/") {
             let given = String(key[..<slash])
-            candidates = suites.filter { $0.name == suite(named: given) }
+            candidates = testSets.filter { $0.name == testSet(named: given) }
             name = String(key[slash...].dropFirst())
             guard !candidates.isEmpty else {
-                throw RunnerError.unknownName(kind: "test set", given, suites.map(\.name))
+                throw RunnerError.unknownName(kind: "test set", given, testSets.map(\.name))
             }
         }
         let ids = metrics(named: name)
-        let found = candidates.flatMap { suite -> [QuotedColumn] in
-            if name == QuotedRow.seconds { return [QuotedColumn(suite: suite.name)] }
-            return suite.metrics.filter { ids.contains($0.id) }.map {
-                QuotedColumn(suite: suite.name, metric: $0)
+        let found = candidates.flatMap { testSet -> [QuotedColumn] in
+            if name == QuotedRow.seconds { return [QuotedColumn(testSet: testSet.name)] }
+            return testSet.metrics.filter { ids.contains($0.id) }.map {
+                QuotedColumn(testSet: testSet.name, metric: $0)
             }
         }
         guard !found.isEmpty else {
@@ -111,7 +111,7 @@ extension NameCatalog {
             throw RunnerError.unknownName(kind: "metric of these results", name, known)
         }
         guard found.count == 1 else {
-            let keys = found.map { "\($0.suite)/\($0.id)" }.joined(separator: " or ")
+            let keys = found.map { "\($0.testSet)/\($0.id)" }.joined(separator: " or ")
             throw quotation.error(expected: "the name of one column", found: key, "Write \(keys).")
         }
         return found[0]
@@ -119,7 +119,7 @@ extension NameCatalog {
 }
 
 private struct QuotedColumn {
-    var suite: String
+    var testSet: String
     /// nil for the seconds per video.
     var metric: MetricInfo?
 

@@ -8,15 +8,15 @@ package struct ExperimentHistory {
     package struct Step {
         package var results: ExperimentResults
         package var number: Int64
-        /// Suites that were added or removed.
-        package var suiteChanges: [PlanChange] = []
-        /// By run: how it differs from the run that its suite had before.
+        /// Test sets that were added or removed.
+        package var testSetChanges: [PlanChange] = []
+        /// By run: how it differs from the run that its test set had before.
         package var changes: [Int64: [PlanChange]] = [:]
 
-        /// Each change once, after the names of its suites unless all have it.
+        /// Each change once, after the names of its test sets unless all have it.
         package var allChanges: [PlanChange] {
             let runs = results.runs.filter { $0.status != .outdated }
-            return suiteChanges
+            return testSetChanges
                 + runs.flatMap { changes[$0.id] ?? [] }.uniqued().map { change in
                     let names = runs.filter { changes[$0.id]?.contains(change) == true }.map(\.name)
                     guard names.count < runs.count else { return change }
@@ -34,8 +34,8 @@ package struct ExperimentHistory {
             var step = Step(results: results, number: number)
             let sameFolder = steps.last { $0.results.experiment?.folder == results.experiment?.folder }
             if let previous = (sameFolder ?? steps.last)?.results {
-                step.suiteChanges = RunInputs.changes(
-                    in: .suites, from: previous.suites.map(\.name), to: step.results.suites.map(\.name))
+                step.testSetChanges = RunInputs.changes(
+                    in: .testSets, from: previous.testSets.map(\.name), to: step.results.testSets.map(\.name))
                 for run in step.results.runs {
                     guard let old = previous.runs.first(where: { $0.name == run.name }) else { continue }
                     step.changes[run.id] = try run.changes(since: old)

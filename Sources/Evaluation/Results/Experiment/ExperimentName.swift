@@ -11,11 +11,11 @@ package enum ExperimentName {
     ///   - place: the results folder, or the file of a database that has a name of its own.
     package static func of(run: Int64, in experiment: ExperimentRecord?, at place: String) -> String {
         guard let experiment else { return "\(place):\(run)" }
-        guard experiment.suites.count > 1 else { return "\(place)@\(experiment.id)" }
+        guard experiment.testSets.count > 1 else { return "\(place)@\(experiment.id)" }
 
-        let testSet = experiment.suites.first { $0.run == run }?.name
+        let testSet = experiment.testSets.first { $0.run == run }?.name
         guard let testSet, experiment.folder == "." else { return "\(place):\(run)" }
-        return "\(place)/\(SweepDocument.folder(ofSuite: testSet))@\(experiment.id)"
+        return "\(place)/\(SweepDocument.folder(ofTestSet: testSet))@\(experiment.id)"
     }
 
     /// The same for the run's own experiment.

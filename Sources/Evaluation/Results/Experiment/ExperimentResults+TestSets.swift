@@ -9,7 +9,7 @@ import StoredWork
 // Tells the test sets of several experiments apart, so that a report never pairs unrelated clips.
 extension [ExperimentResults] {
     /// The runs that have one test set.
-    private struct TestSet {
+    private struct RunsOfTestSet {
         var name: String
         var samples: SampleIdentities
         /// Positions of its experiments in the list. The first one names it.
@@ -21,7 +21,7 @@ extension [ExperimentResults] {
     /// For example, `x/test` and `y/test` are both `test`, and both may have a clip `001.mp4`.
     package func withNamesakesApart() throws -> [ExperimentResults] {
         guard count > 1 else { return self }
-        var testSets: [TestSet] = []
+        var testSets: [RunsOfTestSet] = []
         for (position, results) in enumerated() {
             for run in try results.runs.filter({ try $0.hasCustomTestSet }) {
                 let samples = try SampleIdentities(of: run)
@@ -30,7 +30,7 @@ extension [ExperimentResults] {
                 }) {
                     testSets[known].experiments.append(position)
                 } else {
-                    testSets.append(TestSet(name: run.name, samples: samples, experiments: [position]))
+                    testSets.append(RunsOfTestSet(name: run.name, samples: samples, experiments: [position]))
                 }
             }
         }
@@ -71,9 +71,9 @@ extension [ExperimentResults] {
 
 extension ExperimentResults {
     fileprivate mutating func rename(_ testSet: String, to newName: String) {
-        for index in suites.indices where suites[index].name == testSet {
-            suites[index].name = newName
-            suites[index].run?.name = newName
+        for index in testSets.indices where testSets[index].name == testSet {
+            testSets[index].name = newName
+            testSets[index].run?.name = newName
         }
     }
 }
@@ -82,7 +82,7 @@ extension ExperimentResults.Run {
     /// Whether its samples are a test set of the user's own. The folders that `score` reads are models instead.
     package var hasCustomTestSet: Bool {
         get throws {
-            guard record.suite.name == "folder" else { return false }
+            guard record.testSet.name == "folder" else { return false }
             return isOfSweep || plan.variants.contains { $0.kind == .generated }
         }
     }

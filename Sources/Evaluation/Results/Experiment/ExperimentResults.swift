@@ -5,53 +5,53 @@ import Reports
 import Store
 import StoredWork
 
-/// The suites and runs of an experiment, or one of them. Every command reads results through this type.
+/// The test sets and runs of an experiment, or one of them. Every command reads results through this type.
 package struct ExperimentResults: Sendable {
     package struct Run: Sendable {
         package let store: Store
         package let id: Int64
         let record: RunRecord
         @Boxed package var plan: RunPlan
-        /// What its suite is called.
+        /// What its test set is called.
         package var name: String
-        /// Whether it is a suite of a sweep.
+        /// Whether it is a test set of a sweep.
         package let isOfSweep: Bool
         /// A run that was asked for by its number is current once it has ended.
-        package var status: SuiteStatus
+        package var status: TestSetStatus
         /// Its status in the folder's last experiment; nil if it is read as part of an earlier one.
         /// An outdated run that is named by its number is a valid baseline, but must not pass the gate itself.
-        package var statusToday: SuiteStatus?
+        package var statusToday: TestSetStatus?
         /// The folder that has its input images and pictures.
         package var home: URL
         /// The folder of its own report.
         package var destination: URL
 
-        /// The number of suites in the experiment that it is read as part of; nil if it is read alone.
-        package var suiteCount: Int?
+        /// The number of test sets in the experiment that it is read as part of; nil if it is read alone.
+        package var testSetCount: Int?
 
         package func report() throws -> StoredRun {
             var report = try StoredRun(
                 store: store, run: id, status: status == .current ? statusToday : status)
-            if let suiteCount { report.suiteCount = suiteCount }
+            if let testSetCount { report.testSetCount = testSetCount }
             return report
         }
     }
 
-    package struct Suite: Sendable {
+    package struct TestSet: Sendable {
         package var name: String
         /// nil if it has not been run yet.
         package var run: Run?
 
-        package var status: SuiteStatus { run?.status ?? .notRun }
+        package var status: TestSetStatus { run?.status ?? .notRun }
     }
 
     package let store: Store
     /// The results folder.
     package let folder: URL
-    /// nil for a single suite or run.
+    /// nil for a single test set or run.
     package private(set) var experiment: ExperimentRecord?
     /// In the order of the plan. At least one has a run.
-    package var suites: [Suite] = []
+    package var testSets: [TestSet] = []
     private let last: ExperimentRecord?
 
     private static let history = "history"
@@ -84,7 +84,8 @@ package struct ExperimentResults: Sendable {
     }
 
     private mutating func read(_ experiment: ExperimentRecord?) throws {
-        guard let experiment = experiment ?? last, experiment.suites.contains(where: { $0.run != nil }) else {
+        guard let experiment = experiment ?? last, experiment.testSets.contains(where: { $0.run != nil })
+        else {
             throw RunnerError.option(
                 "run", expected: "a database that contains a run", found: store.path,
                 advice: "Create one with `i2vbench sweep` or `i2vbench score`.")
@@ -94,14 +95,14 @@ package struct ExperimentResults: Sendable {
         // Read outside of the closure: Swift 6.3.1 crashes when it optimises these properties inside it.
         let reportFolder = destination
         let isLast = isLastExperiment
-        suites = try experiment.suites.map { suite in
-            guard let id = suite.run else { return Suite(name: suite.name ?? "", run: nil) }
-            var run = try self.run(id, status: suite.status)
+        testSets = try experiment.testSets.map { testSet in
+            guard let id = testSet.run else { return TestSet(name: testSet.name ?? "", run: nil) }
+            var run = try self.run(id, status: testSet.status)
             run.destination = Self.folder(
-                ofSuite: suite.name, among: experiment.suites.count, in: reportFolder)
-            run.suiteCount = experiment.suites.count
+                ofTestSet: testSet.name, among: experiment.testSets.count, in: reportFolder)
+            run.testSetCount = experiment.testSets.count
             if !isLast { run.statusToday = nil }
-            return Suite(name: suite.name ?? run.name, run: run)
+            return TestSet(name: testSet.name ?? run.name, run: run)
         }
     }
 
@@ -109,56 +110,59 @@ package struct ExperimentResults: Sendable {
     package init(in store: Store, folder: URL? = nil, run id: Int64) throws {
         try self.init(store, folder)
         let run = try run(id, status: nil)
-        suites = [Suite(name: run.name, run: run)]
+        testSets = [TestSet(name: run.name, run: run)]
     }
 
-    /// The suite whose report is in a subfolder; nil if there has never been one. A suite that the plan has lost is outdated.
+    /// The test set whose report is in a subfolder; nil if there has never been one. A test set that the plan has lost is outdated.
     package init?(in store: Store, folder: URL, subfolder: String) throws {
         try self.init(store, folder)
-        let known = try store.lastRunsOfSuites()
-        guard let name = known.keys.filter({ Self.subfolders(ofSuite: $0).contains(subfolder) }).min() else {
+        let known = try store.lastRunsOfTestSets()
+        guard let name = known.keys.filter({ Self.subfolders(ofTestSet: $0).contains(subfolder) }).min()
+        else {
             return nil
         }
-        let entry = last?.suites.first { $0.name == name && $0.run != nil }
+        let entry = last?.testSets.first { $0.name == name && $0.run != nil }
         let run = try (entry?.run ?? known[name]).map { try self.run($0, status: entry?.status ?? .outdated) }
-        suites = [Suite(name: name, run: run)]
+        testSets = [TestSet(name: name, run: run)]
     }
 
-    private func run(_ id: Int64, status: SuiteStatus?) throws -> Run {
+    private func run(_ id: Int64, status: TestSetStatus?) throws -> Run {
         let statusToday = last?.status(of: id)
         let record = try store.run(id)
         let plan = try record.decodedPlan()
         let name = plan.invocation.reportFolder
-        let usual = Self.folder(ofSuite: name, among: last?.suites.count ?? 1, in: folder)
+        let usual = Self.folder(ofTestSet: name, among: last?.testSets.count ?? 1, in: folder)
         let hasEnded = [.finished, .partial].contains(record.state)
         return Run(
-            store: store, id: id, record: record, plan: plan, name: plan.suiteName,
+            store: store, id: id, record: record, plan: plan, name: plan.testSetName,
             isOfSweep: plan.invocation.reportFolder != nil,
             status: status ?? (hasEnded ? .current : .unfinished), statusToday: statusToday,
-            home: Self.home(ofSuite: name, in: folder),
+            home: Self.home(ofTestSet: name, in: folder),
             destination: statusToday != nil ? usual : Self.folder(ofEarlierRun: id, in: folder))
     }
 
     /// The only test set of an experiment has its report in the results folder, and several have a subfolder each.
     ///
     /// - Parameter name: nil outside of a sweep.
-    package static func folder(ofSuite name: String?, among count: Int, in results: URL) -> URL {
+    package static func folder(ofTestSet name: String?, among count: Int, in results: URL) -> URL {
         guard let name, count > 1 else { return results }
-        return subfolder(ofSuite: name, in: results)
+        return subfolder(ofTestSet: name, in: results)
     }
 
-    package static func subfolder(ofSuite name: String, in results: URL) -> URL {
-        results.appendingPathComponent(SweepDocument.folder(ofSuite: name), isDirectory: true)
+    package static func subfolder(ofTestSet name: String, in results: URL) -> URL {
+        results.appendingPathComponent(SweepDocument.folder(ofTestSet: name), isDirectory: true)
     }
 
     /// Where the last report of a test set is. The number of test sets may have changed since it was written.
-    static func home(ofSuite name: String?, in results: URL) -> URL {
-        guard let subfolder = name.map({ subfolder(ofSuite: $0, in: results) }) else { return results }
+    static func home(ofTestSet name: String?, in results: URL) -> URL {
+        guard let subfolder = name.map({ subfolder(ofTestSet: $0, in: results) }) else { return results }
         return ReportFolder(subfolder).hasReport ? subfolder : results
     }
 
-    /// Where the report of a suite may be. Earlier versions used the suite's name as it is.
-    static func subfolders(ofSuite name: String) -> [String] { [name, SweepDocument.folder(ofSuite: name)] }
+    /// Where the report of a test set may be. Earlier versions used the test set's name as it is.
+    static func subfolders(ofTestSet name: String) -> [String] {
+        [name, SweepDocument.folder(ofTestSet: name)]
+    }
 
     package static func folder(ofEarlierRun id: Int64, in results: URL) -> URL {
         results.appendingPathComponent("\(history)/run-\(id)", isDirectory: true)
@@ -166,16 +170,16 @@ package struct ExperimentResults: Sendable {
 }
 
 extension ExperimentResults {
-    package var runs: [Run] { suites.compactMap(\.run) }
-    package var missingSuites: [String] { suites.filter { $0.run == nil }.map(\.name) }
+    package var runs: [Run] { testSets.compactMap(\.run) }
+    package var missingTestSets: [String] { testSets.filter { $0.run == nil }.map(\.name) }
 
     package var isSweep: Bool { experiment?.isSweep == true }
-    package var isOneSuiteOfSweep: Bool { experiment == nil && runs[0].isOfSweep }
+    package var isOneTestSetOfSweep: Bool { experiment == nil && runs[0].isOfSweep }
     package var isLastExperiment: Bool { experiment != nil && experiment?.id == last?.id }
 
-    /// The run that stands for a sweep where only one can: that of the suite that the last command ended with.
+    /// The run that stands for a sweep where only one can: that of the test set that the last command ended with.
     package var leadingRun: Run {
-        let worked = suites[...(experiment?.lastSuite ?? 0)].compactMap(\.run)
+        let worked = testSets[...(experiment?.lastTestSet ?? 0)].compactMap(\.run)
         return worked.last { $0.status != .outdated } ?? runs[0]
     }
 
@@ -190,20 +194,20 @@ extension ExperimentResults {
 
     /// `A (current), B (outdated)`
     package var statusText: String {
-        suites.map { "\($0.name) (\($0.status.label))" }.joined(separator: ", ")
+        testSets.map { "\($0.name) (\($0.status.label))" }.joined(separator: ", ")
     }
 
-    /// By the name of a suite: the table of the paper that it fills.
+    /// By the name of a test set: the table of the paper that it fills.
     package var paperTables: [String: Int] {
         var tables: [String: Int] = [:]
-        for suite in experiment?.suites ?? [] { tables[suite.name ?? ""] = suite.paperTable }
+        for testSet in experiment?.testSets ?? [] { tables[testSet.name ?? ""] = testSet.paperTable }
         return tables
     }
 
-    /// The page for all suites of a sweep.
+    /// The page for all test sets of a sweep.
     package func document(pages: (Run) throws -> ReportPages) rethrows -> SweepDocument {
         SweepDocument(
             title: title, command: experiment?.command,
-            try suites.map { .init($0.name, try $0.run.map(pages)) }, paperTables: paperTables)
+            try testSets.map { .init($0.name, try $0.run.map(pages)) }, paperTables: paperTables)
     }
 }

@@ -50,35 +50,37 @@ package final class ResultFiles {
 
     /// A report whose folder records another subject is superseded.
     static func subject(of run: StoredRun) throws -> String {
-        try subject(of: run.record, run.status, suites: run.suiteCount)
+        try subject(of: run.record, run.status, testSetCount: run.testSetCount)
     }
 
-    private static func subject(of run: RunRecord, _ status: SuiteStatus?, suites: Int) throws -> String {
+    private static func subject(of run: RunRecord, _ status: TestSetStatus?, testSetCount: Int) throws
+        -> String
+    {
         let analysis = try AnalysisSettings(plan: run.plan).digest
         return "run \(run.id) \(run.planHash) \(analysis) \(status?.rawValue ?? "earlier")"
-            + (suites > 1 ? " among \(suites) suites" : "")
+            + (testSetCount > 1 ? " among \(testSetCount) suites" : "")
     }
 
     private func subject(of run: ExperimentResults.Run) throws -> String {
-        try Self.subject(of: run.record, run.status, suites: run.suiteCount ?? 1)
+        try Self.subject(of: run.record, run.status, testSetCount: run.testSetCount ?? 1)
     }
 
     private func subject(of results: ExperimentResults) throws -> String {
-        try results.suites.map { "\($0.name): \(try $0.run.map(subject) ?? "not run")" }.joined(
+        try results.testSets.map { "\($0.name): \(try $0.run.map(subject) ?? "not run")" }.joined(
             separator: ", ")
     }
 
     /// Removes or marks all that is superseded. This comes before the work, because a killed process cannot do it afterwards.
     ///
-    /// - Parameter pending: the suites whose reports the command will write when their work is done.
+    /// - Parameter pending: the test sets whose reports the command will write when their work is done.
     package func retire(pending: [String?]) throws {
-        // This comes before each suite, and reads the reports of all.
+        // This comes before each test set, and reads the reports of all.
         let last = try store.lastExperiment(in: home)
-        if let retiredFor, retiredFor.id == last?.id, retiredFor.suites == last?.suites { return }
+        if let retiredFor, retiredFor.id == last?.id, retiredFor.testSets == last?.testSets { return }
         retiredFor = last
 
         let results = try ExperimentResults(in: store.withoutSecrets(), folder: home)
-        let hasSubfolders = results.suites.count > 1
+        let hasSubfolders = results.testSets.count > 1
         // These may take their pictures from the places that are cleared next.
         for run in results.runs where hasSubfolders && !pending.contains(run.name) { try renew(run) }
         try removeLeftovers(beside: results)
@@ -92,9 +94,9 @@ package final class ResultFiles {
 
     /// Removes the reports that have no place in the experiment's layout. Files that the user has added or edited stay.
     package func removeLeftovers(beside results: ExperimentResults) throws {
-        let hasSubfolders = results.suites.count > 1
-        let current = results.runs.map { SweepDocument.folder(ofSuite: $0.name) }
-        let known = try store.lastRunsOfSuites().keys.flatMap(ExperimentResults.subfolders)
+        let hasSubfolders = results.testSets.count > 1
+        let current = results.runs.map { SweepDocument.folder(ofTestSet: $0.name) }
+        let known = try store.lastRunsOfTestSets().keys.flatMap(ExperimentResults.subfolders)
         for name in Set(known).subtracting(hasSubfolders ? current : []) {
             let folder = home.appendingPathComponent(name, isDirectory: true)
             // It may have become the results folder of another command.
@@ -147,7 +149,7 @@ package final class ResultFiles {
         try folder.write(page, formats: [.markdown, .html])
     }
 
-    /// Writes the report of a suite that the command does not work on, if it is superseded or gone.
+    /// Writes the report of a test set that the command does not work on, if it is superseded or gone.
     private func renew(_ run: ExperimentResults.Run) throws {
         let folder = ReportFolder(run.destination)
         let isMissing = Self.isPostponed(run) ? writesReports : folder.paths(in: .markdown).isEmpty
@@ -217,7 +219,7 @@ package final class ResultFiles {
         }
     }
 
-    /// Writes the page for all suites of a sweep, if it has several. Returns the report of each suite by its name.
+    /// Writes the page for all test sets of a sweep, if it has several. Returns the report of each test set by its name.
     package func writeOverview(of results: ExperimentResults) throws -> [String: Report] {
         var reports: [String: Report] = [:]
         let document = try results.document { run in
@@ -228,7 +230,7 @@ package final class ResultFiles {
             reports[run.name] = built.report
             return built
         }
-        guard results.suites.count > 1 else { return reports }
+        guard results.testSets.count > 1 else { return reports }
 
         let subject = try self.subject(of: results)
         if writesReports {

@@ -84,7 +84,7 @@ package struct RunInputs {
         let metrics = Set(part.plan.metrics.map(\.id))
         if metrics.isStrictSubset(of: plan.metrics.map(\.id)) {
             inputs.plan.metrics.removeAll { !metrics.contains($0.id) }
-            inputs.samples.removeAll { metrics.isSubset(of: plan.suite.omits?[$0.category] ?? []) }
+            inputs.samples.removeAll { metrics.isSubset(of: plan.testSet.omits?[$0.category] ?? []) }
             inputs.plan.hashed.frames = part.plan.hashed.frames
             inputs.plan.hashed.ownInputsHash = part.plan.hashed.ownInputsHash
             // The reference set may have come with the column of another command.
@@ -350,8 +350,8 @@ extension RunInputs {
         var changes = Self.change(
             .seeds, "seeds", SeedList.describe(old.seeds), SeedList.describe(plan.seeds))
         changes += Self.change(
-            .samples, "test set", "\(old.suite.id) \(old.suite.version)",
-            "\(plan.suite.id) \(plan.suite.version)")
+            .samples, "test set", "\(old.testSet.id) \(old.testSet.version)",
+            "\(plan.testSet.id) \(plan.testSet.version)")
         changes += Self.change(.settings, "encoding", old.encoding, plan.encoding)
         changes += Self.change(.settings, "arithmetic", old.arithmeticText, plan.arithmeticText)
         changes += Self.change(

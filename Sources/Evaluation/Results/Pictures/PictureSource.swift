@@ -116,7 +116,7 @@ extension PictureSource {
         while !missing.isEmpty {
             // Decoded one by one, so that a crash tells its file; compressed side by side.
             let images = missing.prefix(Compute.current.threads).compactMap { sample, name in
-                (try? decoder.firstFrame(of: sample, in: resolved.suite)).map { (image: $0, name: name) }
+                (try? decoder.firstFrame(of: sample, in: resolved.testSet)).map { (image: $0, name: name) }
             }
             missing = missing.dropFirst(Compute.current.threads)
             _ = try Self.drawAll(images) { image, name in

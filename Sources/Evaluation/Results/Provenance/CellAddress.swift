@@ -79,7 +79,7 @@ public struct CellAddress: Sendable, Hashable {
         let (metric, rest) = try Self.first(of: afterRow, kind: "metric", Self.metrics(content))
         switch name {
         case .categories:
-            let known = content.suite.categories.map { ($0.name, $0.name) }
+            let known = content.testSet.categories.map { ($0.name, $0.name) }
             let (category, _) = try Self.first(of: rest, kind: "category", known)
             return .mean(variantID: variantID, metric: metric, category: category)
         case .videos: return try Self.video(variantID, metric, rest, content)

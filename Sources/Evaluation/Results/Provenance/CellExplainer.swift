@@ -128,7 +128,7 @@ public struct CellExplainer {
             address: address, value: value, printed: printed(value), rule: rule + source,
             recomputed: again?.value,
             recomputation: again?.text, agreement: agreement, metric: try self.metric(metric),
-            generator: try generator(variantID, of: videos), suite: suite,
+            generator: try generator(variantID, of: videos), testSet: testSet,
             code: code(variantID, metric),
             videos: videos)
     }
@@ -249,11 +249,11 @@ extension CellExplainer {
             sha256: weights.sha256)
     }
 
-    private var suite: CellExplanation.SuiteFacts {
-        let suite = run.plan.suite
-        return CellExplanation.SuiteFacts(
-            suite: suite.id, suiteVersion: suite.version, suiteHash: suite.hash,
-            settings: report.content.suite.protocolSettings.map { "\($0.name) \($0.value)" })
+    private var testSet: CellExplanation.TestSetFacts {
+        let testSet = run.plan.testSet
+        return CellExplanation.TestSetFacts(
+            testSet: testSet.id, testSetVersion: testSet.version, testSetHash: testSet.hash,
+            settings: report.content.testSet.protocolSettings.map { "\($0.name) \($0.value)" })
     }
 
     private func code(_ variantID: String, _ metric: String) -> CellExplanation.Code {

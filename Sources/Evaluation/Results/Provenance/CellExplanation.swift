@@ -58,13 +58,15 @@ public struct CellExplanation: Sendable, Codable, Equatable {
     }
 
     /// The test set: which samples, and how videos are cut and compared.
-    package struct SuiteFacts: Sendable, Codable, Equatable {
-        package var suite: String
-        package var suiteVersion: String
-        package var suiteHash: String
+    package struct TestSetFacts: Sendable, Codable, Equatable {
+        package var testSet: String
+        package var testSetVersion: String
+        package var testSetHash: String
         package var settings: [String]
 
-        private enum CodingKeys: String, CodingKey { case suite, suiteVersion, suiteHash, settings }
+        private enum CodingKeys: String, CodingKey {
+            case testSet = "suite", testSetVersion = "suiteVersion", testSetHash = "suiteHash", settings
+        }
 
     }
 
@@ -138,7 +140,7 @@ public struct CellExplanation: Sendable, Codable, Equatable {
     public var agreement: Agreement?
     package var metric: Metric
     package var generator: Generator
-    package var suite: SuiteFacts
+    package var testSet: TestSetFacts
     package var code: Code
     public var videos: [Video]
     /// The per-frame values behind the score of a single video; nil for other numbers.
@@ -148,8 +150,8 @@ public struct CellExplanation: Sendable, Codable, Equatable {
     package var events: [VideoEvent]?
 
     private enum CodingKeys: String, CodingKey {
-        case address, value, printed, rule, recomputed, recomputation, agreement, metric, generator, suite,
-            code, videos, perFrame, framesPerSecond, events
+        case address, value, printed, rule, recomputed, recomputation, agreement, metric, generator, testSet =
+            "suite", code, videos, perFrame, framesPerSecond, events
     }
 
 }

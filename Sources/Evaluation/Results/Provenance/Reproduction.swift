@@ -63,9 +63,9 @@ package struct Reproduction: Sendable {
         {
             notices.append(note)
         }
-        if plan.suite.isSuperseded {
+        if plan.testSet.isSuperseded {
             notices.append(
-                "the experiment is repeated with its own protocol, that of \(plan.suite.id) \(plan.suite.version)"
+                "the experiment is repeated with its own protocol, that of \(plan.testSet.id) \(plan.testSet.version)"
             )
         }
         if record.state != .finished {
@@ -121,8 +121,8 @@ package struct Reproduction: Sendable {
             command.options.append(.init("--no-paper"))
         }
         command.set("--out", to: folder)
-        if plan.suite.isSuperseded {
-            command.set("--suite-version", to: "\(plan.suite.id)@\(plan.suite.version)")
+        if plan.testSet.isSuperseded {
+            command.set("--suite-version", to: "\(plan.testSet.id)@\(plan.testSet.version)")
         }
         // The default precision of full-size models may have changed since.
         let hasBundledModel = plan.variants.contains {

@@ -129,7 +129,7 @@ extension FrameNotes {
             return isLongEnough && !FrameSelection.areDifferent(member.metadata.framesPerSecond, theirs)
         }
         let hasStride =
-            fitsAll && stride >= 1 && plan.suite.clipStride == nil && Set(modelRates.map(\.rate)).count == 1
+            fitsAll && stride >= 1 && plan.testSet.clipStride == nil && Set(modelRates.map(\.rate)).count == 1
         let note =
             "the frame rate differs from the reference's (\(different.map(\.text).joined(separator: ", ")), reference "
             + "\(FrameNoteText.rates([theirs]))), so the \(Self.clipFrames) frames that \(compared.joined(separator: ", ")) "

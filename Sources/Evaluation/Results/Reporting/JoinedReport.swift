@@ -45,7 +45,7 @@ package struct JoinedReport {
         let rows = variants.map { run, place in
             ReportContent.RunVariant(
                 rowsOfRuns[run][place], store: reports[run].place, run: reports[run].record.id,
-                experiment: reports[run].suiteCount > 1 ? reports[run].experiment?.id : nil)
+                experiment: reports[run].testSetCount > 1 ? reports[run].experiment?.id : nil)
         }
         let names = ReportContent.names(of: rows) { one, other in
             reports[variants[one].run].hasSameBases(
@@ -92,7 +92,7 @@ package struct JoinedReport {
         return (try contents.map { try Report($0, isRanked: false) }, matching)
     }
 
-    package var suiteName: String { runs[0].report.suiteName }
+    package var testSetName: String { runs[0].report.testSetName }
 
     /// A finished video under the names of its report.
     package struct Video {
@@ -117,12 +117,12 @@ extension JoinedReport {
     ///
     /// - Returns: how samples with different names were recognised; nil where there are none.
     private static func nameSamples(of runs: inout [StoredRun]) -> String? {
-        // Somebody's own files are one suite, whether their videos were generated, scored or rated.
-        if runs.allSatisfy(\.plan.suite.areUserFiles) {
-            for place in runs.indices { runs[place].plan.suite.id = runs[0].plan.suite.id }
+        // Somebody's own files are one test set, whether their videos were generated, scored or rated.
+        if runs.allSatisfy(\.plan.testSet.areUserFiles) {
+            for place in runs.indices { runs[place].plan.testSet.id = runs[0].plan.testSet.id }
         }
         var rule = SampleMatching.Rule.name
-        if Set(runs.map(\.plan.suite.id)).count == 1, Set(runs.map(\.samplesHash)).count > 1,
+        if Set(runs.map(\.plan.testSet.id)).count == 1, Set(runs.map(\.samplesHash)).count > 1,
             let found = keys(of: runs)
         {
             var (all, shown, taken): ([SampleRecord], [String: String], Set<String>) = ([], [:], [])

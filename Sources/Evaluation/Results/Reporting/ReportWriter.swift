@@ -6,7 +6,7 @@ import Reports
 import Store
 import StoredWork
 
-/// Writes the report of one suite, with its pictures and exports. Every command uses it.
+/// Writes the report of one test set, with its pictures and exports. Every command uses it.
 package struct ReportWriter {
     /// What only the process that has evaluated a run has. Other reports reuse the pictures that were drawn from it.
     package struct Inputs {
@@ -27,7 +27,7 @@ package struct ReportWriter {
     package var bold = Report.Bold.best
     /// nil in a results folder, whose reports keep the full paths.
     package var shortPaths: ShortPaths?
-    /// Identifies the results, if this is a suite's own folder. Files in the other formats are then removed.
+    /// Identifies the results, if this is a test set's own folder. Files in the other formats are then removed.
     var subject: String?
     /// As in `ReportFolder`.
     var source: String?

@@ -75,12 +75,12 @@ package struct StatisticsFiles {
     {
         var statistics = try metric.statistics(of: set)
         let weights = row.weightsLabel.map { " (\($0))" } ?? ""
-        let suite = report.plan.suite
+        let testSet = report.plan.testSet
         let planned = report.videoSets.planned(metric)
         statistics.origin.weightClass = planned?.weights?.rawValue
         statistics.origin.arithmetic = planned?.components?.first?.arithmetic ?? report.plan.scoringArithmetic
         statistics.origin.source =
-            "“\(row.id)”\(weights) on \(suite.id) version \(suite.version), run \(report.record.id)"
+            "“\(row.id)”\(weights) on \(testSet.id) version \(testSet.version), run \(report.record.id)"
         return statistics
     }
 

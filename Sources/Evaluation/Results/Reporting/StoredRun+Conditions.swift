@@ -101,7 +101,7 @@ extension StoredRun {
         if let asked = plan.prescribed {
             found.append(
                 "The test set asks for videos of \(asked.text); the generated ones are "
-                    + "\(plan.suite.settings.text), so their numbers are not comparable with published ones."
+                    + "\(plan.testSet.settings.text), so their numbers are not comparable with published ones."
             )
         }
         if let mixture = engines.mixture { found.append(mixture) }
@@ -113,7 +113,7 @@ extension StoredRun {
 }
 
 /// Size, length and pace of a video.
-extension SuiteProtocol {
+extension TestSetProtocol {
     init(_ file: VideoFile) {
         self.init(
             frames: file.frames, width: file.width, height: file.height, framesPerSecond: file.framesPerSecond
@@ -150,7 +150,7 @@ extension [EngineRecord] {
 extension StoredRun {
     /// Tables of papers that belong beside this run.
     ///
-    /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own suite.
+    /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own test set.
     func published(all: Bool) -> PublishedResults? {
         guard plan.hashed.stopping == nil, !plan.variants.contains(where: \.hasFastSampler) else {
             return nil
@@ -159,18 +159,18 @@ extension StoredRun {
         var tables: [String] = []
         let ablation = PublishedResults.TableID.ablation
         // The tables are read only if they may be needed.
-        var isOnPapersSuite: Bool {
-            PublishedResults.bundled.table(ablation)?.suites.contains(plan.suite.id) == true
+        var isOnPapersTestSet: Bool {
+            PublishedResults.bundled.table(ablation)?.testSets.contains(plan.testSet.id) == true
         }
-        if plan.variants.count(where: { $0.paperRow != nil }) > 1, all || isOnPapersSuite {
+        if plan.variants.count(where: { $0.paperRow != nil }) > 1, all || isOnPapersTestSet {
             tables.append(ablation)
         }
-        if plan.suite.id == PublishedResults.TableID.vbenchSuite {
+        if plan.testSet.id == PublishedResults.TableID.vbenchTestSet {
             tables.append(PublishedResults.TableID.vbenchI2V)
         }
         if all {
             let measured = Set(plan.metrics.filter { $0.unavailable == nil }.map(\.id))
-            tables += PublishedResults.bundled.relevant(toSuite: plan.suite.id, metrics: measured)
+            tables += PublishedResults.bundled.relevant(toTestSet: plan.testSet.id, metrics: measured)
         }
         // That table is of image-to-video generation, on the same dataset and with the same metrics.
         if plan.variants.allSatisfy(\.isTextToVideo) {

@@ -48,13 +48,14 @@ extension StoredRun {
         return found.isEmpty ? nil : found
     }
 
-    var suite: ReportContent.Suite {
+    var testSet: ReportContent.TestSet {
         let clips =
-            plan.suite.referenceClips.map {
+            plan.testSet.referenceClips.map {
                 [ReportContent.Setting(ReportContent.Setting.referenceClips, $0)]
             } ?? []
-        var suite = ReportContent.Suite(
-            id: plan.suite.id, version: plan.suite.version, title: plan.suite.dataName ?? plan.suite.title,
+        var testSet = ReportContent.TestSet(
+            id: plan.testSet.id, version: plan.testSet.version,
+            title: plan.testSet.dataName ?? plan.testSet.title,
             categories: samples.map(\.category).grouped(by: \.self).map {
                 ReportContent.Category(name: $0[0], samples: $0.count)
             },
@@ -62,23 +63,23 @@ extension StoredRun {
                 ? storedForm + [
                     .init("video files", plan.encoding), .init("arithmetic", plan.arithmeticText),
                 ] + clips : [.init("arithmetic", plan.arithmeticText)] + clips,
-            reading: plan.suite.reading, ablationNote: plan.suite.ablationNote,
+            reading: plan.testSet.reading, ablationNote: plan.testSet.ablationNote,
             samplesHash: samplesHash)
-        suite.name = plan.suiteName
-        suite.nameInPlan = plan.invocation.reportFolder
-        return suite
+        testSet.name = plan.testSetName
+        testSet.nameInPlan = plan.invocation.reportFolder
+        return testSet
     }
 
-    /// Ids of the metrics that were named, or that the suite has by default. Of `all`, only the suite's own count.
+    /// Ids of the metrics that were named, or that the test set has by default. Of `all`, only the test set's own count.
     var mainMetrics: [String] {
         let requested = plan.metrics.map(\.id)
         let all = Set(MetricRegistry.ids(named: "all"))
         guard all.isSubset(of: requested) else { return requested }
-        // The user's own files and suites have no main metrics.
-        let suite = plan.suite.areUserFiles ? nil : try? SuiteRegistry().definition(plan.suite.id)
-        let defaults = suite?.metrics ?? []
-        let ofSuite = defaults.filter { $0 != "all" }.flatMap(MetricRegistry.ids(named:))
-        return (ofSuite.isEmpty ? MetricInfo.usualIDs : ofSuite) + requested.filter { !all.contains($0) }
+        // The user's own files and test sets have no main metrics.
+        let definition = plan.testSet.areUserFiles ? nil : try? TestSetRegistry().definition(plan.testSet.id)
+        let defaults = definition?.metrics ?? []
+        let ofTestSet = defaults.filter { $0 != "all" }.flatMap(MetricRegistry.ids(named:))
+        return (ofTestSet.isEmpty ? MetricInfo.usualIDs : ofTestSet) + requested.filter { !all.contains($0) }
     }
 
     /// Length, size and frame rate of the videos of the first generator that has any.
@@ -86,11 +87,11 @@ extension StoredRun {
         let generated = units.filter { $0.file != nil && plan.variants[$0.variantIndex].kind == .generated }
         guard let variantIndex = generated.first?.variantIndex else { return [] }
         let forms = generated.filter { $0.variantIndex == variantIndex }.compactMap(\.file).map {
-            SuiteProtocol($0)
+            TestSetProtocol($0)
         }
         .uniqued()
 
-        func values(_ text: (SuiteProtocol) -> String) -> String {
+        func values(_ text: (TestSetProtocol) -> String) -> String {
             PlanWarnings.listed(forms.map(text).uniqued())
         }
         return [
@@ -125,7 +126,7 @@ extension StoredRun {
         var row = variant
         let found = units.compactMap { unit in unit.file.map { (unit, $0) } }
         (row.generator, row.protocols) = (
-            nil, variant.comparisonProtocols(found.first.map { SuiteProtocol($1) })
+            nil, variant.comparisonProtocols(found.first.map { TestSetProtocol($1) })
         )
         let files = found.map { unit, file in
             (name: "\(unit.sample) \(unit.seed) \(file.sha256)", path: store.absolute(file.path))
@@ -177,8 +178,8 @@ extension StoredRun {
             reference: reference)
         provenance.experiment = experimentName
         provenance.planHash = record.planHash
-        provenance.suiteStatus = status
-        provenance.suiteCount = suiteCount > 1 ? suiteCount : nil
+        provenance.testSetStatus = status
+        provenance.testSetCount = testSetCount > 1 ? testSetCount : nil
         provenance.weightChecks = machine.weightChecks
         provenance.deviceChecks = machine.deviceChecks
         return provenance

@@ -58,10 +58,10 @@ extension StoredRun {
     /// Hands over the rows of `frames.csv`, one series at a time.
     ///
     /// - Parameters:
-    ///   - suite: a further column, for the rows of several suites.
+    ///   - testSet: a further column, for the rows of several test sets.
     ///   - isNew: whether a metric of a video is wanted.
     package func writeFrameRows(
-        suite: String? = nil, where isNew: (ReportContent.VideoKey, String) -> Bool = { _, _ in true },
+        testSet: String? = nil, where isNew: (ReportContent.VideoKey, String) -> Bool = { _, _ in true },
         to write: (String) -> Void
     ) throws {
         let stored = Dictionary(grouping: try store.frameSeries(run: record.id), by: \.video)
@@ -76,7 +76,7 @@ extension StoredRun {
                     write(
                         FramesCSV.lines(
                             found.series, of: found.metric, in: video, rate: unit.file?.framesPerSecond,
-                            suite: suite))
+                            testSet: testSet))
                 }
             }
         }

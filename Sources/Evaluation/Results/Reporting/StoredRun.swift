@@ -15,9 +15,9 @@ package struct StoredRun {
     package let record: RunRecord
     package var plan: RunPlan
     /// nil for a run that is not part of its folder's last experiment.
-    package private(set) var status: SuiteStatus?
-    /// The number of suites whose tests share one error rate with its own.
-    package var suiteCount: Int
+    package private(set) var status: TestSetStatus?
+    /// The number of test sets whose tests share one error rate with its own.
+    package var testSetCount: Int
     /// The last one that has the run.
     let experiment: ExperimentRecord?
     /// What the plan itself calls its variants; a report of several runs may rename them.
@@ -61,12 +61,12 @@ package struct StoredRun {
 
     /// - Parameter status: nil for a run that is not shown as part of its folder's last experiment.
     /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
-    package init(store: Store, run: Int64, status: SuiteStatus?) throws {
+    package init(store: Store, run: Int64, status: TestSetStatus?) throws {
         self.status = status
         self.store = store
         record = try store.run(run)
         experiment = try store.experiment(with: run)
-        suiteCount = experiment?.suites.count ?? 1
+        testSetCount = experiment?.testSets.count ?? 1
         do {
             plan = try RunPlan(stored: record.plan)
             machine = try CanonicalJSON.value(MachineDescription.self, record.machine)
@@ -93,7 +93,7 @@ package struct StoredRun {
                 units[index].file?.framesPerSecond = rate
             } else if units[index].file?.framesPerSecond == 0 {
                 // Earlier versions of `import-scores` stored no rate for arrays and folders of frames.
-                units[index].file?.framesPerSecond = plan.suite.settings.framesPerSecond
+                units[index].file?.framesPerSecond = plan.testSet.settings.framesPerSecond
             }
         }
         videosWithAssumedRate = Set(units.filter(hasAssumedRate).map(\.video))
@@ -234,7 +234,7 @@ package struct StoredRun {
         let areFinished = plan.variants.allSatisfy { $0.kind == .imported }
         let twins = areFinished && plan.files != nil ? try equalVideos : []
         var content = ReportContent(
-            title: suite.title, suite: suite, variants: rows,
+            title: testSet.title, testSet: testSet, variants: rows,
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
             setValues: setValues, setGaps: setGaps, reference: plan.hashed.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
@@ -259,12 +259,12 @@ package struct StoredRun {
         content.storedVideos = storedVideos
         content.projectFolders = plan.projectFolders(in: store)
         content.crops = automaticCrops
-        content.chosenCategories = plan.suite.chosenCategories ?? []
+        content.chosenCategories = plan.testSet.chosenCategories ?? []
         content.mainMetrics = mainMetrics
         content.addedDefaults = plan.findings.defaultMetrics?.added ?? []
         content.leftOutDefaults = plan.findings.defaultMetrics?.leftOut ?? []
         content.omissions = [plan.findings.omittedMetrics, plan.stoppingNote].compactMap(\.self)
-        if let only = experiment?.suites, only.count == 1 { content.paperTable = only[0].paperTable }
+        if let only = experiment?.testSets, only.count == 1 { content.paperTable = only[0].paperTable }
         content.margins = plan.hashed.reportSettings?.margins
         content.allowed = plan.hashed.reportSettings?.allowed
         return content

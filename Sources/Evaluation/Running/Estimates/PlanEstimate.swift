@@ -259,7 +259,7 @@ extension PlanEstimate {
 
     /// Of all frames of one video.
     private static func pixels(of resolved: ResolvedPlan, variantIndex: Int) -> Int {
-        let settings = resolved.plan.suite.settings
+        let settings = resolved.plan.testSet.settings
         let (frames, width, height) =
             resolved.sources[variantIndex].size ?? (settings.frames, settings.width, settings.height)
         return frames * width * height

@@ -38,7 +38,7 @@ struct ScoringEstimate {
         let unfinished = metrics.map(\.descriptor).filter { open[$0.id] != nil }
         inputFeatures = unfinished.flatMap { $0.promptFeatures + $0.imageFeatures }
         let caches = ([store].compactMap(\.self) + others).map { FeatureCache($0, resolved.plan) }
-        let settings = resolved.plan.suite.settings
+        let settings = resolved.plan.testSet.settings
         let made = VideoMetadata(
             width: settings.width, height: settings.height, frames: settings.frames,
             framesPerSecond: settings.framesPerSecond)
@@ -65,7 +65,7 @@ struct ScoringEstimate {
         else { return }
         let references = referenceVideos.compactMap { video in
             // The videos of a dataset that is not here yet will be read, too.
-            let content = resolved.suite is DatasetOutline ? video.path : try? FileHash.of(video.path)
+            let content = resolved.testSet is DatasetOutline ? video.path : try? FileHash.of(video.path)
             return content.map { Workload.File(video.path, $0, under: video.clip) }
         }
         var real = try Workload(
@@ -141,7 +141,7 @@ struct ScoringEstimate {
             let theirs = known.map(\.descriptor).frameFeatures.filter { $0.extractor == network }
             if theirs.isEmpty { continue }
             guard Set(theirs) == Set(keys), plan.scoresAlike(resolved.plan),
-                plan.suite.hash == resolved.plan.suite.hash
+                plan.testSet.hash == resolved.plan.testSet.hash
             else { return nil }
             videos = max(videos, plan.videoCount)
         }

@@ -8,7 +8,7 @@ import Store
 package struct GenerationRounds {
     /// The videos of one sample and seed, in the order in which they are made.
     private var remaining: ArraySlice<[RunUnit]> = []
-    /// The suite's own clips come first in a round, because the others are compared with them.
+    /// The test set's own clips come first in a round, because the others are compared with them.
     private let referenceVariantIndex: Int?
     /// How many samples and seeds the next round has.
     package private(set) var size: Int

@@ -40,7 +40,7 @@ final class InputImages {
             if let bytes { return bytes }
             let member = run.member(unit)
             let png = PNGWriter.encode(
-                try decoder.firstFrame(of: member.sample, in: run.resolved.suite, hash: member.imageHash))
+                try decoder.firstFrame(of: member.sample, in: run.resolved.testSet, hash: member.imageHash))
             bytes = png
             keep(unit.sample, size: png.count)
             return png

@@ -8,7 +8,7 @@ import Store
 import StoredWork
 import Tensor
 
-/// Makes videos in this process: those of bundled generators, and a suite's real clips. For one thread at a time.
+/// Makes videos in this process: those of bundled generators, and a test set's real clips. For one thread at a time.
 final class VideoMaker {
     private let intake: VideoIntake
     private let decoder: GuardedDecoder
@@ -70,7 +70,7 @@ final class VideoMaker {
 
     /// Makes videos of one variant.
     ///
-    /// - Parameter generator: nil for the suite's own real clips.
+    /// - Parameter generator: nil for the test set's own real clips.
     private func make(_ units: [RunUnit], with generator: (any VideoGenerator)?) throws {
         let isModel = resolved.sources[units[0].variantIndex].isBundledModel
         intake.queue.waitForRoom(backlog: units.count)
@@ -158,7 +158,7 @@ final class VideoMaker {
         else { throw Reason.other("the test set has no real clip for the sample “\(unit.sample)”") }
         var video = GeneratedVideo(
             frames: frames,
-            framesPerSecond: source.realClipRate ?? resolved.plan.suite.settings.framesPerSecond)
+            framesPerSecond: source.realClipRate ?? resolved.plan.testSet.settings.framesPerSecond)
         video.duration = share.uptime() - begin
         return video
     }
@@ -166,7 +166,8 @@ final class VideoMaker {
     private func request(_ unit: RunUnit) throws -> GenerationRequest {
         let member = run.member(unit)
         return GenerationRequest(
-            firstFrame: try decoder.firstFrame(of: member.sample, in: resolved.suite, hash: member.imageHash),
+            firstFrame: try decoder.firstFrame(
+                of: member.sample, in: resolved.testSet, hash: member.imageHash),
             prompt: member.prompt ?? "",
             negativePrompt: resolved.sources[unit.variantIndex].negativePrompt,
             seed: SampleSeed.derive(planSeed: unit.planSeed, sampleID: unit.sample))

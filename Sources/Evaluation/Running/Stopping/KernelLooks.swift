@@ -64,7 +64,7 @@ struct KernelLooks {
     private func referenceMembers(for variantIndex: Int, _ metric: UnpairedKernelMetric) -> [SetMember] {
         if case .variant(let real) = resolved.reference { return sets.set(of: real, metric).members }
         let ids = resolved.members.map(\.id)
-        let samples = resolved.plan.suite.areUserFiles ? ids.sorted(by: NaturalOrder.precedes) : ids
+        let samples = resolved.plan.testSet.areUserFiles ? ids.sorted(by: NaturalOrder.precedes) : ids
         var members = references.members(for: metric.descriptor, variantIndex: variantIndex, samples: samples)
         // As in a complete run, equally many videos without names are matched by position.
         if members.count == samples.count, members.allSatisfy({ $0.sample == nil }) {

@@ -32,7 +32,8 @@ package struct NeededWeights: Sendable {
     ///
     /// - Throws: `RunnerError.unknown` for metrics that do not exist.
     package init(
-        of configurations: [RunConfiguration], suites: SuiteRegistry, locator: WeightLocator = .standard
+        of configurations: [RunConfiguration], testSetRegistry: TestSetRegistry,
+        locator: WeightLocator = .standard
     ) throws {
         self.locator = locator
         namesGeneratorWeights = configurations.contains { configuration in
@@ -41,8 +42,8 @@ package struct NeededWeights: Sendable {
         }
         isAblation = configurations.contains { $0.ablations != nil }
         for configuration in configurations {
-            guard suites.ids.contains(configuration.task.suite) else { continue }
-            let definition = try suites.definition(configuration.task.suite)
+            guard testSetRegistry.ids.contains(configuration.task.testSet) else { continue }
+            let definition = try testSetRegistry.definition(configuration.task.testSet)
             let weights = configuration.weights ?? definition.weights.rawValue
             if configuration.task.isGenerating {
                 let settings = SettingResolver(configuration)

@@ -12,10 +12,10 @@ package struct EarlierWork {
     private let part: RunPart
     let wanted: [RunUnit]
 
-    package init(_ resolved: ResolvedPlan, _ suite: ShardDivision.Suite, part: RunPart) {
+    package init(_ resolved: ResolvedPlan, _ testSet: ShardDivision.TestSet, part: RunPart) {
         self.resolved = resolved
-        self.part = suite.applied(to: part)
-        wanted = self.part.units(suite.videos)
+        self.part = testSet.applied(to: part)
+        wanted = self.part.units(testSet.videos)
     }
 
     /// Copies videos with their scores and features from the store at `path`.

@@ -10,7 +10,7 @@ public struct Shard: Sendable, Hashable {
     /// Position, starting at 1.
     public var position: Int
     public var count: Int
-    /// Where a sweep has dealt the videos of the suite at hand; empty to deal them in the order of the suite alone.
+    /// Where a sweep has dealt the videos of the test set at hand; empty to deal them in the order of the test set alone.
     fileprivate var ranks: [ShardDivision.Place: Int] = [:]
 
     /// - Throws: `RunnerError.badShard` for a position outside of 1...count.
@@ -80,9 +80,9 @@ package enum RunPart: Sendable, Hashable {
     }
 }
 
-/// Deals the videos of a sweep out to shards, suite after suite.
+/// Deals the videos of a sweep out to shards, test set after test set.
 ///
-/// A sample that an earlier suite has with the same image and prompt stays in that suite's shard, so that its videos are
+/// A sample that an earlier test set has with the same image and prompt stays in that test set's shard, so that its videos are
 /// generated once.
 package struct ShardDivision {
     struct Place: Hashable {
@@ -90,13 +90,13 @@ package struct ShardDivision {
         var seed: Int
     }
 
-    /// The videos of one suite.
-    package struct Suite: Sendable {
+    /// The videos of one test set.
+    package struct TestSet: Sendable {
         /// All of them, as planned, in the order of a run.
         package let videos: [RunUnit]
         fileprivate let ranks: [Place: Int]
 
-        /// The part, for the videos of this suite.
+        /// The part, for the videos of this test set.
         package func applied(to part: RunPart) -> RunPart {
             guard var shard = part.shard else { return part }
             shard.ranks = ranks
@@ -108,7 +108,7 @@ package struct ShardDivision {
 
     package init() {}
 
-    package mutating func add(_ plan: RunPlan, samples: [SampleRecord]) -> Suite {
+    package mutating func add(_ plan: RunPlan, samples: [SampleRecord]) -> TestSet {
         var videos: [RunUnit] = []
         var ranks: [Place: Int] = [:]
         for (position, variant) in plan.variants.enumerated() {
@@ -128,6 +128,6 @@ package struct ShardDivision {
                 }
             }
         }
-        return Suite(videos: videos, ranks: ranks)
+        return TestSet(videos: videos, ranks: ranks)
     }
 }

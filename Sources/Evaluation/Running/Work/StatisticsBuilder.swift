@@ -41,14 +41,17 @@ package struct StatisticsBuilder {
 
     }
 
-    private let suites: SuiteRegistry
+    private let testSetRegistry: TestSetRegistry
     private let locator: WeightLocator
     private let weights: String
     private let metrics: [String]
 
     /// - Parameter metrics: ids, or the first words of several.
-    package init(suites: SuiteRegistry, locator: WeightLocator, weights: String, metrics: [String]) {
-        (self.suites, self.locator, self.weights, self.metrics) = (suites, locator, weights, metrics)
+    package init(testSetRegistry: TestSetRegistry, locator: WeightLocator, weights: String, metrics: [String])
+    {
+        (self.testSetRegistry, self.locator, self.weights, self.metrics) = (
+            testSetRegistry, locator, weights, metrics
+        )
     }
 
     /// - Parameter store: for features; opened once there is something to compute.
@@ -71,7 +74,7 @@ package struct StatisticsBuilder {
         let cache = FeatureCache(store, try descriptors.flatMap(networks), arithmetic: arithmetic)
         let reader = try FeatureReader(
             cache, features, environment,
-            framesPerSecond: try suites.definition("folder").protocolSettings.framesPerSecond)
+            framesPerSecond: try testSetRegistry.definition("folder").protocolSettings.framesPerSecond)
         let pipeline = VideoPipeline(
             reader: reader, share: SharedWork(store, observer, interruption, uptime: environment.uptime),
             lanes: Lanes.count(hasNetworks: true))

@@ -77,7 +77,7 @@ extension VideoScorer {
     private func inputImage(of unit: RunUnit) throws -> RGBImage? {
         do {
             return try pipeline.reader.decoder.firstFrame(
-                of: run.inputs.sample(of: unit), in: run.resolved.suite)
+                of: run.inputs.sample(of: unit), in: run.resolved.testSet)
         } catch  where !error.endsRun {
             return nil
         }

@@ -195,7 +195,7 @@ package struct VideoScorer {
             return recorded
         }
         var file = try run.storedScores.file(sha256: content)
-        // An earlier run may have read the same bytes at another suite's rate.
+        // An earlier run may have read the same bytes at another test set's rate.
         if !MediaPath(path).canStateFrameRate { file?.framesPerSecond = reader.framesPerSecond }
         return file
     }
@@ -255,7 +255,7 @@ package struct VideoScorer {
     }
 
     private func firstFrame(of sample: Sample, hash: String) throws -> RGBImage {
-        try reader.decoder.firstFrame(of: sample, in: resolved.suite, hash: hash)
+        try reader.decoder.firstFrame(of: sample, in: resolved.testSet, hash: hash)
     }
 
     /// nil if a custom metric was given up. The video then stays untried, so that the next command can tell it from bad ones.

@@ -46,7 +46,7 @@ struct FileTree {
         do {
             try collect("")
         } catch {
-            throw SuiteError.unreadable(file: root, reason: error.systemReason)
+            throw TestSetError.unreadable(file: root, reason: error.systemReason)
         }
         while !links.isEmpty {
             let waiting = links

@@ -40,7 +40,7 @@ package struct FolderScan {
         self.purpose = purpose
         self.options = options
         guard !ResultsLocation.holdsResults(root) else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: root,
                 reason:
                     "this is a results folder; give the test set, or one variant's folder in \(root)/videos")
@@ -61,7 +61,7 @@ package struct FolderScan {
         guard !samples.isEmpty else {
             let archive = tree.files.first { ManifestText.archives.contains($0.fileEnding) }
             throw issues.first?.error ?? archive.map { ManifestText.refusal(of: tree.absolute($0)) }
-                ?? SuiteError.empty(
+                ?? TestSetError.empty(
                     file: root,
                     expected: purpose == .inputs ? "at least one image or video" : "at least one video",
                     found: Self.summary(of: tree))
@@ -180,7 +180,7 @@ package struct FolderScan {
     }
 
     /// - Parameter input: lies in a folder such as `images`.
-    private func question(about input: String, beside other: String) -> SuiteError {
+    private func question(about input: String, beside other: String) -> TestSetError {
         let folder = input.split(separator: "/").first { FolderKind($0) == .input } ?? ""
         return .unmatched(
             """
@@ -199,7 +199,7 @@ package struct FolderScan {
     private func requireDifferentNames(_ items: [FolderContents.Item]) throws {
         guard let twins = items.filter(isChosen).twins(by: \.id).first else { return }
         let files = twins.map { tree.absolute($0.path) }.sorted()
-        throw SuiteError.definition(
+        throw TestSetError.definition(
             file: tree.root,
             reason:
                 "\(files.joined(separator: " and ")) share the name “\(twins[0].id)”; rename one, or leave one kind out, "

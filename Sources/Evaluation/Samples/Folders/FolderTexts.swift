@@ -7,7 +7,7 @@ extension FolderScan {
     /// A file that may describe a folder's samples and could not be used.
     struct Issue {
         var folder: String
-        var error: SuiteError
+        var error: TestSetError
         /// A table that lists no files, but may have the names and prompts of the videos.
         var table: String?
     }
@@ -15,7 +15,7 @@ extension FolderScan {
     /// Adds the samples of the outermost manifests. A manifest describes its folder and those below.
     ///
     /// - Returns: the other folders, and why `metadata` files are no manifests.
-    /// - Throws: `SuiteError` for a manifest that cannot be read, or names only files that are not there.
+    /// - Throws: `TestSetError` for a manifest that cannot be read, or names only files that are not there.
     mutating func addManifests() throws -> ([FileTree.Folder], [Issue]) {
         var manifests: [(folder: String, manifest: Manifest)] = []
         var issues: [Issue] = []
@@ -50,7 +50,7 @@ extension FolderScan {
                 if let error = manifest.absence {
                     issues.append(Issue(folder: folder.path, error: error))
                 }
-            } catch let error as SuiteError where name.hasPrefix("metadata") {
+            } catch let error as TestSetError where name.hasPrefix("metadata") {
                 free.append(folder)
                 issues.append(Issue(folder: folder.path, error: error, table: folder.path + name))
             }
@@ -119,7 +119,7 @@ extension FolderScan {
                 do {
                     guard let prompt = try Caption.prompt(in: tree.absolute(file)) else { continue }
                     samples[index].prompt = prompt
-                } catch let error as SuiteError {
+                } catch let error as TestSetError {
                     try tell(error, [index])
                 }
                 used.insert(file)
@@ -153,7 +153,7 @@ extension FolderScan {
             let others = excluded.filter { $0.file?.hasPrefix(tree.absolute(folder.path)) == true }
             do {
                 try give(source, to: below, besides: others)
-            } catch let error as SuiteError {
+            } catch let error as TestSetError {
                 try tell(error, below)
             }
         }
@@ -196,7 +196,7 @@ extension FolderScan {
     private mutating func give(_ source: PromptSource, to members: [Int], besides others: [Sample]) throws {
         do {
             try read(source, for: members, besides: others)
-        } catch is SuiteError where options.match != nil {
+        } catch is TestSetError where options.match != nil {
             try read(
                 PromptSource(file: source.file, by: options.match, options: options), for: members,
                 besides: others)
@@ -272,7 +272,7 @@ extension FolderScan {
         do {
             let read = try join.addNamedRows(of: [table], to: members + excluded, in: tree, options)
             guard !read.isEmpty else { return false }
-        } catch SuiteError.badField {
+        } catch TestSetError.badField {
             // Such a table may be anybody's. It is then listed as unused.
             return false
         }
@@ -291,7 +291,7 @@ extension FolderScan {
     }
 
     /// Finished videos do without prompts that cannot be read; those for generation do not, unless the user names others.
-    private mutating func tell(_ error: SuiteError, _ members: [Int]) throws {
+    private mutating func tell(_ error: TestSetError, _ members: [Int]) throws {
         guard purpose != .inputs else {
             if options.prompts == nil { throw error }
             return

@@ -158,7 +158,7 @@ extension FolderScan {
         let groups = Dictionary(grouping: pictures) { $0.path.parentFolder }
         for (folder, pictures) in groups.sorted(by: { $0.value[0].path < $1.value[0].path }) {
             guard let found = FolderContents.severalSequences(pictures.map(\.path.fileName)) else { continue }
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: tree.absolute(folder),
                 reason:
                     "expected the frames of one video, found \(found). Put the frames of each video into "

@@ -3,7 +3,7 @@ import Foundation
 import Hashing
 import Media
 
-/// Another model's videos, matched to the samples of a suite.
+/// Another model's videos, matched to the samples of a test set.
 package struct ImportedModel: Sendable, Hashable, Codable {
     /// A video of a sample.
     package struct Video: Sendable, Hashable, Codable {
@@ -39,11 +39,11 @@ package struct ImportedModel: Sendable, Hashable, Codable {
     package var format = Self.format
     /// Name in the tables.
     package var name: String
-    package var suite: String
-    package var suiteHash: String
+    package var testSet: String
+    package var testSetHash: String
     /// Id of the `ComparisonProtocol` that the videos were converted to; nil for videos in their original format.
     package var comparison: String?
-    /// Sorted by sample, in the suite's order, then by index.
+    /// Sorted by sample, in the test set's order, then by index.
     package var videos: [Video]
     /// What was found wrong with the videos when they were imported. A run checks them again, with its own frame options.
     package var warning: String?
@@ -51,14 +51,16 @@ package struct ImportedModel: Sendable, Hashable, Codable {
     private var writtenIn: String?
 
     enum CodingKeys: String, CodingKey {
-        case format, name, suite, videos, warning
+        case format, name, testSet = "suite", videos, warning
         case writtenIn = "written_in"
-        case suiteHash = "suite_hash"
+        case testSetHash = "suite_hash"
         case comparison = "protocol"
     }
 
-    package init(name: String, suite: String, suiteHash: String, comparison: String? = nil, videos: [Video]) {
-        (self.name, self.suite, self.suiteHash) = (name, suite, suiteHash)
+    package init(
+        name: String, testSet: String, testSetHash: String, comparison: String? = nil, videos: [Video]
+    ) {
+        (self.name, self.testSet, self.testSetHash) = (name, testSet, testSetHash)
         (self.comparison, self.videos) = (comparison, videos)
     }
 
@@ -74,7 +76,7 @@ package struct ImportedModel: Sendable, Hashable, Codable {
         return header?.format.hasPrefix(format.prefix { $0 != "/" }) == true
     }
 
-    /// Throws: `SuiteError` naming the file and the field.
+    /// Throws: `TestSetError` naming the file and the field.
     package init(file: String) throws {
         self = try StoredJSON.read(file, "a model imported with `i2vbench import`", Self.format)
         for position in videos.indices where !videos[position].file.hasPrefix("/") {
@@ -100,7 +102,7 @@ package struct ImportedModel: Sendable, Hashable, Codable {
 
     /// Writes the model to a file. Paths are relative where possible.
     ///
-    /// Throws: `SuiteError.unwritable`.
+    /// Throws: `TestSetError.unwritable`.
     package func write(to file: String) throws {
         var portable = self
         let holder = file.standardizedPath.parentFolder
@@ -125,7 +127,7 @@ package enum StoredJSON {
     /// - Parameter kind: what the file should be, and which command wrote it.
     /// - Parameter format: what its field `format` must say.
     ///
-    /// Throws: `SuiteError` naming the file and the field.
+    /// Throws: `TestSetError` naming the file and the field.
     package static func read<Value: Decodable>(_ file: String, _ kind: String, _ format: String) throws
         -> Value
     {
@@ -136,13 +138,13 @@ package enum StoredJSON {
             let value = try JSONDecoder().decode(Value.self, from: Data(text.utf8))
             let found = try JSONDecoder().decode(Format.self, from: Data(text.utf8)).format
             guard found == format else {
-                throw SuiteError.definition(
+                throw TestSetError.definition(
                     file: file, reason: "`format`: expected \(format), found \(found)")
             }
             return value
         } catch let error as DecodingError {
-            throw SuiteError.definition(
-                file: file, reason: "expected \(kind); \(SuiteError.describe(error))")
+            throw TestSetError.definition(
+                file: file, reason: "expected \(kind); \(TestSetError.describe(error))")
         }
     }
 
@@ -151,7 +153,7 @@ package enum StoredJSON {
             try CanonicalJSON.encoder(.readable).encode(value).write(
                 to: URL(fileURLWithPath: file), options: .atomic)
         } catch {
-            throw SuiteError.unwritable(file: file, reason: error.systemReason)
+            throw TestSetError.unwritable(file: file, reason: error.systemReason)
         }
     }
 }

@@ -8,7 +8,7 @@ struct InputPattern {
     /// By the path of each file or folder that fits.
     private var readings: [String: FieldPattern.Reading] = [:]
 
-    /// - Throws: `SuiteError` if nothing fits.
+    /// - Throws: `TestSetError` if nothing fits.
     init(_ pattern: FieldPattern, in tree: FileTree, _ counts: inout FileCounts) throws {
         try pattern.requireSeparators()
         self.pattern = pattern
@@ -24,7 +24,7 @@ struct InputPattern {
         candidates.removeAll(where: \.readings.isEmpty)
         guard !candidates.isEmpty else {
             let example = media.first.map { ", such as \(tree.absolute($0))" } ?? ""
-            throw SuiteError.unmatched(
+            throw TestSetError.unmatched(
                 "\(pattern.text): the pattern fits none of the \(CountText.text(media.count, "file")) below "
                     + "\(pattern.root)\(example). A field stands for text within one name; write every folder of the path"
             )
@@ -58,7 +58,7 @@ struct InputPattern {
 
     /// Gives samples that fit the ids and categories that the fields say. Without fields, they keep those of their paths.
     ///
-    /// - Throws: `SuiteError` if two get the same id.
+    /// - Throws: `TestSetError` if two get the same id.
     func name(_ samples: inout [Sample], where isFound: (Sample) -> Bool) throws {
         guard !pattern.fields.isEmpty else { return }
         let outer =
@@ -79,7 +79,7 @@ struct InputPattern {
             samples[index].category = category ?? Manifest.defaultCategory
         }
         guard let twins = samples.twins(by: \.id).first else { return }
-        throw SuiteError.unmatched(
+        throw TestSetError.unmatched(
             "\(pattern.text): \(twins[0].file ?? "") and \(twins[1].file ?? "") are both the sample “\(twins[0].id)”; "
                 + "name only the input image, or add a field for what they differ in")
     }

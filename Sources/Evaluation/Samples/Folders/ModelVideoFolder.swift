@@ -87,7 +87,7 @@ extension ModelVideoFolder {
             return model.pattern == nil ? model.variants : [model]
         }
         guard let twins = models.twins(by: \.name).first else { return models }
-        throw SuiteError.sameName(
+        throw TestSetError.sameName(
             folder: "the models", id: twins[0].name, files: found.variants.map(\.source))
     }
 

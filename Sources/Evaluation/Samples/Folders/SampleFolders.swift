@@ -102,7 +102,7 @@ extension FolderScan {
     /// Files that may be one sample's, such as its first and its last frame, do not become samples unasked.
     ///
     /// - Parameter described: the samples with their prompts. Different prompts tell files apart.
-    /// - Throws: `SuiteError` with the option or pattern for each reading.
+    /// - Throws: `TestSetError` with the option or pattern for each reading.
     func requireOneInput(among described: [Sample]) throws {
         guard pattern == nil else { return }
         let own = scanned(among: described)
@@ -162,7 +162,7 @@ extension FolderScan {
         described.filter { foundFiles.contains($0.file ?? "") }.uniqued(by: \.file)
     }
 
-    private func question(about paths: [String], readings: [String]) -> SuiteError {
+    private func question(about paths: [String], readings: [String]) -> TestSetError {
         let lines =
             ["\(paths.map(tree.absolute).joined(separator: ", ")) may belong to one sample:"] + readings
             + ["  if every file is a sample, give '\(tree.root)/**' as the test set"]

@@ -7,7 +7,7 @@ extension VideoSet {
     ///
     /// - Parameter root: the folder that the user named; a list of prompts may lie above it.
     mutating func addInputs(above root: String?) throws {
-        var rejections: [SuiteError] = []
+        var rejections: [TestSetError] = []
         var areAllRejected = false
         if let prompts = given.prompts {
             let places = try places(of: prompts)
@@ -65,16 +65,16 @@ extension VideoSet {
             let source = PromptSource(file: file, by: given.choice, options: options)
             counts.add(try source.give(to: &samples, Array(samples.indices), besides: excluded))
             counts.explain("prompts are read from \(file)")
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             for index in samples.indices { samples[index].promptIssue = error.readableDescription }
         }
     }
 
     /// Returns why the file does not fit these videos; nil if it does.
-    private mutating func add(prompts place: InputPlace) throws -> SuiteError? {
+    private mutating func add(prompts place: InputPlace) throws -> TestSetError? {
         let file = place.found[0]
         guard place.found.count == 1 else {
-            throw SuiteError.severalPromptFiles(place.found, fitting: place.path)
+            throw TestSetError.severalPromptFiles(place.found, fitting: place.path)
         }
         let source = try PromptSource(named: file, by: given.choice, options: options)
         if let list = VBenchPrompts(file: file) {
@@ -96,7 +96,7 @@ extension VideoSet {
                 counts.add(try source.give(to: &samples, place.members, besides: excluded), in: given.prompts)
             }
             return nil
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             for index in place.members where samples[index].prompt == nil {
                 samples[index].promptIssue = error.readableDescription
             }
@@ -145,7 +145,7 @@ extension VideoSet {
                 unmatchedImages = .unmatched(error.text(place.path, .images))
                 return
             }
-            throw SuiteError.unmatched(
+            throw TestSetError.unmatched(
                 "\(place.path): found \(pictures.count) images for one sample, such as \(names[0]) and \(names[1]); "
                     + "use a pattern that fits only the input image")
         }
@@ -213,7 +213,7 @@ extension VideoSet.InputPlace {
         }
         guard pictures.isEmpty else { return pictures }
         let endings = Set(files.map { "." + $0.fileEnding }).sorted()
-        throw SuiteError.empty(
+        throw TestSetError.empty(
             file: path, expected: "images such as PNG, JPEG or WebP",
             found: endings.isEmpty ? "none" : "files ending in \(endings.joined(separator: ", "))")
     }

@@ -19,9 +19,9 @@ package struct VideoSet: Sendable {
     /// The note of `counts` about guessed seeds.
     package internal(set) var seedNote: String?
     /// Why the names of the given images fit no video; see `InputOptions.checksFrames`.
-    package internal(set) var unmatchedImages: SuiteError?
+    package internal(set) var unmatchedImages: TestSetError?
     /// Why the given prompts fit no video.
-    var unmatchedPrompts: SuiteError?
+    var unmatchedPrompts: TestSetError?
     /// How each video fits its pattern, by its path.
     var readings: [String: FieldPattern.Reading] = [:]
     /// What the videos are matched with.
@@ -38,7 +38,7 @@ package struct VideoSet: Sendable {
     /// - Parameters:
     ///   - words: as `paths`, `NAME=FOLDER`, or a ``FieldPattern``.
     ///   - categories: those that the user asks for. A folder such as `seed_1` among them is a category, not a seed.
-    /// - Throws: `SuiteError` as for `paths`, and for two models of one name.
+    /// - Throws: `TestSetError` as for `paths`, and for two models of one name.
     package init(
         models words: [String], prompts: String? = nil, images: String? = nil,
         categories: [String] = [], by choice: SampleMatching.Choice? = nil,
@@ -79,7 +79,7 @@ package struct VideoSet: Sendable {
     ///   - images: a folder of first frames, matched by name, or `noImages`.
     ///   - choice: what the user says of the names of prompts and images.
     ///
-    /// Throws: `SuiteError` when something is missing, two videos cannot be told apart, or prompts or images fit none.
+    /// Throws: `TestSetError` when something is missing, two videos cannot be told apart, or prompts or images fit none.
     package init(
         paths: [String], prompts: String? = nil, images: String? = nil,
         by choice: SampleMatching.Choice? = nil
@@ -151,7 +151,7 @@ package struct VideoSet: Sendable {
             for (number, index) in group.enumerated().dropFirst() { samples[index].id += " (\(number + 1))" }
         }
         if let clash = namesakes().min(by: { samples[$0[0]].id < samples[$1[0]].id }) {
-            throw SuiteError.sameName(
+            throw TestSetError.sameName(
                 folder: "the given videos", id: samples[clash[0]].id,
                 files: clash.compactMap { samples[$0].video })
         }
@@ -288,12 +288,12 @@ extension VideoSet {
 
 /// Shell patterns, for shells and callers that do not expand them.
 enum PathPattern {
-    /// The path itself, or those that match the pattern. Throws: `SuiteError` for none.
+    /// The path itself, or those that match the pattern. Throws: `TestSetError` for none.
     static func paths(_ word: String) throws -> [String] {
         guard PathKind(at: word) == nil else { return [word] }
         let matches = matches(word)
         guard !matches.isEmpty else {
-            throw SuiteError.unreadable(
+            throw TestSetError.unreadable(
                 file: word,
                 reason: hasWildcards(word) ? "no file matches this pattern" : "no such file or folder")
         }

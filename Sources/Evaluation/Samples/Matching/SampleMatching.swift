@@ -24,7 +24,7 @@ public struct SampleMatching: Sendable {
         /// Pictures that lie among the videos.
         case beside
         case clips, models = "systems"
-        /// Samples of a suite, and videos.
+        /// Samples of a test set, and videos.
         case `import`
         /// Samples of several runs.
         case joined
@@ -156,7 +156,7 @@ extension String {
 
 extension SampleMatching {
     /// Tries one way of calling the first list after the other, until one finds anything. A longer path may also decide what is
-    /// ambiguous: `cat/1.mp4` belongs to `real/cat/1.mp4` if the folder `cat` alone is scored. Ids of a suite stay as they are.
+    /// ambiguous: `cat/1.mp4` belongs to `real/cat/1.mp4` if the folder `cat` alone is scored. Ids of a test set stay as they are.
     ///
     /// - Parameter names: as for samples that have an id and a file.
     /// - Throws: the `Failure` of the first.

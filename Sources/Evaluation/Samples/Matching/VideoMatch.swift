@@ -37,7 +37,7 @@ package struct VideoMatch: Sendable {
     package private(set) var files = FileCounts(noun: "video")
     package private(set) var seedNote: String?
     /// Why the names of a model's videos cannot be used. Their first frames may still fit the samples.
-    package private(set) var failure: SuiteError?
+    package private(set) var failure: TestSetError?
     /// The videos that the patterns leave out.
     package private(set) var excluded: [Sample] = []
     private let samples: [Sample]
@@ -109,14 +109,14 @@ package struct VideoMatch: Sendable {
 
     private mutating func videos(at path: String, of model: String, by rule: Rule) throws -> [Sample] {
         guard let kind = PathKind(at: path) else {
-            throw SuiteError.unreadable(file: path, reason: "no such file or folder")
+            throw TestSetError.unreadable(file: path, reason: "no such file or folder")
         }
         let manifest = kind == .folder ? Manifest.file(in: path) : ManifestText.isTable(path) ? path : nil
         if kind == .file || rule == .automatic || rule == .manifest, let manifest {
             return try videos(listedIn: manifest, of: model)
         }
         guard rule != .manifest else {
-            throw SuiteError.unreadable(file: path, reason: "expected a manifest, or a folder with one")
+            throw TestSetError.unreadable(file: path, reason: "expected a manifest, or a folder with one")
         }
         guard kind == .folder else {
             files.seen = 1
@@ -124,7 +124,7 @@ package struct VideoMatch: Sendable {
         }
         let tree = try FileTree(root: path)
         let videos = FolderContents(tree.folders, of: tree, findsFrames: true, leavesOutReal: true).videos
-        guard !videos.isEmpty else { throw SuiteError.empty(file: path, expected: "at least one video") }
+        guard !videos.isEmpty else { throw TestSetError.empty(file: path, expected: "at least one video") }
         files.see(tree, using: Set(videos.flatMap(\.files)))
         var samples = videos.map {
             Sample(id: $0.path, category: Manifest.defaultCategory, video: tree.absolute($0.path))
@@ -145,9 +145,9 @@ package struct VideoMatch: Sendable {
         all.samples = manifest.samples
         let models = ModelVideoFolder.listed(all, [file])
         guard let chosen = models.first(where: { models.count == 1 || $0.name == name }) else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: file,
-                reason: "lists \(SuiteError.list(models.map(\.name))); import each under that name")
+                reason: "lists \(TestSetError.list(models.map(\.name))); import each under that name")
         }
         lines = manifest.lines
         files.seen = chosen.videos.count

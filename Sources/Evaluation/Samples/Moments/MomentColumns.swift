@@ -26,7 +26,7 @@ struct MomentColumns {
     /// nil for a table without such columns.
     ///
     /// - Parameter records: the rows with their own headers.
-    /// - Throws: `SuiteError` if neither the role nor the header of a stated column gives its unit.
+    /// - Throws: `TestSetError` if neither the role nor the header of a stated column gives its unit.
     init?(_ roles: ManifestRoles, records: [ManifestRecord]) throws {
         let rows = Array(records.prefix(Self.inspectedRows))
         let stated = ColumnRole.ofMoments.compactMap { Self.column(statedAs: $0, roles, rows) }
@@ -55,7 +55,7 @@ struct MomentColumns {
             let problem =
                 knownUnits.isEmpty
                 ? "the unit of \(names) is unknown" : "expected one start and one end, in one unit"
-            throw SuiteError.definition(file: file, reason: "\(problem); use \(advice)")
+            throw TestSetError.definition(file: file, reason: "\(problem); use \(advice)")
         }
 
         let certainty: ListedMoment.Certainty

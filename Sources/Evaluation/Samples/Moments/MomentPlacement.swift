@@ -46,7 +46,7 @@ package struct MomentPlacement {
     /// Cost: reads each file once that a row with a start names, without decoding it.
     ///
     /// - Parameter fields: those of the samples' files that are real videos.
-    /// - Throws: `SuiteError` for columns that may be moments, and for a cell of a stated column that cannot be used.
+    /// - Throws: `TestSetError` for columns that may be moments, and for a cell of a stated column that cannot be used.
     package init(in samples: inout [Sample], fields: [WritableKeyPath<Sample, String?>]) throws {
         for table in Self.rows(of: samples, fields).grouped(by: \.listed.table) {
             for row in table where row.listed.certainty == .stated { try Self.check(row) }
@@ -92,12 +92,12 @@ package struct MomentPlacement {
     private static func check(_ row: Row) throws {
         let listed = row.listed
         if row.readings.isEmpty {
-            throw SuiteError.syntax(
+            throw TestSetError.syntax(
                 file: listed.table, line: listed.line,
                 reason: "\(listed.columns): expected frame numbers, or times such as 12.5 or 00:01:02.50")
         }
         if row.extent != nil, row.fit == nil {
-            throw SuiteError.syntax(
+            throw TestSetError.syntax(
                 file: listed.table, line: listed.line,
                 reason:
                     "\(row.file) has no frame rate, so times select none of its frames; add a column “fps”")
@@ -177,7 +177,7 @@ package struct MomentPlacement {
         let listed = example.listed
         let rows = CountText.text(Set(doubtful.map(\.sample)).count, "row")
         let lacksRate = example.extent != nil && example.extent?.seconds == nil && example.fits == [nil]
-        throw SuiteError.unclearColumns(
+        throw TestSetError.unclearColumns(
             file: listed.table,
             reason:
                 "\(listed.columns) may give moments of longer videos in \(rows), such as line \(listed.line) "

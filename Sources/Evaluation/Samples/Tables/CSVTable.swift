@@ -7,7 +7,7 @@ enum CSVTable {
     /// The first row names the columns. Titles and comments around the table are skipped, and so are the empty columns that
     /// spreadsheets leave at its right.
     ///
-    /// Throws: `SuiteError` naming the line.
+    /// Throws: `TestSetError` naming the line.
     static func parse(_ text: String, file: String, keepsRaggedRows: Bool) throws -> (ManifestValue, [String])
     {
         let (separator, table) = separator(text, file: file)
@@ -15,11 +15,11 @@ enum CSVTable {
         do {
             rows = try SeparatedValues.rows(in: table, separator: separator)
         } catch {
-            throw SuiteError.syntax(file: file, line: error.line, reason: error.reason)
+            throw TestSetError.syntax(file: file, line: error.line, reason: error.reason)
         }
         rows.removeFirst(titles(above: rows))
         guard var names = rows.first?.cells else {
-            throw SuiteError.empty(file: file, expected: "a header line and at least one sample")
+            throw TestSetError.empty(file: file, expected: "a header line and at least one sample")
         }
         // NumPy marks a header as a comment.
         if names[0].hasPrefix("#") { names[0] = String(names[0].dropFirst()).trimmed }

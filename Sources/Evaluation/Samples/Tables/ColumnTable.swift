@@ -110,16 +110,16 @@ struct ColumnTable {
 
     /// The place of the column that the user names, by its header or its number.
     ///
-    /// - Throws: `SuiteError` with the columns that there are.
+    /// - Throws: `TestSetError` with the columns that there are.
     func place(of written: String, option: String) throws -> Int {
         if let place = columns.firstIndex(where: { $0.name == ManifestColumns.normalized(written) }) {
             return place
         }
         if let number = Int(written), number >= 1, number <= columns.count { return number - 1 }
-        throw SuiteError.definition(
+        throw TestSetError.definition(
             file: file,
             reason: "\(option): there is no column “\(written)”; the columns are "
-                + SuiteError.list(columns.map(\.header)))
+                + TestSetError.list(columns.map(\.header)))
     }
 
     private static let promptWords: Set<String> = ["prompt", "prompts", "caption", "captions"]
@@ -134,7 +134,7 @@ struct ColumnTable {
     /// The places of the columns with prompts, in order of precedence; empty if there is none.
     ///
     /// - Parameter key: the place of a column that is known to hold names.
-    /// - Throws: `SuiteError` if several columns are equally likely, or the user names one that is not there.
+    /// - Throws: `TestSetError` if several columns are equally likely, or the user names one that is not there.
     func promptColumns(_ options: InputOptions, key: Int? = nil) throws -> [Int] {
         if isDeclined(options.promptColumn) { return [] }
         if let written = options.promptColumn { return [try place(of: written, option: "--prompt-column")] }
@@ -169,9 +169,10 @@ struct ColumnTable {
         }
         if tiers[0].isEmpty, tiers[1].isEmpty { found = (found + labels).sorted() }
         guard found.count == 1 else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: file,
-                reason: "the columns \(SuiteError.list(found.map { columns[$0].header })) may each hold the "
+                reason:
+                    "the columns \(TestSetError.list(found.map { columns[$0].header })) may each hold the "
                     + "prompts; choose one with --prompt-column")
         }
         return found

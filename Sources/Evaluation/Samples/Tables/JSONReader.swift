@@ -31,7 +31,7 @@ final class JSONReader {
     private func document(_ bytes: [UInt8], line: Int, _ file: String) throws -> ManifestValue {
         var cursor = JSONCursor(bytes, line: line)
         guard cursor.next() != nil else {
-            throw SuiteError.empty(file: file, expected: "a JSON document")
+            throw TestSetError.empty(file: file, expected: "a JSON document")
         }
         do {
             let value = try value(&cursor, depth: 0, file)
@@ -41,7 +41,7 @@ final class JSONReader {
             }
             return value
         } catch let fault as JSONCursor.Fault {
-            throw SuiteError.syntax(file: file, line: fault.line, reason: fault.reason)
+            throw TestSetError.syntax(file: file, line: fault.line, reason: fault.reason)
         }
     }
 

@@ -9,7 +9,7 @@ struct KeyColumn {
     /// By row; nil for a row without a file.
     private(set) var files: [String?] = []
     /// Why a row or a file has several partners.
-    private(set) var ambiguity: SuiteError?
+    private(set) var ambiguity: TestSetError?
 
     /// Whether its cells are only the beginnings of the files' names, which the rows' numbers complete.
     private var needsNumbers = false

@@ -9,7 +9,7 @@ package struct Manifest: Sendable {
     package private(set) var samples: [Sample] = []
     /// By sample; nil where a column states the category.
     private(set) var places: [FolderPlace?] = []
-    private(set) var missing: [SuiteError.MissingFile] = []
+    private(set) var missing: [TestSetError.MissingFile] = []
     /// The number of rows whose files were not looked for.
     private var skipped = 0
     /// What became of the columns that vary within a sample.
@@ -27,7 +27,7 @@ package struct Manifest: Sendable {
 
     /// - Parameter isComplete: whether every file that it names has to be there. `missing` lists the others.
     /// - Parameter listsResults: whether its rows are finished videos, of which a sample may have several.
-    /// - Throws: `SuiteError` naming the file and line; every missing file is listed in one error.
+    /// - Throws: `TestSetError` naming the file and line; every missing file is listed in one error.
     package init(
         file: String, isComplete: Bool = true, listsResults: Bool = false,
         options: InputOptions = InputOptions()
@@ -39,10 +39,10 @@ package struct Manifest: Sendable {
             head.keepRows(naming: FileIndex(endings: []), options)
             do {
                 _ = try Manifest(head, isComplete: true, listsResults: listsResults, options)
-            } catch SuiteError.missingFiles(_, let files) {
-                throw SuiteError.missingFiles(
+            } catch TestSetError.missingFiles(_, let files) {
+                throw TestSetError.missingFiles(
                     manifest: "\(file), first \(TableRows.inspected) rows", files: files)
-            } catch let error as SuiteError {
+            } catch let error as TestSetError {
                 if case .missingColumn = error { throw error }
             }
         }
@@ -73,7 +73,7 @@ package struct Manifest: Sendable {
         if let header = rows.header {
             try Self.require(header: records.first?.fields.map(\.name) ?? header, file: file)
         }
-        guard !records.isEmpty else { throw SuiteError.empty(file: file, expected: "at least one sample") }
+        guard !records.isEmpty else { throw TestSetError.empty(file: file, expected: "at least one sample") }
 
         let momentColumns = try MomentColumns(roles, records: rows.records)
         samples = try records.map { try read($0, roles, isComplete: isComplete) }
@@ -117,7 +117,7 @@ package struct Manifest: Sendable {
         }
         FolderPlace.assignCategories(to: &samples, at: places)
         guard missing.isEmpty || !isComplete && !samples.isEmpty else {
-            throw SuiteError.missingFiles(manifest: file, files: missing)
+            throw TestSetError.missingFiles(manifest: file, files: missing)
         }
     }
 
@@ -161,7 +161,7 @@ package struct Manifest: Sendable {
     }
 
     /// nil if every listed file exists.
-    var absence: SuiteError? {
+    var absence: TestSetError? {
         guard skipped > 0 else {
             return missing.isEmpty ? nil : .missingFiles(manifest: file, files: missing)
         }
@@ -172,14 +172,14 @@ package struct Manifest: Sendable {
 
     func requireVideos() throws {
         guard let lone = samples.first(where: { $0.video == nil }) else { return }
-        throw SuiteError.definition(file: file, reason: "sample “\(lone.id)” has no video")
+        throw TestSetError.definition(file: file, reason: "sample “\(lone.id)” has no video")
     }
 
     private static func require(header: [String], file: String) throws {
         let names = header.map(ManifestColumns.normalized)
         let inputs = ManifestColumns.image + ManifestColumns.video + ManifestColumns.reference
         guard names.contains(where: inputs.contains) else {
-            throw SuiteError.missingColumn(
+            throw TestSetError.missingColumn(
                 file: file, line: 1,
                 expected:
                     "a column with files: image, first_frame, video, file or path (or, for a test set, `i2vbench sweep TABLE --data FOLDER`)",
@@ -187,9 +187,9 @@ package struct Manifest: Sendable {
         }
         if let twice = names.first(where: { name in names.count { $0 == name } > 1 }) {
             let found = header.filter { ManifestColumns.normalized($0) == twice }
-            throw SuiteError.syntax(
+            throw TestSetError.syntax(
                 file: file, line: 1,
-                reason: "several columns for the \(twice): \(SuiteError.list(found)); keep one")
+                reason: "several columns for the \(twice): \(TestSetError.list(found)); keep one")
         }
     }
 
@@ -315,7 +315,7 @@ extension ManifestRecord {
 
     var statesCategory: Bool { field(ManifestColumns.category) != nil }
 
-    /// - Throws: `SuiteError.badField` for a list or a record, with the columns that could take its place.
+    /// - Throws: `TestSetError.badField` for a list or a record, with the columns that could take its place.
     func category() throws -> String? {
         guard let cell = field(ManifestColumns.category) else { return nil }
         guard cell.value.isCompound else { return try text(ManifestColumns.category)?.text }
@@ -325,7 +325,7 @@ extension ManifestRecord {
             return !ManifestColumns.known.contains(other.column) && !FileKind(path: text).isMedia
         }
         var advice = "choose another column with --column category=HEADER"
-        if !others.isEmpty { advice += " (this row has texts in \(SuiteError.list(others.map(\.name))))" }
+        if !others.isEmpty { advice += " (this row has texts in \(TestSetError.list(others.map(\.name))))" }
         if case .list(let values) = cell.value, values.allSatisfy({ $0.singleText != nil }) {
             advice += ", or make each combination a category with --column category=\(cell.name)"
         }

@@ -7,7 +7,7 @@ struct ManifestDesign {
     private let records: [ManifestRecord]
     private let table: ColumnTable
 
-    /// - Throws: `SuiteError.badField` for a seed of a stated sample that is no number.
+    /// - Throws: `TestSetError.badField` for a seed of a stated sample that is no number.
     init(_ videos: [Sample], _ records: [ManifestRecord]) throws {
         self.videos = videos
         self.records = records
@@ -77,12 +77,12 @@ struct ManifestDesign {
         let nested = records[0].fields.filter { if case .record = $0.value { true } else { false } }
         if !nested.isEmpty, !samples.allSatisfy(areToldApart) {
             notes.append(
-                "\(table.file): the fields inside \(SuiteError.list(nested.map(\.name))) are ignored; move a seed or "
+                "\(table.file): the fields inside \(TestSetError.list(nested.map(\.name))) are ignored; move a seed or "
                     + "a factor to the top level of each row")
         }
         guard let example = unused.first else { return }
         notes.append(
-            "\(table.file): the videos of a sample differ in \(SuiteError.list(unused)), which is ignored; to make a "
+            "\(table.file): the videos of a sample differ in \(TestSetError.list(unused)), which is ignored; to make a "
                 + "column a factor, write its header as {\(example)}")
     }
 

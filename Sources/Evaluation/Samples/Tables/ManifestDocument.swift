@@ -11,7 +11,7 @@ package struct ManifestDocument: Sendable {
     /// Reads a file by its extension.
     ///
     /// - Parameter keepsRaggedRows: whether a row with too many or too few cells is an error only where it is used.
-    /// - Throws: `SuiteError` naming file and line.
+    /// - Throws: `TestSetError` naming file and line.
     package init(file: String, keepsRaggedRows: Bool = false) throws {
         self.file = file
         guard !ManifestText.foreign.contains(file.fileEnding) else { throw ManifestText.refusal(of: file) }
@@ -26,7 +26,7 @@ package struct ManifestDocument: Sendable {
                 root = lines
                 return
             }
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: file,
                 reason: "expected a folder, or a manifest ending in .csv, .tsv, .json, .jsonl, .ndjson, .yaml"
                     + " or .yml; give the file the extension of its format")
@@ -55,7 +55,7 @@ package struct ManifestDocument: Sendable {
             }
             return try values.records("sample", file)
         default:
-            throw SuiteError.syntax(
+            throw TestSetError.syntax(
                 file: file, line: 1, reason: "expected a list of samples, found \(root.kind)")
         }
     }
@@ -106,7 +106,7 @@ extension [ManifestValue] {
     package func records(_ name: String, _ file: String) throws -> [ManifestRecord] {
         try enumerated().map { index, value in
             guard case .record(let record) = value else {
-                throw SuiteError.syntax(
+                throw TestSetError.syntax(
                     file: file, line: 1,
                     reason: "\(name) \(index + 1): expected named fields, found \(value.kind)")
             }
@@ -141,7 +141,7 @@ package struct ManifestRecord: Sendable, Hashable {
     }
 
     func requireAllCells() throws {
-        if let raggedness { throw SuiteError.syntax(file: file, line: line, reason: raggedness) }
+        if let raggedness { throw TestSetError.syntax(file: file, line: line, reason: raggedness) }
     }
 
     /// The field `items` or `samples`, or else the only one that holds a list of records.
@@ -180,7 +180,7 @@ package struct ManifestRecord: Sendable, Hashable {
 
     /// The text of a column; numbers count as the text they are written as.
     ///
-    /// Throws: `SuiteError.badField` for lists and records.
+    /// Throws: `TestSetError.badField` for lists and records.
     package func text(_ names: [String]) throws -> (name: String, text: String, line: Int)? {
         guard let field = field(names) else { return nil }
         switch field.value {
@@ -195,26 +195,26 @@ package struct ManifestRecord: Sendable, Hashable {
 
     /// The text of a column that must be there.
     ///
-    /// Throws: `SuiteError.missingColumn` with the columns that are there and the one that comes near.
+    /// Throws: `TestSetError.missingColumn` with the columns that are there and the one that comes near.
     package func require(_ names: [String]) throws -> (name: String, text: String, line: Int) {
         guard let found = try text(names) else { throw lacks(names) }
         return found
     }
 
-    package func wrong(_ field: Field, expected: String, found: String? = nil) -> SuiteError {
+    package func wrong(_ field: Field, expected: String, found: String? = nil) -> TestSetError {
         .badField(
             file: file, line: field.line, column: field.name, expected: expected,
             found: found ?? field.value.kind)
     }
 
     /// That none of some columns is there.
-    package func lacks(_ names: [String]) -> SuiteError {
+    package func lacks(_ names: [String]) -> TestSetError {
         let near = ManifestColumns.nearest(names, in: fields.filter { $0.value != .null }.map(\.name))
         return lacks("a column \(names.joined(separator: ", "))" + near)
     }
 
     /// - Parameter among: the fields that the error lists; those that hold something unless told otherwise.
-    package func lacks(_ expected: String, among: [Field]? = nil) -> SuiteError {
+    package func lacks(_ expected: String, among: [Field]? = nil) -> TestSetError {
         .missingColumn(
             file: file, line: line, expected: expected,
             found: (among ?? fields.filter { $0.value != .null }).map(\.name))
@@ -232,7 +232,7 @@ package enum ManifestText {
     package static func isTable(_ path: String) -> Bool { (extensions + foreign).contains(path.fileEnding) }
 
     /// How to convert such a table.
-    static func refusal(of file: String) -> SuiteError {
+    static func refusal(of file: String) -> TestSetError {
         let name = file.fileName
         guard !archives.contains(file.fileEnding) else {
             return .definition(
@@ -250,7 +250,7 @@ package enum ManifestText {
     /// Rejects a file of prompts before it is read.
     static func requireSize(of file: String, atMost limit: Int) throws {
         guard let size = FileStamp(path: file)?.size, size > limit else { return }
-        throw SuiteError.definition(
+        throw TestSetError.definition(
             file: file,
             reason:
                 "expected at most \(limit) bytes of prompts, found \(size); check that this is the right file"
@@ -267,9 +267,9 @@ package enum ManifestText {
 
     /// Reads UTF-8, or UTF-16 with a byte-order mark. The mark is dropped; line ends are left as they are.
     ///
-    /// Throws: `SuiteError.unreadable`; `SuiteError.definition` for other encodings.
+    /// Throws: `TestSetError.unreadable`; `TestSetError.definition` for other encodings.
     package static func text(of file: String) throws -> String {
-        let otherEncoding = SuiteError.definition(
+        let otherEncoding = TestSetError.definition(
             file: file, reason: "expected UTF-8 text, found other bytes; save the file as UTF-8")
         let text: String
         do {
@@ -278,7 +278,7 @@ package enum ManifestText {
         } catch CocoaError.fileReadCorruptFile, CocoaError.fileReadUnknownStringEncoding {
             throw otherEncoding
         } catch {
-            throw SuiteError.unreadable(
+            throw TestSetError.unreadable(
                 file: file, reason: PathKind(at: file) == nil ? "no such file" : error.systemReason)
         }
         // UTF-16 without a mark can be valid UTF-8, with a zero in every other byte.

@@ -16,7 +16,7 @@ extension ManifestRecord {
 
     /// The only label in a column; nil if there is none.
     ///
-    /// - Throws: `SuiteError.badField` for several.
+    /// - Throws: `TestSetError.badField` for several.
     package func label(_ names: [String]) throws -> String? {
         let labels = try cells(names).compactMap(Self.label)
         guard labels.count > 1, let field = field(names) else { return labels.first }

@@ -22,7 +22,7 @@ package struct ManifestRoles {
 
     /// Takes the roles that the user states.
     ///
-    /// - Throws: `SuiteError` for a column that is not there.
+    /// - Throws: `TestSetError` for a column that is not there.
     init(_ table: ColumnTable, options: InputOptions) throws {
         self.table = table
         self.options = options
@@ -120,7 +120,7 @@ package struct ManifestRoles {
 
 // By their cells.
 extension ManifestRoles {
-    /// - Throws: `SuiteError` if prompts are needed, and several columns are equally likely.
+    /// - Throws: `TestSetError` if prompts are needed, and several columns are equally likely.
     mutating func findPrompts(key: Int?) throws {
         let isWrittenTable = Set(table.columns.map(\.name)).isSuperset(of: ManifestColumns.ofWrittenTable)
         guard !closed.contains(.prompt), !isWrittenTable else { return }
@@ -134,7 +134,7 @@ extension ManifestRoles {
             else { return }
             assign(.prompt, to: column)
             if let warning = column.warningAsPrompt { warnings.append("\(table.file): \(warning)") }
-        } catch let error as SuiteError where !options.needsPrompts {
+        } catch let error as TestSetError where !options.needsPrompts {
             promptIssue = error.readableDescription
         }
     }
@@ -150,15 +150,15 @@ extension ManifestRoles {
 
     /// For a table that has no usual column of files.
     ///
-    /// - Throws: `SuiteError` if several columns hold the same kind.
+    /// - Throws: `TestSetError` if several columns hold the same kind.
     mutating func findFiles() throws {
         for role in [ColumnRole.image, .video] {
             let found = candidates(for: role)
             guard found.count < 2 else {
-                throw SuiteError.definition(
+                throw TestSetError.definition(
                     file: table.file,
                     reason:
-                        "the columns \(SuiteError.list(found.map(\.header))) each hold \(role)s; choose one with --column \(role)=HEADER"
+                        "the columns \(TestSetError.list(found.map(\.header))) each hold \(role)s; choose one with --column \(role)=HEADER"
                 )
             }
             if let column = found.first { assign(role, to: column) }

@@ -13,7 +13,7 @@ struct PromptAssignment {
     private var isByPosition: Bool { matching.rule == .order }
 
     /// In a column of names, only the rows that are used count. Any other column is no key if it repeats a value.
-    private var conflict: SuiteError? {
+    private var conflict: TestSetError? {
         guard reading.kind <= .likelyIDs else { return reading.conflict }
         return matching.pairs.lazy.compactMap { reading.conflicts[$0.1] }.first
     }
@@ -47,7 +47,7 @@ struct PromptAssignment {
     ///   - noun: what errors call the samples.
     ///   - isByOrder: whether the user asked to match by position.
     ///   - match: matches names with the videos.
-    /// - Throws: `SuiteError` if no reading fits, or several fit and disagree.
+    /// - Throws: `TestSetError` if no reading fits, or several fit and disagree.
     static func best(
         of readings: [PromptReading], file: String, noun: String, isByOrder: Bool, match: Match
     ) throws -> PromptAssignment {
@@ -66,7 +66,7 @@ struct PromptAssignment {
             if let last = found.last, last.reading.kind == .videos, last.count == last.prompts.count { break }
         }
         if isByOrder, let (reading, failure) = failures.first, case .nothing = failure {
-            throw SuiteError.unmatched(
+            throw TestSetError.unmatched(
                 "\(file): has \(CountText.text(reading.entries.count, "prompt")), but --match order needs one for each \(noun)"
             )
         }
@@ -93,7 +93,7 @@ struct PromptAssignment {
             guard
                 let (reading, failure) = failures.first(where: { $0.reading.kind == .images })
                     ?? failures.last
-            else { throw SuiteError.empty(file: file, expected: "at least one prompt") }
+            else { throw TestSetError.empty(file: file, expected: "at least one prompt") }
             throw error(failure, of: reading, among: readings, file: file, noun: noun)
         }
         if let partial = found.first(where: { $0.reading.kind == .unknown && $0.disagrees(with: byPosition) }
@@ -114,7 +114,7 @@ struct PromptAssignment {
         else { return }
         let sorted = SampleMatching.order(of: names)
         guard let (video, row) = matching.pairs.first(where: { sorted[$1] != $1 }) else { return }
-        throw SuiteError.definition(
+        throw TestSetError.definition(
             file: file,
             reason:
                 "\(videos[video].id) belongs to \(names[row]) in the order of the rows, but to \(names[sorted[row]]) "
@@ -144,13 +144,13 @@ struct PromptAssignment {
         return best
     }
 
-    private static func unclear(_ assignments: [PromptAssignment], file: String) -> SuiteError {
+    private static func unclear(_ assignments: [PromptAssignment], file: String) -> TestSetError {
         let columns = assignments.compactMap(\.reading.column)
         let reason =
             columns.count > 1
-            ? "the columns \(SuiteError.list(columns)) both match the videos' names, but give them different "
+            ? "the columns \(TestSetError.list(columns)) both match the videos' names, but give them different "
                 + "prompts; choose one with --key-column"
-            : "the column \(SuiteError.list(columns)) may hold the videos' names, or the rows may be in the "
+            : "the column \(TestSetError.list(columns)) may hold the videos' names, or the rows may be in the "
                 + "order of the videos; add --key-column with its name, or --match order"
         return .definition(file: file, reason: reason)
     }
@@ -158,7 +158,7 @@ struct PromptAssignment {
     private static func error(
         _ failure: SampleMatching.Failure, of reading: PromptReading, among readings: [PromptReading],
         file: String, noun: String
-    ) -> SuiteError {
+    ) -> TestSetError {
         let columns = readings.compactMap(\.column)
         guard let column = reading.column, columns.count > 1 else {
             return .unmatched(failure.text(file, .prompts, owner: noun))

@@ -5,7 +5,7 @@ extension PromptReading {
     /// Reads a table as the test set of finished videos, which are named after its files or its samples, such as `film@100`.
     /// Its entries have the videos' ids. nil if no column has such names.
     ///
-    /// - Throws: `SuiteError` for a fault in a row that a video has.
+    /// - Throws: `TestSetError` for a fault in a row that a video has.
     init?(rowsOf file: String, naming videos: [Sample], options: InputOptions) throws {
         let names = videos.map { video in
             let id = FileKind(path: video.id).isMedia ? video.id.withoutEnding : video.id

@@ -24,7 +24,7 @@ struct PromptReading {
     var promptWarning: String?
     private(set) var entries: [PromptTable.Entry] = []
     /// By entry, for the names that have two different prompts.
-    private(set) var conflicts: [Int: SuiteError] = [:]
+    private(set) var conflicts: [Int: TestSetError] = [:]
     /// Entries by names as bytes: both Unicode forms of an accent may be there.
     private var positions: [[UInt8]: Int] = [:]
     /// Whether a name stands for several moments, of which only the first is an entry.
@@ -32,7 +32,7 @@ struct PromptReading {
     /// What was assumed.
     var remark: String?
 
-    var conflict: SuiteError? { conflicts.keys.min().flatMap { conflicts[$0] } }
+    var conflict: TestSetError? { conflicts.keys.min().flatMap { conflicts[$0] } }
 
     init(_ kind: Kind, column: String? = nil) {
         self.kind = kind

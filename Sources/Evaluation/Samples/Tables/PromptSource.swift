@@ -16,10 +16,10 @@ struct PromptSource {
         self.options = options
     }
 
-    /// What the user gave as `--prompts`. Throws: `SuiteError.unreadable` if there is no such file.
+    /// What the user gave as `--prompts`. Throws: `TestSetError.unreadable` if there is no such file.
     init(named file: String, by choice: SampleMatching.Choice?, options: InputOptions) throws {
         guard PathKind(at: file) != nil || file == InputOptions.promptsInFileNames else {
-            throw SuiteError.unreadable(file: file, reason: "no such file")
+            throw TestSetError.unreadable(file: file, reason: "no such file")
         }
         self.init(file: file, by: choice, options: options)
     }
@@ -53,7 +53,7 @@ struct PromptSource {
     ///
     /// - Parameter excluded: videos that the user has left out. The file may still have a line for each of them.
     /// - Parameter matched: is called with the position of each sample that has a row.
-    /// - Throws: `SuiteError` when none can be given.
+    /// - Throws: `TestSetError` when none can be given.
     func give(
         to samples: inout [Sample], _ members: [Int], besides excluded: [Sample] = [],
         matched: (Int, PromptTable.Entry, PromptReading) -> Void = { _, _, _ in }
@@ -64,7 +64,7 @@ struct PromptSource {
         let assignment: PromptAssignment
         do {
             assignment = try assign(to: videos)
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             videos += excluded
             guard !excluded.isEmpty, let whole = try? assign(to: videos) else { throw error }
             assignment = whole
@@ -150,7 +150,7 @@ struct PromptSource {
         {
             return
         }
-        throw SuiteError.unmatched(
+        throw TestSetError.unmatched(
             """
             \(file): some lines occur in the names of the files, but others do not, such as “\(line.prefix(60))”:
               if the files are named after their prompts, add --match name
@@ -180,7 +180,7 @@ struct PromptSource {
             let names = try Self.lines(list)
             let prompts = try Self.lines(file)
             guard names.count == prompts.count else {
-                throw SuiteError.definition(
+                throw TestSetError.definition(
                     file: file,
                     reason:
                         "has \(CountText.text(prompts.count, "line")), but \(list.fileName) has "
@@ -191,7 +191,7 @@ struct PromptSource {
         }
         do {
             return try assignRows(to: samples)
-        } catch let error as SuiteError where file.fileEnding == "txt" {
+        } catch let error as TestSetError where file.fileEnding == "txt" {
             guard try !namesVideos(samples), try !Self.lines(file).allSatisfy(Self.beginsWithName) else {
                 throw error
             }
@@ -236,7 +236,7 @@ struct PromptSource {
                 $0.0.hasSuffix(":") && !$0.1.isEmpty
             })
         {
-            throw SuiteError.unmatched(
+            throw TestSetError.unmatched(
                 """
                 \(file): “\(heading.prefix(60))” may be a heading or a prompt:
                   if it names a file or a category, join it with its prompt, as in “\(heading.prefix(60)) \(text.prefix(60))”
@@ -253,7 +253,7 @@ struct PromptSource {
             // With a line for each sample, only the order is in doubt, and the error says so.
             if lines.count == Set(places.map(\.sample)).count { throw error }
             let noun = Self.noun(for: samples)
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: file,
                 reason: "has \(CountText.text(lines.count, "line")) for "
                     + "\(CountText.text(samples.count, noun)); expected one line per \(noun): its prompt, or "
@@ -371,7 +371,7 @@ enum Caption {
 
     static func isText(_ path: String) -> Bool { endings.contains(path.fileEnding) }
 
-    /// nil for a record without a prompt. Throws: `SuiteError` for a text that cannot be read.
+    /// nil for a record without a prompt. Throws: `TestSetError` for a text that cannot be read.
     static func prompt(in file: String) throws -> String? {
         guard ManifestText.extensions.contains(file.fileEnding) else {
             // In UTF-16 and with blank lines, a file is longer than its prompt. The prompt itself is checked later.
@@ -387,8 +387,8 @@ enum Caption {
     }
 }
 
-extension SuiteError {
-    static func severalPromptFiles(_ files: [String], fitting pattern: String) -> SuiteError {
+extension TestSetError {
+    static func severalPromptFiles(_ files: [String], fitting pattern: String) -> TestSetError {
         .definition(
             file: pattern,
             reason:

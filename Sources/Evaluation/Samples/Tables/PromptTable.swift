@@ -50,7 +50,7 @@ package struct PromptTable: Sendable {
     /// Reads a mapping of names to prompts: `.txt` with both in each line, a table or list of records with a name and a prompt
     /// column, a JSON or YAML mapping, or a folder with a text for each name.
     ///
-    /// Throws: `SuiteError` naming file and line.
+    /// Throws: `TestSetError` naming file and line.
     package init(file: String, options: InputOptions = InputOptions()) throws {
         self.file = file
         let text = file.fileEnding == "txt" ? try ManifestText.read(file) : nil
@@ -67,7 +67,7 @@ package struct PromptTable: Sendable {
             try readDocument(try ManifestDocument(file: file), options)
         }
         guard !readings[0].entries.isEmpty else {
-            throw SuiteError.empty(file: file, expected: "at least one prompt")
+            throw TestSetError.empty(file: file, expected: "at least one prompt")
         }
         if readings.count == 1, let conflict = readings[0].conflict { throw conflict }
     }
@@ -78,14 +78,14 @@ package struct PromptTable: Sendable {
         for (index, line) in ManifestText.lines(text).enumerated() where !line.allSatisfy(\.isWhitespace) {
             if line.hasPrefix("# ") { continue }
             guard let separator = Self.separator(in: line) else {
-                throw SuiteError.syntax(
+                throw TestSetError.syntax(
                     file: file, line: index + 1,
                     reason: "expected a name, a tab or “: ”, and a prompt, found “\(line.prefix(60))”")
             }
             let rest = line[separator.upperBound...].trimmed
             var (name, prompt) = (Self.plain(line[..<separator.lowerBound]), Self.plain(rest))
             guard prompt != rest || !prompt.contains("\t") else {
-                throw SuiteError.syntax(
+                throw TestSetError.syntax(
                     file: file, line: index + 1,
                     reason: "expected a name and a prompt, found a third column; delete it, or name the "
                         + "columns in a .tsv file")

@@ -44,7 +44,7 @@ enum PublishedLists {
     /// Lists of one length beside each other, as in the configurations of ConsistI2V: `prompts`, `path_to_first_frames`. nil
     /// where no list names files.
     ///
-    /// Throws: `SuiteError` for lists that do not fit each other.
+    /// Throws: `TestSetError` for lists that do not fit each other.
     static func columns(_ record: ManifestRecord) throws -> [ManifestRecord]? {
         var columns: [(name: String, values: [ManifestValue])] = []
         var settings = columns
@@ -69,7 +69,7 @@ enum PublishedLists {
             return (name, isForAll ? Array(repeating: values[0], count: names.values.count) : values)
         }
         if let odd = columns.first(where: { $0.values.count != names.values.count }) {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: record.file,
                 reason: "expected lists of one length, found \(names.values.count) × \(names.name) and "
                     + "\(odd.values.count) × \(odd.name)")

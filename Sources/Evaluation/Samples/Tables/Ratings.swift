@@ -31,7 +31,7 @@ package struct Ratings: Sendable {
     private static let absent = ["", "na", "n/a", "nan", "null", "none", "-", "–"]
 
     /// - Parameter options: the roles that the user states for columns.
-    /// - Throws: `SuiteError` with the line and the column.
+    /// - Throws: `TestSetError` with the line and the column.
     package init(file: String, options: InputOptions = InputOptions()) throws {
         self.file = file
         let records = try Self.records(in: file, options)
@@ -56,7 +56,7 @@ package struct Ratings: Sendable {
             rating.judge = try record.text(Self.judge).map { judges.first(of: $0.text) }
             rating.index = try record.text(Self.index).map { index in
                 guard let number = Double(index.text).flatMap(Int.init(exactly:)), number >= 0 else {
-                    throw SuiteError.badField(
+                    throw TestSetError.badField(
                         file: file, line: record.line, column: index.name, expected: "a whole number",
                         found: index.text)
                 }
@@ -73,7 +73,7 @@ package struct Ratings: Sendable {
         Set(all.filter { $0.metric == metric }.compactMap(\.judge)).sorted()
     }
 
-    func wrong(_ rating: Rating, expected: String, found: String) -> SuiteError {
+    func wrong(_ rating: Rating, expected: String, found: String) -> TestSetError {
         .badField(file: file, line: rating.line, column: rating.column, expected: expected, found: found)
     }
 

@@ -95,7 +95,7 @@ struct SampleIDs {
         }
         let used = namesakes().map { $0.filter { !mayLackFiles || samples[$0].hasAllFiles } }
         guard let repeated = used.first(where: { $0.count > 1 }) else { return }
-        throw SuiteError.duplicateID(
+        throw TestSetError.duplicateID(
             file: records[0].file, id: samples[repeated[0]].id, lines: repeated.map { records[$0].line })
     }
 }

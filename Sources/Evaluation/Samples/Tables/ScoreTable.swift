@@ -87,7 +87,7 @@ package struct ScoreTable: Sendable {
             entries.append(entry)
         }
         guard !entries.isEmpty else {
-            throw SuiteError.nothingMatches(file: file, what: "video", names: samples.prefix(3).map(\.id))
+            throw TestSetError.nothingMatches(file: file, what: "video", names: samples.prefix(3).map(\.id))
         }
     }
 

@@ -79,7 +79,7 @@ struct TableJoin {
         do {
             let read = try addNamedRows(of: [source.file], to: samples + excluded, in: tree, source.options)
             guard read.isEmpty else { return }
-        } catch SuiteError.badField {
+        } catch TestSetError.badField {
             // The matcher needs only the prompts, and the warning below names the cell.
         }
 
@@ -95,7 +95,7 @@ struct TableJoin {
             // The rows of another split may have the same numbers.
             let problem = "no row has the name of a file, so check this guess: \(text)"
             if source.options.match == .name {
-                throw SuiteError.definition(file: source.file, reason: "no row has the name of a file")
+                throw TestSetError.definition(file: source.file, reason: "no row has the name of a file")
             }
             remarks.warnings.append(problem)
         } else if let text = report.text {
@@ -123,7 +123,7 @@ struct TableJoin {
             try table.placeMoments(in: &completed)
             for sample in completed { described[sample.id] = [sample] }
             remarks.add(table.remarks)
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             guard case .badField = error else { throw error }
             remarks.warnings.append(
                 "\(error), so only the prompts are used; to ignore that column, add --column ROLE=none")

@@ -134,7 +134,7 @@ struct TestSetTable {
     /// Finds the images and videos that the rows name, in a folder or relative to the table.
     ///
     /// - Parameter keepsIDs: false if the samples are named after their files.
-    /// - Throws: `SuiteError` if the user has stated a column of files, and none of them exists.
+    /// - Throws: `TestSetError` if the user has stated a column of files, and none of them exists.
     mutating func locateFiles(in index: FileIndex, keepsIDs: Bool, _ options: InputOptions) throws {
         let table = file
         let categories = Set(roles.column(of: .category)?.cells.compactMap(\.self) ?? [])
@@ -173,7 +173,7 @@ struct TestSetTable {
             if hasFiles {
                 for (place, name) in missing { rows[place].missing = name }
             } else if options.columns[role] != nil, let name = missing.values.min() {
-                throw SuiteError.definition(
+                throw TestSetError.definition(
                     file: file,
                     reason:
                         "the column “\(column.header)” names no file that exists, such as \(name); give a folder that has all files"

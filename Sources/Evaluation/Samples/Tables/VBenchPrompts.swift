@@ -59,7 +59,7 @@ package struct VBenchPrompts: Sendable {
     /// Gives videos called `PROMPT-0.mp4` their prompts, labels and categories. Videos with other names are found by the
     /// prompt that they have.
     ///
-    /// - Throws: `SuiteError` if no video has one of the prompts.
+    /// - Throws: `TestSetError` if no video has one of the prompts.
     func give(to samples: inout [Sample], counts: inout FileCounts) throws {
         var others: [String] = []
         for index in samples.indices {
@@ -84,7 +84,7 @@ package struct VBenchPrompts: Sendable {
         }
         guard let example = others.first else { return }
         guard others.count < samples.count else {
-            throw SuiteError.unmatched(
+            throw TestSetError.unmatched(
                 "\(file): no video has one of VBench's prompts; expected names such as “a red car-0.mp4”, "
                     + "found “\(example)”")
         }

@@ -61,7 +61,7 @@ package struct VideoTable: Sendable {
                     sample: row.sample.id, index: row.seed, file: row.video,
                     sha256: (try? FileHash.of(row.video)) ?? "")
             }
-            return ImportedModel(name: own[0].model, suite: "", suiteHash: "", videos: videos)
+            return ImportedModel(name: own[0].model, testSet: "", testSetHash: "", videos: videos)
         }
     }
 
@@ -174,7 +174,7 @@ extension VideoTable {
             try bytes.write(to: URL(fileURLWithPath: path), options: .atomic)
             return path
         } catch {
-            throw SuiteError.unwritable(file: path, reason: error.systemReason)
+            throw TestSetError.unwritable(file: path, reason: error.systemReason)
         }
     }
 }

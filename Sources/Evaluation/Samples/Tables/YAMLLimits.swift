@@ -30,7 +30,7 @@ struct YAMLLimits {
 
     /// Errors of syntax are left for the parser that composes the document.
     ///
-    /// - Throws: `SuiteError.syntax`.
+    /// - Throws: `TestSetError.syntax`.
     static func check(_ text: String, file: String) throws {
         var limits = YAMLLimits(file: file)
         var parser = yaml_parser_t()
@@ -102,11 +102,11 @@ struct YAMLLimits {
         open[last].extent.depth = max(open[last].extent.depth, extent.depth + 1)
     }
 
-    private func tooDeep(at line: Int) -> SuiteError {
+    private func tooDeep(at line: Int) -> TestSetError {
         error("nested deeper than \(Self.depthLimit) levels", at: line)
     }
 
-    private func error(_ reason: String, at line: Int) -> SuiteError {
+    private func error(_ reason: String, at line: Int) -> TestSetError {
         .syntax(file: file, line: line, reason: reason)
     }
 }

@@ -13,7 +13,7 @@ package enum YAMLReader {
         try YAMLLimits.check(text, file: file)
         do {
             guard let root = try Yams.compose(yaml: text) else {
-                throw SuiteError.empty(file: file, expected: "a YAML document")
+                throw TestSetError.empty(file: file, expected: "a YAML document")
             }
             return try merged(root, file: file)
         } catch let error as YamlError {
@@ -21,7 +21,7 @@ package enum YAMLReader {
                 case let lines = ManifestText.lines(text), lines.indices.contains(mark.line - 1),
                 lines[mark.line - 1].prefix(while: \.isWhitespace).contains("\t")
             {
-                throw SuiteError.syntax(
+                throw TestSetError.syntax(
                     file: file, line: mark.line, reason: "begins with a tab; YAML is indented with spaces")
             }
             throw failure(error, file: file)
@@ -48,7 +48,7 @@ package enum YAMLReader {
                 }
                 for source in value.sequence.map(Array.init) ?? [value] {
                     guard let fields = source.mapping else {
-                        throw SuiteError.syntax(
+                        throw TestSetError.syntax(
                             file: file, line: key.mark?.line ?? 1,
                             reason: "<<: expected an alias of a mapping")
                     }
@@ -62,7 +62,7 @@ package enum YAMLReader {
         }
     }
 
-    private static func failure(_ error: YamlError, file: String) -> SuiteError {
+    private static func failure(_ error: YamlError, file: String) -> TestSetError {
         switch error {
         case .scanner(_, let problem, let mark, _), .parser(_, let problem, let mark, _),
             .composer(_, let problem, let mark, _):
@@ -87,7 +87,7 @@ package enum YAMLReader {
             let fields = try mapping.map { key, entry in
                 let line = key.mark?.line
                 guard case .scalar(let name) = key else {
-                    throw SuiteError.syntax(
+                    throw TestSetError.syntax(
                         file: file, line: line ?? 1, reason: "expected a field name, found a structure")
                 }
                 return ManifestRecord.Field(

@@ -144,13 +144,13 @@ package struct FieldPattern: Sendable {
         }
     }
 
-    /// - Throws: `SuiteError.definition` if nothing separates two fields. `{model}{seed}` is fine: the seed takes the last digits.
+    /// - Throws: `TestSetError.definition` if nothing separates two fields. `{model}{seed}` is fine: the seed takes the last digits.
     func requireSeparators() throws {
         let isAmbiguous = zip(tokens, tokens.dropFirst()).contains { first, second in
             !first.isSeparator && !second.isSeparator && second != .field(Self.seed)
         }
         guard isAmbiguous else { return }
-        throw SuiteError.definition(
+        throw TestSetError.definition(
             file: text,
             reason: "two fields or wildcards follow each other; write the text that separates them")
     }

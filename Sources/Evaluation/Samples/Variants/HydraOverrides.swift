@@ -18,13 +18,13 @@ struct HydraOverrides {
         return folders.map { "\($0)/\(fileName)" }.first { PathKind(at: $0) == .file }
     }
 
-    /// - Throws: `SuiteError` unless the file is a list of texts.
+    /// - Throws: `TestSetError` unless the file is a list of texts.
     init(file: String) throws {
         FileDigests.current.see(file)
         let entries = try YAMLReader.compose(ManifestText.read(file), file: file).sequence?.map(
             \.scalar?.string)
         guard let entries, !entries.contains(nil) else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: file, reason: "expected a list of overrides such as “- cfg=7.5”")
         }
         for case let entry? in entries {

@@ -30,11 +30,11 @@ struct PatternMatches {
 
     /// Finds what fits. `matches` stays empty until `read` is called.
     ///
-    /// - Throws: `SuiteError` if nothing fits.
+    /// - Throws: `TestSetError` if nothing fits.
     init(_ pattern: FieldPattern) throws {
         try pattern.requireSeparators()
         guard PathKind(at: pattern.root) == .folder else {
-            throw SuiteError.unreadable(file: pattern.root, reason: "no such folder")
+            throw TestSetError.unreadable(file: pattern.root, reason: "no such folder")
         }
         self.pattern = pattern
         // `runs/{model}/videos/…` asks for the videos of results.
@@ -48,7 +48,7 @@ struct PatternMatches {
         candidates = namesFolders ? folders : files
         guard !candidates.isEmpty else {
             let example = videos.first.map { ", such as \(tree.absolute($0.path))" } ?? ""
-            throw SuiteError.unmatched(
+            throw TestSetError.unmatched(
                 "\(pattern.text): the pattern fits none of the \(CountText.text(videos.count, "video")) below "
                     + "\(pattern.root)\(example). A field stands for text within one name; write every folder of the path"
             )

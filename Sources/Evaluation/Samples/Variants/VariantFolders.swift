@@ -77,7 +77,7 @@ struct VariantFolders {
         }
         leaveOutGroundTruth(references: references)
         if let twins = variants.twins(by: \.name).first {
-            throw SuiteError.sameName(folder: "the models", id: twins[0].name, files: words)
+            throw TestSetError.sameName(folder: "the models", id: twins[0].name, files: words)
         }
     }
 
@@ -118,7 +118,7 @@ struct VariantFolders {
 extension VariantFolders {
     /// What each pattern among the arguments stands for. A file that fits several belongs to the most specific one.
     ///
-    /// - Throws: `SuiteError` if two are equally specific, or one is left without a video.
+    /// - Throws: `TestSetError` if two are equally specific, or one is left without a video.
     private static func matches(
         of arguments: [VideoArgument], references: Set<String>, _ options: InputOptions
     ) throws
@@ -162,7 +162,7 @@ extension VariantFolders {
         return all
     }
 
-    private static func overlap(of file: String, _ one: String, _ other: String) -> SuiteError {
+    private static func overlap(of file: String, _ one: String, _ other: String) -> TestSetError {
         .unmatched(
             "\(file) belongs to both \(one) and \(other); name each video for one model only, for example with "
                 + "patterns such as 'A=out/{sample}.mp4' 'B=out/{sample}_tuned.mp4', of which the more specific one counts"
@@ -189,7 +189,7 @@ extension VariantFolders {
     private mutating func add(_ found: PatternMatches, named given: String?, needsName: Bool) throws {
         let pattern = found.pattern
         guard given == nil || !pattern.fields.contains(FieldPattern.model) else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: pattern.text, reason: "{model} names the models, so remove the name “\(given ?? "")”")
         }
         counts.add(found.counts)
@@ -325,7 +325,7 @@ extension VariantFolders {
     /// The variants of folders that the user has not named.
     private mutating func guess(_ paths: [String]) throws -> [VariantFolder] {
         if let twice = paths.twins(by: \.standardizedPath).first {
-            throw SuiteError.unmatched("\(twice[0]) is given twice; give each folder only once")
+            throw TestSetError.unmatched("\(twice[0]) is given twice; give each folder only once")
         }
         let jobs = hydraVariants(among: paths)
         let ofJobs = Set(jobs.flatMap(\.parts).map(\.path))

@@ -21,7 +21,7 @@ extension VideoSet {
             samples += found
         }
         guard let twins = samples.twins(by: \.id).first else { return }
-        throw SuiteError.unmatched(
+        throw TestSetError.unmatched(
             "\(twins[0].video ?? "") and \(twins[1].video ?? "") are the same sample of one variant; add a field for "
                 + "what they differ in")
     }
@@ -71,7 +71,7 @@ extension VideoSet {
                     continue
                 }
                 guard try FileHash.of(first) == FileHash.of(file) else {
-                    throw SuiteError.unmatched(
+                    throw TestSetError.unmatched(
                         "\(pattern.text): \(first) and \(file) are different reference videos of “\(clip.id)”; name one "
                             + "of them, or give each model's in the column “reference” of a manifest")
                 }
@@ -95,7 +95,7 @@ extension VideoSet {
         var isOfOneSample = false
     }
 
-    /// - Throws: `SuiteError` for a field that the videos do not have, and if none of the files exists.
+    /// - Throws: `TestSetError` for a field that the videos do not have, and if none of the files exists.
     mutating func places(of path: String) throws -> [InputPlace] {
         guard let pattern = FieldPattern(path) else {
             let found = PathPattern.hasWildcards(path) ? try PathPattern.paths(path) : [path]
@@ -110,7 +110,7 @@ extension VideoSet {
         let missing = all.filter(\.found.isEmpty)
         guard let example = missing.first?.path else { return all }
         guard missing.count < all.count else {
-            throw SuiteError.unreadable(file: example, reason: "no such file or folder")
+            throw TestSetError.unreadable(file: example, reason: "no such file or folder")
         }
         counts.note(
             .routine("\(missing.count) of \(all.count) paths of \(path) do not exist, such as \(example)"))
@@ -125,7 +125,7 @@ extension VideoSet {
         values[FieldPattern.sample] = names[0]
         values[FieldPattern.category] = values[FieldPattern.category] ?? video.category
         if let unknown = pattern.fields.first(where: { values[$0] == nil }) {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: pattern.text, reason: "the pattern of the videos has no field {\(unknown)}")
         }
 

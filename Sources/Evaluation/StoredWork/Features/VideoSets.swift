@@ -122,7 +122,7 @@ extension RunPlan {
     /// The videos of one variant in the order of the plan. The user's own files have none: they are in the natural order of their
     /// names, so that protocols that shuffle (Inception Score) give the same value when a manifest's lines change places.
     package func inOrderOfSets(_ units: [RunUnit]) -> [RunUnit] {
-        guard suite.areUserFiles || hashed.isDatasetLikeFolder else { return units }
+        guard testSet.areUserFiles || hashed.isDatasetLikeFolder else { return units }
         return units.sorted { left, right in
             left.sample == right.sample
                 ? left.seed < right.seed : NaturalOrder.precedes(left.sample, right.sample)

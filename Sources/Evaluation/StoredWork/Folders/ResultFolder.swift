@@ -10,7 +10,7 @@ public struct ResultFolder: Sendable {
     /// nil for a folder that somebody named.
     private let name: String?
     private let named: String
-    /// Full paths of the user's files; none for suites that need none, whose folders their names keep apart.
+    /// Full paths of the user's files; none for test sets that need none, whose folders their names keep apart.
     private let inputs: [String]
     /// Whether the inputs are finished videos, and not a test set or a plan.
     private let isScoring: Bool
@@ -34,8 +34,8 @@ public struct ResultFolder: Sendable {
     }
 
     /// - Parameters:
-    ///   - name: of a suite or plan.
-    ///   - file: the plan, or the user's files that the suite is made of.
+    ///   - name: of a test set or plan.
+    ///   - file: the plan, or the user's files that the test set is made of.
     package init(name: String, for file: String? = nil) {
         (self.name, named, isScoring) = (name, "", false)
         inputs = file.map { [URL(fileURLWithPath: $0).resolvingSymlinksInPath().path] } ?? []
@@ -185,7 +185,7 @@ public struct ResultFolder: Sendable {
 
     private func isOurs(_ path: String) -> Bool {
         if owner(of: path) != nil { return isClaimed(path) }
-        // What has no note belongs to a suite or plan of that name.
+        // What has no note belongs to a test set or plan of that name.
         let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
         return !isScoring || names.allSatisfy { $0.hasPrefix(".") }
     }

@@ -64,7 +64,7 @@ package struct StoredResults: PlanningHost {
 
     package func storedVersions(ofTestSet id: String) throws -> [String] {
         guard access == .everything, PathKind(at: stores[0]) != nil else { return [] }
-        return try Store(path: stores[0]).runs().map(\.suite).filter { $0.name == id }.map(\.version)
+        return try Store(path: stores[0]).runs().map(\.testSet).filter { $0.name == id }.map(\.version)
     }
 
     package func reproducedSamples() throws -> [String]? {
@@ -117,11 +117,12 @@ extension PlanResolver {
     ///   - store: path of the store that remembers a video on which the program crashes while its first frame is cut out;
     ///     nil where nothing may be written.
     public init(
-        suites: SuiteRegistry, locator: WeightLocator, programs: ExternalPrograms = ExternalPrograms(),
+        suites testSetRegistry: TestSetRegistry, locator: WeightLocator,
+        programs: ExternalPrograms = ExternalPrograms(),
         store: String? = nil
     ) {
         let host = StoredResults(
             stores: [store].compactMap(\.self), access: store == nil ? .dryRun : .everything)
-        self.init(suites: suites, locator: locator, programs: programs, host: host)
+        self.init(testSetRegistry: testSetRegistry, locator: locator, programs: programs, host: host)
     }
 }

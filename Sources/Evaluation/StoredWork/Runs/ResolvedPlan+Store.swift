@@ -16,11 +16,11 @@ extension ResolvedPlan {
         machine.accelerator = Compute.current.device.runner?.details
         return RunRequest(
             planHash: try plan.hash, plan: try CanonicalJSON.text(plan),
-            suite: SuiteRecord(
-                name: plan.suite.id, version: plan.suite.version, hash: plan.suite.hash,
-                title: plan.suite.title, frames: plan.suite.settings.frames,
-                width: plan.suite.settings.width, height: plan.suite.settings.height,
-                framesPerSecond: plan.suite.settings.framesPerSecond),
+            testSet: TestSetRecord(
+                name: plan.testSet.id, version: plan.testSet.version, hash: plan.testSet.hash,
+                title: plan.testSet.title, frames: plan.testSet.settings.frames,
+                width: plan.testSet.settings.width, height: plan.testSet.settings.height,
+                framesPerSecond: plan.testSet.settings.framesPerSecond),
             samples: members, variants: plan.variants, encoding: plan.encoding,
             arithmetic: plan.arithmetic, metrics: plan.metrics,
             codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))

@@ -46,8 +46,8 @@ package struct ReuseDecision {
             hasModels || !inInt16.isEmpty
             ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
         defer { for store in stores { try? store.close() } }
-        for suite in work {
-            variants += try suite.plan.programs.map { try Self.variant($0, of: suite, stores) }
+        for testSet in work {
+            variants += try testSet.plan.programs.map { try Self.variant($0, of: testSet, stores) }
         }
         storedInFloat32 = try inInt16.reduce(0) { $0 + (try Self.countStoredOnlyInFloat32($1, stores)) }
         if let objection = variants.filter(\.lacksVideos).compactMap(\.code.decision.objection).first {

@@ -3,7 +3,7 @@ import Synchronization
 
 /// The processes of all custom models of a command. Each slot stands for one GPU and holds at most one process.
 ///
-/// A process stays alive until its slot gets a request for another `Worker.Model`, so variants, seeds and suites share it.
+/// A process stays alive until its slot gets a request for another `Worker.Model`, so variants, seeds and test sets share it.
 /// Slots may be used in parallel, each by one thread.
 package final class WorkerPool: Sendable {
     /// How the process in a slot has spent its time.

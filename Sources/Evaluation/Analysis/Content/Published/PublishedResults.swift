@@ -30,9 +30,9 @@ public struct PublishedResults: Sendable, Codable, Equatable {
         /// Quality on UCF-101 and MSR-VTT, and what people preferred.
         package static let study = "consisti2v_ucf101_msrvtt"
         package static let textToVideo = "consisti2v_text_to_video"
-        /// VBench-I2V's leaderboard, and the suite behind it.
+        /// VBench-I2V's leaderboard, and the test set behind it.
         package static let vbenchI2V = "vbench_i2v_leaderboard"
-        package static let vbenchSuite = "vbench-i2v"
+        package static let vbenchTestSet = "vbench-i2v"
     }
 
     /// The tables included in the program, from `published-results.json`.
@@ -55,12 +55,12 @@ public struct PublishedResults: Sendable, Codable, Equatable {
             ? nil : PublishedResults(sources: sources.filter { named.contains($0.id) }, tables: chosen)
     }
 
-    /// Ids of the tables that are relevant for a run, by metric and suite.
-    package func relevant(toSuite suite: String, metrics: Set<String>) -> [String] {
+    /// Ids of the tables that are relevant for a run, by metric and test set.
+    package func relevant(toTestSet testSet: String, metrics: Set<String>) -> [String] {
         tables.filter { table in
-            if let metric = table.metric { return table.suite == suite && metrics.contains(metric) }
+            if let metric = table.metric { return table.testSet == testSet && metrics.contains(metric) }
             return table.columns.contains { column in
-                column.metric.map(metrics.contains) == true && (column.suite ?? suite) == suite
+                column.metric.map(metrics.contains) == true && (column.testSet ?? testSet) == testSet
             }
         }.map(\.id)
     }
@@ -110,15 +110,15 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         package var direction: Direction?
         /// Number of printed decimals; nil for text columns.
         package var decimals: Int?
-        /// Id of the suite behind the column, if columns differ in it.
-        package var suite: String?
+        /// Id of the test set behind the column, if columns differ in it.
+        package var testSet: String?
         package var cost: Cost?
         package var total: String?
         /// Omitted for normal rounding.
         package var rounding: Rounding?
 
         private enum CodingKeys: String, CodingKey {
-            case id, title, metric, scale, direction, decimals, suite, cost, total, rounding
+            case id, title, metric, scale, direction, decimals, testSet = "suite", cost, total, rounding
         }
 
     }
@@ -148,8 +148,8 @@ package struct PublishedTable: Sendable, Codable, Equatable {
     package var title: String
     /// Data set, protocol and machine, in a few words.
     package var setting: String
-    /// Id of the suite behind its numbers, if we have it.
-    package var suite: String?
+    /// Id of the test set behind its numbers, if we have it.
+    package var testSet: String?
     /// The metric of all cells, if rows are categories and columns are models.
     package var metric: String?
     /// Rounding of all cells; omitted for normal rounding.
@@ -162,12 +162,12 @@ package struct PublishedTable: Sendable, Codable, Equatable {
     package var notes: [String]?
 
     private enum CodingKeys: String, CodingKey {
-        case id, source, number, title, setting, suite, metric, rounding, scale, columns, rows, misprints,
-            notes
+        case id, source, number, title, setting, testSet = "suite", metric, rounding, scale, columns, rows,
+            misprints, notes
     }
 
-    /// Ids of all our suites behind its numbers.
-    package var suites: Set<String> { Set(columns.compactMap(\.suite) + [suite].compactMap { $0 }) }
+    /// Ids of all our test sets behind its numbers.
+    package var testSets: Set<String> { Set(columns.compactMap(\.testSet) + [testSet].compactMap { $0 }) }
 
     /// What `--table` calls it.
     package var fileName: String {

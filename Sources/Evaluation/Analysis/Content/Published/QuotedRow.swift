@@ -25,13 +25,13 @@ package struct QuotedRow: Sendable, Equatable {
 
 extension PublishedResults {
     /// The models that have results on a test set, each from its first table and in the units of our metrics.
-    package func quotedRows(onSuite suite: String, metrics: [MetricInfo]) -> [QuotedRow] {
+    package func quotedRows(onTestSet testSet: String, metrics: [MetricInfo]) -> [QuotedRow] {
         let rows = tables.flatMap { table in
             table.rows.map { row -> QuotedRow in
                 var quoted = QuotedRow(row.name)
                 let paper = sources.first { $0.id == row.source ?? table.source }?.reference
                 quoted.source = row.source == nil ? paper.map { "\($0), table \(table.number)" } : paper
-                for column in table.columns where (column.suite ?? table.suite) == suite {
+                for column in table.columns where (column.testSet ?? table.testSet) == testSet {
                     guard let metric = metrics.first(where: { $0.id == column.metric }),
                         let value = row.values[column.id]
                     else { continue }

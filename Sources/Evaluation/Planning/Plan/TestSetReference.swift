@@ -4,18 +4,18 @@ import Foundation
 
 extension RunPlan {
     /// A test set and its version. The plan's hash takes only `hash` from it.
-    package struct SuiteReference: Sendable, Hashable, Codable {
+    package struct TestSetReference: Sendable, Hashable, Codable {
         package var id: String
         package var version: String
         package var title: String
         package var hash: String
-        package var settings: SuiteProtocol
+        package var settings: TestSetProtocol
         package var reading: String?
         /// Why an ablation's results may differ from the paper's.
         package var ablationNote: String?
         /// Ids of metrics for which the samples of a category are not meant, by category.
         package var omits: [String: [String]]?
-        /// The stride of the samples' reference clips; nil if the suite's protocol has none.
+        /// The stride of the samples' reference clips; nil if the test set's protocol has none.
         package var clipStride: Int?
         /// The name of a custom test set's folder or manifest, for the titles of reports.
         package var dataName: String?
@@ -32,20 +32,20 @@ extension RunPlan {
     }
 }
 
-extension RunPlan.SuiteReference {
-    package init(_ suite: any Suite) throws {
+extension RunPlan.TestSetReference {
+    package init(_ testSet: any TestSet) throws {
         self.init(
-            id: suite.id, version: suite.version, title: suite.title, hash: try suite.hash,
-            settings: suite.protocolSettings, reading: suite.definition.reading,
-            ablationNote: suite.definition.ablationNote, clipStride: suite.definition.clipStride)
+            id: testSet.id, version: testSet.version, title: testSet.title, hash: try testSet.hash,
+            settings: testSet.protocolSettings, reading: testSet.definition.reading,
+            ablationNote: testSet.definition.ablationNote, clipStride: testSet.definition.clipStride)
     }
 
-    private var isDatasetOfPaper: Bool { SuiteDefinition.datasetsOfPaper.contains(id) }
+    private var isDatasetOfPaper: Bool { TestSetDefinition.datasetsOfPaper.contains(id) }
 
     /// Whether this is UCF-101 or MSR-VTT before they had reference clips. Stored runs and sample lists keep that protocol.
     package var isSuperseded: Bool { isDatasetOfPaper && clipStride == nil }
 
-    /// Which frames of the samples' videos are the reference, for suites whose versions differ in that.
+    /// Which frames of the samples' videos are the reference, for test sets whose versions differ in that.
     package var referenceClips: String? {
         guard let clipStride else {
             return isSuperseded ? "from frame 0 at stride 1 (superseded protocol)" : nil
@@ -55,11 +55,11 @@ extension RunPlan.SuiteReference {
     }
 
     /// - Parameter metrics: ids of those that are computed.
-    init(_ suite: any Suite, _ settings: SuiteProtocol, metrics: [String]) throws {
-        try self.init(suite)
+    init(_ testSet: any TestSet, _ settings: TestSetProtocol, metrics: [String]) throws {
+        try self.init(testSet)
         self.settings = settings
-        let omitted = suite.categoryCounts.map { category in
-            (category.name, metrics.filter { !suite.definition.computes($0, on: category.name) })
+        let omitted = testSet.categoryCounts.map { category in
+            (category.name, metrics.filter { !testSet.definition.computes($0, on: category.name) })
         }.filter { !$1.isEmpty }
         omits = omitted.isEmpty ? nil : Dictionary(uniqueKeysWithValues: omitted)
     }

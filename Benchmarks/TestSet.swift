@@ -5,8 +5,8 @@ import Media
 @_exported import Records
 @_exported import Samples
 
-/// How the videos of a suite are generated and compared.
-package struct SuiteProtocol: Sendable, Hashable, Codable {
+/// How the videos of a test set are generated and compared.
+package struct TestSetProtocol: Sendable, Hashable, Codable {
     package var frames: Int
     package var width: Int
     package var height: Int
@@ -21,18 +21,18 @@ package struct SuiteProtocol: Sendable, Hashable, Codable {
 }
 
 /// A category-organised test set.
-package protocol Suite: Sendable {
+package protocol TestSet: Sendable {
     /// Id on the command line and in the store.
     var id: String { get }
     /// Raised when samples or protocol change.
     var version: String { get }
     var title: String { get }
-    var protocolSettings: SuiteProtocol { get }
+    var protocolSettings: TestSetProtocol { get }
     /// The content of `suite.yaml`: protocol, metrics, sampler defaults, weights.
-    var definition: SuiteDefinition { get }
+    var definition: TestSetDefinition { get }
     /// All samples, in a fixed order.
     var samples: [Sample] { get }
-    /// Numbers of files found, used and left out; nil for suites with their own files.
+    /// Numbers of files found, used and left out; nil for test sets with their own files.
     var files: FileCounts? { get }
     /// SHA-256 over the definition, the samples and their inputs.
     var hash: String { get throws }
@@ -51,13 +51,13 @@ package protocol Suite: Sendable {
     func referenceFrames(of sample: Sample) throws -> [RGBImage]?
 }
 
-extension Suite {
+extension TestSet {
     package var id: String { definition.id }
     package var version: String { definition.version }
     package var title: String { definition.title }
-    package var protocolSettings: SuiteProtocol { definition.protocolSettings }
+    package var protocolSettings: TestSetProtocol { definition.protocolSettings }
 
-    /// Number of samples per category, in the suite's order.
+    /// Number of samples per category, in the test set's order.
     package var categoryCounts: [(name: String, samples: Int)] {
         samples.map(\.category).grouped(by: \.self).map { ($0[0], $0.count) }
     }
@@ -72,7 +72,7 @@ extension Suite {
     package func firstFrame(of sample: Sample) throws -> RGBImage {
         if let image = sample.image { return try decoder.image(at: image) }
         guard let video = sample.video ?? sample.reference else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: id,
                 reason: "sample “\(sample.id)” has neither an image nor a video; a first frame is needed")
         }
@@ -109,10 +109,10 @@ extension Suite {
     }
 }
 
-/// The identity of a suite: equal hashes mean equal samples, inputs and protocol.
-enum SuiteHash {
+/// The identity of a test set: equal hashes mean equal samples, inputs and protocol.
+enum TestSetHash {
     private struct Content: Encodable {
-        let definition: SuiteDefinition
+        let definition: TestSetDefinition
         let samples: [Sample]
         /// SHA-256 of what each sample is made from, in the order of the samples.
         let inputs: [String]
@@ -122,7 +122,7 @@ enum SuiteHash {
     }
 
     /// SHA-256 of the JSON with sorted keys. File paths do not count, only what the files hold.
-    static func digest(definition: SuiteDefinition, samples: [Sample], inputs: [String]) throws -> String {
+    static func digest(definition: TestSetDefinition, samples: [Sample], inputs: [String]) throws -> String {
         let portable = samples.map { sample in
             var copy = sample
             copy.image = sample.image?.fileName
@@ -131,7 +131,7 @@ enum SuiteHash {
             (copy.promptIssue, copy.model) = (nil, nil)
             return copy
         }
-        // What reports say of a suite changes no number, nor do further metrics.
+        // What reports say of a test set changes no number, nor do further metrics.
         var essential = definition
         (essential.reading, essential.ablationNote, essential.imageMetrics) = (nil, nil, nil)
         let content = Content(definition: essential, samples: portable, inputs: inputs)

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// A project with the test sets `A` and `B`, a custom model with a checkpoint, and `plan.yaml`.
-struct TwoSuites {
+struct TwoTestSets {
     let project: Project
 
     /// Its videos depend on the prompt. While the file `signal` exists, it sends that signal to the i2vbench that started it.
@@ -22,10 +22,10 @@ struct TwoSuites {
 
     init(samples: Int = 2) throws {
         project = try Project()
-        for (index, suite) in ["A", "B"].enumerated() {
+        for (index, testSet) in ["A", "B"].enumerated() {
             for number in 0..<samples {
-                try project.put("\(suite)/\(number).png", 100 * index + number)
-                try project.write("scene \(number) of \(suite)", to: "\(suite)/\(number).txt")
+                try project.put("\(testSet)/\(number).png", 100 * index + number)
+                try project.write("scene \(number) of \(testSet)", to: "\(testSet)/\(number).txt")
             }
         }
         try project.write(Self.model, to: "model.py")
@@ -33,12 +33,12 @@ struct TwoSuites {
         try plan()
     }
 
-    func plan(suites: [String] = ["A", "B"], more: String = "", withControl: Bool = false) throws {
+    func plan(testSets: [String] = ["A", "B"], more: String = "", withControl: Bool = false) throws {
         let control =
             withControl ? ", {system: still, name: still, options: {frames: 4, width: 16, height: 16}}" : ""
         try project.write(
             """
-            suites: [\(suites.joined(separator: ", "))]
+            suites: [\(testSets.joined(separator: ", "))]
             systems: [{system: model.py, options: {ckpt: last.ckpt}}\(control)]
             metrics: [flicker]
             \(more)
@@ -84,7 +84,7 @@ struct TwoSuites {
         }
     }
 
-    /// By suite, from the SQL views.
+    /// By test set, from the SQL views.
     func statuses(in folder: String = "runs/plan") throws -> [String: String] {
         let rows =
             "FROM experiment_suites JOIN experiments USING (experiment) WHERE is_current ORDER BY position"

@@ -2,7 +2,7 @@ import Analysis
 import Statistics
 
 // Findings about factors that were not shown to make a difference.
-extension PageSuite {
+extension PageTestSet {
     private func isIdentical(_ pair: VariantContrast) -> Bool {
         metrics.lazy.compactMap { test(pair, $0) }.first?.isIdentical == true
     }
@@ -125,8 +125,8 @@ extension PageSuite {
             Claim(.equivalent, covered, in: metric, tests: contrasts.compactMap { test($0, metric) })
         }
         // The samples that a variant lacks may be its worst.
-        let fewest = claims.compactMap(\.samples).min() ?? content.suite.samples
-        let lacksSamples = content.stopping == nil && fewest < content.suite.samples
+        let fewest = claims.compactMap(\.samples).min() ?? content.testSet.samples
+        let lacksSamples = content.stopping == nil && fewest < content.testSet.samples
         let samples = lacksSamples ? " over \(CountText.text(fewest, "shared sample"))" : ""
         let isOneRemoval = factor.kind == .component && contrasts.count == 1
 

@@ -3,12 +3,12 @@ import Foundation
 import Yams
 
 /// The content of a `suite.yaml`.
-package struct SuiteDefinition: Sendable, Hashable, Codable {
+package struct TestSetDefinition: Sendable, Hashable, Codable {
     /// Where samples come from.
     package enum Source: String, Sendable, Codable {
         /// Rendered demo clips; `categories` lists their kinds.
         case procedural
-        /// A manifest in the suite's folder, named by `manifest`.
+        /// A manifest in the test set's folder, named by `manifest`.
         case manifest
         /// The user's own files, named on the command line.
         case user
@@ -49,7 +49,7 @@ package struct SuiteDefinition: Sendable, Hashable, Codable {
         case official, demo, synthetic
     }
 
-    /// Sampler settings of the suite's protocol; nil for the generator's defaults.
+    /// Sampler settings of the test set's protocol; nil for the generator's defaults.
     package struct Sampler: Sendable, Hashable, Codable {
         package var preset: String?
         package var steps: Int?
@@ -139,7 +139,7 @@ package struct SuiteDefinition: Sendable, Hashable, Codable {
     package var ablationNote: String?
     /// Metric ids, in table order.
     package var metrics: [String]
-    /// Further metrics, computed where samples have an input image. What is asked by default is no part of the suite's hash.
+    /// Further metrics, computed where samples have an input image. What is asked by default is no part of the test set's hash.
     package var imageMetrics: [String]?
     package var sampler: Sampler
     package var weights: Weights
@@ -152,9 +152,9 @@ package struct SuiteDefinition: Sendable, Hashable, Codable {
         case rules = "protocol"
     }
 
-    package var protocolSettings: SuiteProtocol {
+    package var protocolSettings: TestSetProtocol {
         get {
-            SuiteProtocol(
+            TestSetProtocol(
                 frames: rules.frames, width: rules.size[0], height: rules.size[1], framesPerSecond: rules.fps)
         }
         set {
@@ -202,7 +202,7 @@ package struct SuiteDefinition: Sendable, Hashable, Codable {
     }
 }
 
-extension SuiteDefinition {
+extension TestSetDefinition {
     package init(from decoder: any Decoder) throws {
         let fields = try decoder.container(keyedBy: CodingKeys.self)
         id = try fields.decode(String.self, forKey: .id)
@@ -224,15 +224,15 @@ extension SuiteDefinition {
 
     /// Reads a `suite.yaml`.
     ///
-    /// Throws: `SuiteError.unreadable` when the file cannot be read, `SuiteError.definition` naming the file and the field.
+    /// Throws: `TestSetError.unreadable` when the file cannot be read, `TestSetError.definition` naming the file and the field.
     package init(file: String) throws {
         let text = try ManifestText.text(of: file)
         do {
-            self = try YAMLDecoder().decode(SuiteDefinition.self, from: text)
+            self = try YAMLDecoder().decode(TestSetDefinition.self, from: text)
         } catch {
-            throw SuiteError.definition(file: file, reason: SuiteError.describe(error))
+            throw TestSetError.definition(file: file, reason: TestSetError.describe(error))
         }
-        if let reason = fault { throw SuiteError.definition(file: file, reason: reason) }
+        if let reason = fault { throw TestSetError.definition(file: file, reason: reason) }
     }
 
     var fault: String? {

@@ -4,24 +4,24 @@ import Hashing
 import Media
 import Testing
 
-struct DemoSuiteTests {
-    let suite: any Suite
+struct DemoTestSetTests {
+    let testSet: any TestSet
 
-    init() throws { suite = try SuiteRegistry().suite("demo") }
+    init() throws { testSet = try TestSetRegistry().testSet("demo") }
 
     @Test func hasEightCategoriesOfFour() throws {
-        #expect(suite.categoryCounts.count >= 8)
-        #expect(suite.categoryCounts.allSatisfy { $0.samples >= 4 })
-        #expect(Set(suite.samples.map(\.id)).count == suite.samples.count)
-        #expect(suite.samples.first?.id == "balls-0000")
-        let settings = suite.protocolSettings
+        #expect(testSet.categoryCounts.count >= 8)
+        #expect(testSet.categoryCounts.allSatisfy { $0.samples >= 4 })
+        #expect(Set(testSet.samples.map(\.id)).count == testSet.samples.count)
+        #expect(testSet.samples.first?.id == "balls-0000")
+        let settings = testSet.protocolSettings
         #expect((settings.frames, settings.width, settings.height) == (16, 64, 64))
         #expect(settings.framesPerSecond == 8)
     }
 
     @Test func everySampleHasItsWords() {
         let motions = ["left", "right", "up", "down", "rotate", "zoom in", "zoom out"]
-        for sample in suite.samples {
+        for sample in testSet.samples {
             let prompt = sample.prompt ?? ""
             #expect(prompt.split(separator: " ").count >= 6, "\(sample.id): \(prompt)")
             #expect(!sample.objects.isEmpty && sample.scene?.isEmpty == false, "\(sample.id)")
@@ -31,50 +31,50 @@ struct DemoSuiteTests {
                 #expect(sample.motion.contains(direction), "\(sample.id): \(prompt)")
             }
         }
-        let seen = Set(suite.samples.flatMap(\.motion))
+        let seen = Set(testSet.samples.flatMap(\.motion))
         #expect(seen.isSuperset(of: ["left", "right", "up", "rotate", "zoom in", "zoom out"]))
     }
 
     @Test func framesHaveTheProtocolsSize() throws {
-        for sample in [suite.samples[5], suite.samples[31]] {
-            let frames = try #require(try suite.referenceFrames(of: sample))
+        for sample in [testSet.samples[5], testSet.samples[31]] {
+            let frames = try #require(try testSet.referenceFrames(of: sample))
             #expect(frames.count == 16)
             #expect(frames.allSatisfy { $0.width == 64 && $0.height == 64 })
-            #expect(try suite.firstFrame(of: sample) == frames[0])
+            #expect(try testSet.firstFrame(of: sample) == frames[0])
             #expect(Set(frames).count == 16, "\(sample.id) stands still")
         }
     }
 
     @Test func unknownSampleIsRefused() {
         let stranger = Sample(id: "balls-9999", category: "balls")
-        #expect(throws: SuiteError.unknownSample(suite: "demo", id: "balls-9999")) {
-            _ = try suite.firstFrame(of: stranger)
+        #expect(throws: TestSetError.unknownSample(testSet: "demo", id: "balls-9999")) {
+            _ = try testSet.firstFrame(of: stranger)
         }
     }
 
     @Test func hashFollowsDefinitionAndSamples() throws {
-        #expect(try SuiteRegistry().suite("demo").hash == suite.hash)
-        var definition = suite.definition
+        #expect(try TestSetRegistry().testSet("demo").hash == testSet.hash)
+        var definition = testSet.definition
         definition.sampler.steps = 99
-        #expect(try DemoSuite(definition: definition).hash != suite.hash)
-        definition = suite.definition
+        #expect(try DemoTestSet(definition: definition).hash != testSet.hash)
+        definition = testSet.definition
         definition.categories[0].clips = 5
-        #expect(try DemoSuite(definition: definition).hash != suite.hash)
+        #expect(try DemoTestSet(definition: definition).hash != testSet.hash)
     }
 
     @Test(arguments: ["demo", "demo-56"]) func bundledHashesAreThoseOfTheImages(id: String) throws {
-        let demo = try #require(try SuiteRegistry().suite(id) as? DemoSuite)
+        let demo = try #require(try TestSetRegistry().testSet(id) as? DemoTestSet)
         let key = try demo.hashWithoutPixels
         let rendered = try demo.renderedHash
-        #expect(DemoSuite.bundledHashes[key] == rendered, "bundledHashes needs \"\(key)\": \"\(rendered)\"")
+        #expect(DemoTestSet.bundledHashes[key] == rendered, "bundledHashes needs \"\(key)\": \"\(rendered)\"")
     }
 
     @Test func captionsArePinned() {
-        let captions = suite.samples.compactMap(\.prompt).joined(separator: "\n")
+        let captions = testSet.samples.compactMap(\.prompt).joined(separator: "\n")
         #expect(
             SHA256.hex(of: captions.utf8)
                 == "4bc8e42d66ef0f844ee7e3f0f05de932083539741f4d7e319481555c9083009f")
-        #expect(suite.samples[1].prompt == "a blue ball rolls to the left on a sandy beach")
+        #expect(testSet.samples[1].prompt == "a blue ball rolls to the left on a sandy beach")
     }
 
     /// The bytes of every category's first clip, the same on every machine.
@@ -113,12 +113,12 @@ struct DemoSuiteTests {
     }
 
     @Test func unknownCategoryIsNamed() throws {
-        var definition = suite.definition
+        var definition = testSet.definition
         definition.categories = [.init(id: "dragons", clips: 4)]
         do {
-            _ = try DemoSuite(definition: definition)
+            _ = try DemoTestSet(definition: definition)
             Issue.record("dragons were drawn")
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             #expect("\(error)".contains("dragons") && "\(error)".contains("windmills"))
             #expect(error.exitCode == 65)
         }

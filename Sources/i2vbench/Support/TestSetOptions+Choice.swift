@@ -1,8 +1,8 @@
 import Benchmarks
 import Files
 
-extension SuiteOptions {
-    /// A suite's id, and the user's files that it is made of.
+extension TestSetOptions {
+    /// A test set's id, and the user's files that it is made of.
     struct Choice {
         var id: String
         var files: String?
@@ -10,11 +10,11 @@ extension SuiteOptions {
         var table: String?
     }
 
-    /// Which suite the user means. Its name may be in any letter case, and a folder or manifest is a suite by itself.
+    /// Which test set the user means. Its name may be in any letter case, and a folder or manifest is a test set by itself.
     func choice(named name: String, data: String?) throws -> Choice {
-        let suites = try registry()
-        let known = suites.ids.spelt(like: name)
-        let isDataset = try known.map { try suites.definition($0).source == .dataset } ?? false
+        let testSetRegistry = try registry()
+        let known = testSetRegistry.ids.spelt(like: name)
+        let isDataset = try known.map { try testSetRegistry.definition($0).source == .dataset } ?? false
         if known == nil, let data, PathKind(at: name) == .file {
             return Choice(id: "folder", files: data, table: name)
         }
@@ -25,12 +25,13 @@ extension SuiteOptions {
         return Choice(id: "folder", files: name)
     }
 
-    /// Reads the samples of a suite, as `sweep` does with the same options.
+    /// Reads the samples of a test set, as `sweep` does with the same options.
     func open(_ choice: Choice, annotations: String?, input: InputOptions = InputOptions()) throws
-        -> any Suite
+        -> any TestSet
     {
-        var suites = try registry()
-        suites.inputOptions = input
-        return try suites.suite(choice.id, files: choice.files, annotations: annotations ?? choice.table)
+        var testSetRegistry = try registry()
+        testSetRegistry.inputOptions = input
+        return try testSetRegistry.testSet(
+            choice.id, files: choice.files, annotations: annotations ?? choice.table)
     }
 }

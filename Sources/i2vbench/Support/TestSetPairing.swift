@@ -3,10 +3,10 @@ import I2VBenchKit
 import Store
 
 /// Which runs of two results belong together.
-struct SuitePairing {
+struct TestSetPairing {
     struct Pair {
         /// nil for two single runs.
-        var suite: String?
+        var testSet: String?
         var run: ExperimentResults.Run
         var baseline: ExperimentResults.Run
 
@@ -31,29 +31,29 @@ struct SuitePairing {
     }
 
     private(set) var pairs: [Pair] = []
-    private(set) var gaps: [SuiteComparisons.Gap] = []
+    private(set) var gaps: [TestSetComparisons.Gap] = []
 
-    /// Suites are paired by name, or else by their samples. If one side is a single suite of a sweep, only that is compared.
+    /// Test sets are paired by name, or else by their samples. If one side is a single test set of a sweep, only that is compared.
     ///
-    /// - Throws: `ReportError.incomparable` if no suite is in both.
+    /// - Throws: `ReportError.incomparable` if no test set is in both.
     init(_ new: ExperimentResults, baseline: ExperimentResults) throws {
-        guard new.suites.count > 1 || baseline.suites.count > 1 else {
+        guard new.testSets.count > 1 || baseline.testSets.count > 1 else {
             pairs = [Pair(run: new.runs[0], baseline: baseline.runs[0])]
             return
         }
         var unnamed = new.runs.filter { run in !baseline.runs.contains { $0.name == run.name } }
         for old in baseline.runs {
-            let hash = try old.store.run(old.id).suite.hash
+            let hash = try old.store.run(old.id).testSet.hash
             if let run = new.runs.first(where: { $0.name == old.name }) {
-                pairs.append(Pair(suite: old.name, run: run, baseline: old))
+                pairs.append(Pair(testSet: old.name, run: run, baseline: old))
             } else if let index = try unnamed.firstIndex(where: {
-                try $0.store.run($0.id).suite.hash == hash
+                try $0.store.run($0.id).testSet.hash == hash
             }) {
-                pairs.append(Pair(suite: old.name, run: unnamed.remove(at: index), baseline: old))
-            } else if !new.isOneSuiteOfSweep, !new.missingSuites.contains(old.name) {
+                pairs.append(Pair(testSet: old.name, run: unnamed.remove(at: index), baseline: old))
+            } else if !new.isOneTestSetOfSweep, !new.missingTestSets.contains(old.name) {
                 gaps.append(
                     .init(
-                        suite: old.name, reason: "only the baseline has results in it", isRequired: true
+                        testSet: old.name, reason: "only the baseline has results in it", isRequired: true
                     ))
             }
         }
@@ -64,26 +64,26 @@ struct SuitePairing {
                     separator: " and "),
                 advice: "Name the folders of two test sets, such as FOLDER/\(baseline.runs[0].name).")
         }
-        guard !baseline.isOneSuiteOfSweep, !new.isOneSuiteOfSweep else { return }
+        guard !baseline.isOneTestSetOfSweep, !new.isOneTestSetOfSweep else { return }
 
-        gaps += new.missingSuites.map { .init(suite: $0, reason: "it is not run yet", isRequired: true) }
-        gaps += baseline.missingSuites.map {
-            .init(suite: $0, reason: "it is not run yet in the baseline", isRequired: true)
+        gaps += new.missingTestSets.map { .init(testSet: $0, reason: "it is not run yet", isRequired: true) }
+        gaps += baseline.missingTestSets.map {
+            .init(testSet: $0, reason: "it is not run yet in the baseline", isRequired: true)
         }
         for run in unnamed {
             let isCurrent = run.status == .current
             let reason = isCurrent ? "the baseline has no results in it" : "it is \(run.status.label)"
-            gaps.append(.init(suite: run.name, reason: reason, isRequired: !isCurrent))
+            gaps.append(.init(testSet: run.name, reason: reason, isRequired: !isCurrent))
         }
-        gaps = gaps.uniqued(by: \.suite)
+        gaps = gaps.uniqued(by: \.testSet)
     }
 }
 
-extension SuitePairing {
+extension TestSetPairing {
     /// nil unless both sides are experiments of one database that share videos, and all of these are identical.
     func lookingBack(from new: ExperimentResults) throws -> LookingBack? {
         guard pairs.allSatisfy(\.hasOneDatabase) else { return nil }
-        var suites: [LookingBack.Suite] = []
+        var testSets: [LookingBack.TestSet] = []
         for pair in pairs {
             let after = try pair.run.report()
             let before = try pair.baseline.report()
@@ -95,21 +95,21 @@ extension SuitePairing {
             let contents = Set(earlier.values)
             let identical = later.values.count(where: contents.contains)
             guard identical > 0 else { return nil }
-            suites.append(
-                LookingBack.Suite(
-                    name: pair.suite, before: try before.report(), after: try after.report(),
+            testSets.append(
+                LookingBack.TestSet(
+                    name: pair.testSet, before: try before.report(), after: try after.report(),
                     changes: try pair.run.changes(since: pair.baseline), identicalVideos: identical))
         }
 
-        let added = new.runs.filter { run in gaps.contains { $0.suite == run.name } }
-        suites += try added.map {
-            LookingBack.Suite(
+        let added = new.runs.filter { run in gaps.contains { $0.testSet == run.name } }
+        testSets += try added.map {
+            LookingBack.TestSet(
                 name: $0.name, before: nil, after: try $0.report().report(), changes: [], identicalVideos: 0)
         }
-        let absent = gaps.filter { gap in !added.contains { $0.name == gap.suite } }
+        let absent = gaps.filter { gap in !added.contains { $0.name == gap.testSet } }
         let notes =
             absent.map { "Not compared: \($0.text)." }
             + pairs.compactMap(\.caution).uniqued().map { "Note: \($0)." }
-        return LookingBack(suites, notes: notes)
+        return LookingBack(testSets, notes: notes)
     }
 }

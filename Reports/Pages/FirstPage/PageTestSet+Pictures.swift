@@ -3,7 +3,7 @@ import Statistics
 
 // MARK: - The chart
 
-extension PageSuite {
+extension PageTestSet {
     private static let mostPanels = 4
     private static let mostChartRows = 10
     static let chartPath = "assets/first-page.svg"
@@ -15,7 +15,7 @@ extension PageSuite {
 
     /// Quality against cost, a curve over an ordered setting, the effects of the compared changes, the means of several models, or the drift of one.
     ///
-    /// - Parameter findings: those of this suite, the largest effect first. They choose the metric and the factor.
+    /// - Parameter findings: those of this test set, the largest effect first. They choose the metric and the factor.
     func chart(for findings: [Finding]) -> Chart? {
         let featured = (findings.compactMap(\.metric) + metrics.usualFirst).uniqued().filter {
             !context.report.isNoise($0)
@@ -166,7 +166,7 @@ package struct SideBySide: Sendable, Equatable {
     package static let filePrefix = "side-by-side-"
 }
 
-extension PageSuite {
+extension PageTestSet {
     private static let mostVideos = 6
 
     private static let mostVideoRows = 3
@@ -219,7 +219,7 @@ extension PageSuite {
             of: candidates, atMost: columns.count > 1 ? Self.mostVideoRows : Self.mostSampleColumns)
 
         if typical.count > 1, !labels.isAblation && leading?.showsLosses != true || columns.count == 1 {
-            let total = content.suite.categories.count
+            let total = content.testSet.categories.count
             let scope =
                 typical.count < total
                 ? "\(typical.count) of the \(total) categories" : "the \(total) categories"
@@ -284,7 +284,7 @@ extension PageSuite {
         .VideoKey]
     {
         let members = Dictionary(grouping: ordered, by: \.category)
-        let categories = content.suite.categories.compactMap { members[$0.name] }
+        let categories = content.testSet.categories.compactMap { members[$0.name] }
         let shown = min(count, categories.count)
         return (0..<shown).map { position in
             let videos = categories[position * categories.count / shown]

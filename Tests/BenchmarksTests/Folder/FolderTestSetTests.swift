@@ -3,13 +3,13 @@ import Foundation
 import Media
 import Testing
 
-struct FolderSuiteTests {
+struct FolderTestSetTests {
     let folder: TemporaryFolder
 
     init() throws { folder = try TemporaryFolder() }
 
-    private func suite(_ name: String = "") throws -> any Suite {
-        try SuiteRegistry().suite("folder", files: name.isEmpty ? folder.path : "\(folder.path)/\(name)")
+    private func testSet(_ name: String = "") throws -> any TestSet {
+        try TestSetRegistry().testSet("folder", files: name.isEmpty ? folder.path : "\(folder.path)/\(name)")
     }
 
     @Test func categoriesAreFolders() throws {
@@ -19,12 +19,12 @@ struct FolderSuiteTests {
         try folder.write("  a \"red\" car\n", to: "cars/red.txt")
         try folder.write("dog 9\ta small dog\ndog 10.mkv: a large dog: asleep\n", to: "prompts.txt")
         try folder.write("not a sample", to: "pets/.hidden.mp4")
-        let suite = try suite()
-        #expect(suite.samples.map(\.id) == ["cars/red", "pets/dog 9", "pets/dog 10"])
-        #expect(suite.samples.map(\.category) == ["cars", "pets", "pets"])
-        #expect(suite.samples.map(\.prompt) == ["a \"red\" car", "a small dog", "a large dog: asleep"])
-        #expect(suite.categoryCounts.map(\.name) == ["cars", "pets"])
-        #expect(suite.categoryCounts.map(\.samples) == [1, 2])
+        let testSet = try testSet()
+        #expect(testSet.samples.map(\.id) == ["cars/red", "pets/dog 9", "pets/dog 10"])
+        #expect(testSet.samples.map(\.category) == ["cars", "pets", "pets"])
+        #expect(testSet.samples.map(\.prompt) == ["a \"red\" car", "a small dog", "a large dog: asleep"])
+        #expect(testSet.categoryCounts.map(\.name) == ["cars", "pets"])
+        #expect(testSet.categoryCounts.map(\.samples) == [1, 2])
     }
 
     @Test func firstFramesComeFromImagesOrVideos() throws {
@@ -33,19 +33,19 @@ struct FolderSuiteTests {
         try folder.video("c.mkv", greys: [90])
         try folder.image("a_first_frame.png", grey: 11)
         try folder.image("images/b.png", grey: 22)
-        let suite = try suite()
-        #expect(suite.samples.map(\.id) == ["a", "b", "c"])
-        #expect(suite.samples.map(\.category) == ["all", "all", "all"])
-        let greys = try suite.samples.map { try suite.firstFrame(of: $0).pixels[0] }
+        let testSet = try testSet()
+        #expect(testSet.samples.map(\.id) == ["a", "b", "c"])
+        #expect(testSet.samples.map(\.category) == ["all", "all", "all"])
+        let greys = try testSet.samples.map { try testSet.firstFrame(of: $0).pixels[0] }
         #expect(greys == [11, 22, 90])
     }
 
     @Test func middleFrameIsHalfWay() throws {
         try folder.video("a.mkv", greys: [10, 20, 30, 40, 50])
         try folder.video("b.mkv", greys: [10, 20, 30, 40])
-        var definition = try suite().definition
+        var definition = try testSet().definition
         definition.conditioningFrame = .middle
-        let middle = try FolderSuite(definition: definition, path: folder.path)
+        let middle = try FolderTestSet(definition: definition, path: folder.path)
         #expect(try middle.samples.map { try middle.firstFrame(of: $0).pixels[0] } == [30, 30])
     }
 
@@ -61,8 +61,8 @@ struct FolderSuiteTests {
             try folder.image("a.png")
             try folder.image("b.png")
             try folder.write(text, to: name)
-            let suite = try SuiteRegistry().suite("folder", files: folder.path)
-            #expect(suite.samples.map(\.prompt) == ["one", "two"], "\(name)")
+            let testSet = try TestSetRegistry().testSet("folder", files: folder.path)
+            #expect(testSet.samples.map(\.prompt) == ["one", "two"], "\(name)")
         }
     }
 
@@ -71,33 +71,34 @@ struct FolderSuiteTests {
         try folder.image("a.png")
         let rows = ["a fox", "a cow", ""].map { "{\"image\": \"a.png\", \"prompt\": \"\($0)\"}\n" }
         try folder.write(rows.joined(), to: "list.jsonl")
-        let suite = try suite("list.jsonl")
-        #expect(suite.samples.map(\.id) == ["a", "a (2)", "a (3)"])
+        let testSet = try testSet("list.jsonl")
+        #expect(testSet.samples.map(\.id) == ["a", "a (2)", "a (3)"])
         #expect(
-            suite.files?.notes == ["\(folder.path)/list.jsonl: 1 of 3 samples has no prompt, such as a (3)"])
+            testSet.files?.notes == ["\(folder.path)/list.jsonl: 1 of 3 samples has no prompt, such as a (3)"]
+        )
         try folder.write(rows[0] + rows[0], to: "twice.jsonl")
-        #expect(throws: SuiteError.self) { _ = try self.suite("twice.jsonl") }
+        #expect(throws: TestSetError.self) { _ = try self.testSet("twice.jsonl") }
     }
 
     @Test func referencesAreRead() throws {
         try folder.video("real.mkv", greys: [5, 6, 7])
         try folder.image("in.png")
         try folder.write("image,reference\nin.png,real.mkv\n", to: "manifest.csv")
-        let suite = try suite()
-        let frames = try #require(try suite.referenceFrames(of: suite.samples[0]))
+        let testSet = try testSet()
+        let frames = try #require(try testSet.referenceFrames(of: testSet.samples[0]))
         #expect(frames.map { $0.pixels[0] } == [5, 6, 7])
     }
 
     @Test func nothingToUse() throws {
-        #expect(throws: SuiteError.empty(file: folder.path, expected: "at least one image or video")) {
-            _ = try suite()
+        #expect(throws: TestSetError.empty(file: folder.path, expected: "at least one image or video")) {
+            _ = try testSet()
         }
         try folder.image("x.png")
         try folder.image("x.jpg")
         do {
-            _ = try suite()
+            _ = try testSet()
             Issue.record("two files of one name")
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             #expect("\(error)".contains("x.jpg and") && "\(error)".contains("“x”"))
         }
     }
@@ -106,9 +107,9 @@ struct FolderSuiteTests {
         try folder.image("a.png")
         let file = try folder.write("a: one\nno separator\n", to: "prompts.txt")
         do {
-            _ = try suite()
+            _ = try testSet()
             Issue.record("no error")
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             #expect("\(error)".contains("\(file):2:"))
         }
     }
@@ -119,7 +120,7 @@ struct FolderSuiteTests {
             let folder = try TemporaryFolder()
             try folder.image("a.png", grey: grey)
             try folder.write(prompt, to: "a.txt")
-            return try SuiteRegistry().suite("folder", files: folder.path).hash
+            return try TestSetRegistry().testSet("folder", files: folder.path).hash
         }
         let base = try made(grey: 1, prompt: "one")
         #expect(try made(grey: 1, prompt: "one") == base)

@@ -3,7 +3,7 @@ import Foundation
 import Statistics
 
 // Findings that qualify the numbers: what failed, what was not scored alike, and leads that static videos may explain.
-extension PageSuite {
+extension PageTestSet {
     var problems: [Finding] {
         [unfinished, stoppingFinding, defects, unlike, failures, shortage].compactMap(\.self)
     }
@@ -11,7 +11,7 @@ extension PageSuite {
     /// The number of videos that the run should have.
     var expectedVideos: Int {
         content.stopping == nil
-            ? content.variants.reduce(0) { $0 + content.suite.videos(of: $1) }
+            ? content.variants.reduce(0) { $0 + content.testSet.videos(of: $1) }
             : Set(content.scores.map(\.video)).count
     }
 
@@ -151,7 +151,7 @@ extension PageSuite {
 
 }
 
-extension [PageSuite] {
+extension [PageTestSet] {
     /// One line for all test sets and variants; nil if no video has an event. Real videos have cuts and freezes too, so it does
     /// not judge them.
     var videosWithEvents: Finding? {
@@ -159,15 +159,15 @@ extension [PageSuite] {
         var kinds: [String] = []
         var hasZooms = false
         var examples: [String] = []
-        for suite in self {
-            guard let events = suite.context.report.events else { continue }
+        for opened in self {
+            guard let events = opened.context.report.events else { continue }
             // A model has a line at the top if its videos are nearly all blank or frozen, or if that costs it a verdict.
-            let severe = suite.context.grid.caveats().compactMap(\.defect).filter(\.isSevere)
-            let withoutOtherEvents = suite.defectsNamedInDoubts.filter { defect in
+            let severe = opened.context.grid.caveats().compactMap(\.defect).filter(\.isSevere)
+            let withoutOtherEvents = opened.defectsNamedInDoubts.filter { defect in
                 Set(events.found.filter { $0.video.variantID == defect.variant }.map(\.kind)).count == 1
             }
             let defective = severe + withoutOtherEvents
-            let variants = Set(suite.design.variants.map(\.id)).subtracting(defective.map(\.variant))
+            let variants = Set(opened.design.variants.map(\.id)).subtracting(defective.map(\.variant))
             counts += events.counts.filter { variants.contains($0.variant) }
             let found = events.found.filter { variants.contains($0.video.variantID) }
             kinds += found.map(\.phrase)
@@ -177,10 +177,10 @@ extension [PageSuite] {
             else {
                 continue
             }
-            let owner = suite.design.variants.count > 1 ? " of \(suite.labels[event.video.variantID])" : ""
-            let testSet = suite.name.map { " in \($0)" } ?? ""
+            let owner = opened.design.variants.count > 1 ? " of \(opened.labels[event.video.variantID])" : ""
+            let testSet = opened.name.map { " in \($0)" } ?? ""
             let frame = event.isZoom ? "" : ", frame \(event.frame)"
-            examples.append("\(suite.content.name(of: event.video))\(owner)\(testSet)\(frame)")
+            examples.append("\(opened.content.name(of: event.video))\(owner)\(testSet)\(frame)")
         }
         guard let example = examples.first else { return nil }
 
@@ -213,7 +213,7 @@ extension EventSummary.Row {
 
 // MARK: - What undermines a lead
 
-extension PageSuite {
+extension PageTestSet {
     /// Dynamic degree counts the videos above a threshold, so it tells nothing if all or none of them are.
     private var measureOfMotion: MetricInfo? {
         context.scoredMetrics.first { metric in
@@ -313,7 +313,7 @@ extension PageSuite {
             /// The sum of its differences; positive if they agree with the lead.
             var gain: Double
         }
-        guard content.suite.categories.count > 1 else { return nil }
+        guard content.testSet.categories.count > 1 else { return nil }
         let clusters = pairedScores(lead.contrast, lead.metric)
         let categories = clusters.grouped(by: \.category).map { members in
             let sum = members.reduce(0) { $0 + $1.means.value - $1.means.baseline }

@@ -2,12 +2,12 @@ import Files
 import Foundation
 import Media
 
-/// All suites that the command line knows: the included ones and the user's own.
-public struct SuiteRegistry: Sendable {
+/// All test sets that the command line knows: the included ones and the user's own.
+public struct TestSetRegistry: Sendable {
     /// By id.
     private var folders: [String: String] = [:]
     /// The user's definitions. Those of the program are read when they are asked for: most commands need one.
-    private var checked: [String: SuiteDefinition] = [:]
+    private var checked: [String: TestSetDefinition] = [:]
     let decoder: MediaDecoder
     /// How the user's own folders and manifests are read.
     package var inputOptions = InputOptions()
@@ -15,9 +15,9 @@ public struct SuiteRegistry: Sendable {
     /// Finds every `ID/suite.yaml` below some folders.
     ///
     /// - Parameters:
-    ///   - root: the folder of the suites that come with the program; nil for its own.
-    ///   - own: further folders of suites.
-    /// - Throws: `SuiteError` for a folder or definition that cannot be used, and for an id that is there twice.
+    ///   - root: the folder of the test sets that come with the program; nil for its own.
+    ///   - own: further folders of test sets.
+    /// - Throws: `TestSetError` for a folder or definition that cannot be used, and for an id that is there twice.
     public init(root: String? = nil, own: [String] = [], decoder: MediaDecoder = MediaDecoder()) throws {
         self.decoder = decoder
         let bundled = Bundle.module.bundleURL.appendingPathComponent("Suites").path
@@ -26,18 +26,18 @@ public struct SuiteRegistry: Sendable {
             do {
                 names = try FileManager.default.contentsOfDirectory(atPath: root).sorted()
             } catch {
-                throw SuiteError.unreadable(file: root, reason: error.systemReason)
+                throw TestSetError.unreadable(file: root, reason: error.systemReason)
             }
-            let suites = names.filter { PathKind(at: "\(root)/\($0)/suite.yaml") != nil }
-            if suites.isEmpty, own.contains(root) {
-                throw SuiteError.unreadable(
+            let testSets = names.filter { PathKind(at: "\(root)/\($0)/suite.yaml") != nil }
+            if testSets.isEmpty, own.contains(root) {
+                throw TestSetError.unreadable(
                     file: root, reason: "expected folders with a suite.yaml, found none")
             }
-            for name in suites {
+            for name in testSets {
                 let other = folders.updateValue("\(root)/\(name)", forKey: name)
                 if root != bundled { checked[name] = try read(name) }
                 if let other {
-                    throw SuiteError.definition(
+                    throw TestSetError.definition(
                         file: "\(root)/\(name)/suite.yaml",
                         reason: "`id`: duplicate test set “\(name)”, also in \(other)")
                 }
@@ -45,11 +45,11 @@ public struct SuiteRegistry: Sendable {
         }
     }
 
-    /// The ids of all suites, sorted.
+    /// The ids of all test sets, sorted.
     package var ids: [String] { folders.keys.sorted() }
 
     /// All definitions, sorted by id.
-    package var definitions: [SuiteDefinition] {
+    package var definitions: [TestSetDefinition] {
         do {
             return try ids.map(definition)
         } catch {
@@ -57,23 +57,23 @@ public struct SuiteRegistry: Sendable {
         }
     }
 
-    /// Returns the definition with this id. Throws: `SuiteError.unknownSuite`.
-    package func definition(_ id: String) throws -> SuiteDefinition { try checked[id] ?? read(id) }
+    /// Returns the definition with this id. Throws: `TestSetError.unknownSuite`.
+    package func definition(_ id: String) throws -> TestSetDefinition { try checked[id] ?? read(id) }
 
-    private func read(_ id: String) throws -> SuiteDefinition {
-        guard let folder = folders[id] else { throw SuiteError.unknownSuite(id: id, known: ids) }
+    private func read(_ id: String) throws -> TestSetDefinition {
+        guard let folder = folders[id] else { throw TestSetError.unknownTestSet(id: id, known: ids) }
         let file = "\(folder)/suite.yaml"
-        let definition = try SuiteDefinition(file: file)
+        let definition = try TestSetDefinition(file: file)
         guard definition.id == id else {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: file, reason: "`id`: expected the folder's name “\(id)”, found “\(definition.id)”")
         }
         return definition
     }
 
-    /// Makes an id stand for an earlier version of its suite, whose definition is `suite-VERSION.yaml` in the suite's folder.
+    /// Makes an id stand for an earlier version of its test set, whose definition is `suite-VERSION.yaml` in the test set's folder.
     ///
-    /// Throws: `SuiteError.unknownSuite` with the versions that there are.
+    /// Throws: `TestSetError.unknownSuite` with the versions that there are.
     package mutating func select(version: String, of id: String) throws {
         let current = try read(id)
         let folder = folder(of: current)
@@ -81,32 +81,34 @@ public struct SuiteRegistry: Sendable {
         let earlier = names.filter { $0.hasPrefix("suite-") && $0.fileEnding == "yaml" }
             .map { String($0.withoutEnding.trimmingPrefix("suite-")) }.sorted()
         guard version == current.version || earlier.contains(version) else {
-            throw SuiteError.unknownSuite(
+            throw TestSetError.unknownTestSet(
                 id: "\(id)@\(version)", known: (earlier + [current.version]).map { "\(id)@\($0)" })
         }
         checked[id] =
             version == current.version
-            ? current : try SuiteDefinition(file: "\(folder)/suite-\(version).yaml")
+            ? current : try TestSetDefinition(file: "\(folder)/suite-\(version).yaml")
     }
 
-    /// The folder of a suite's files.
-    package func folder(of definition: SuiteDefinition) -> String { folders[definition.id] ?? definition.id }
+    /// The folder of a test set's files.
+    package func folder(of definition: TestSetDefinition) -> String {
+        folders[definition.id] ?? definition.id
+    }
 
-    /// Opens a suite.
+    /// Opens a test set.
     ///
-    /// - Parameter files: the user's manifest or folder, for the suites that ask for one.
+    /// - Parameter files: the user's manifest or folder, for the test sets that ask for one.
     ///
-    /// Throws: `SuiteError` when the id is unknown, files are missing or given in vain, or they cannot be used.
-    package func suite(_ id: String, files: String? = nil) throws -> any Suite {
-        try suite(id, files: files, annotations: nil)
+    /// Throws: `TestSetError` when the id is unknown, files are missing or given in vain, or they cannot be used.
+    package func testSet(_ id: String, files: String? = nil) throws -> any TestSet {
+        try testSet(id, files: files, annotations: nil)
     }
 
     /// - Parameter annotations: the user's annotation file of a dataset, which replaces those that its definition names. For the user's
     ///   own folder, the table that selects its samples.
-    package func suite(_ id: String, files: String?, annotations: String?) throws -> any Suite {
+    package func testSet(_ id: String, files: String?, annotations: String?) throws -> any TestSet {
         let definition = try definition(id)
         if let annotations, ![.dataset, .user].contains(definition.source) {
-            throw SuiteError.definition(
+            throw TestSetError.definition(
                 file: annotations,
                 reason: "the test set “\(id)” is not a public dataset and takes no annotations")
         }
@@ -125,7 +127,7 @@ public struct SuiteRegistry: Sendable {
         if let option = isGiven.first(where: \.value)?.key,
             [.dataset, .procedural].contains(definition.source)
         {
-            throw SuiteError.unmatched(
+            throw TestSetError.unmatched(
                 "\(option) applies to your own folders and manifests, not to the test set “\(id)”; "
                     + "select its samples with --categories or --limit")
         }
@@ -134,23 +136,23 @@ public struct SuiteRegistry: Sendable {
         case (.user, let files?):
             var options = inputOptions
             options.table = annotations
-            return try FolderSuite(definition: definition, path: files, decoder: decoder, options: options)
-        case (.user, nil): throw SuiteError.needsData(suite: id)
+            return try FolderTestSet(definition: definition, path: files, decoder: decoder, options: options)
+        case (.user, nil): throw TestSetError.needsData(testSet: id)
         case (.dataset, let files?):
-            var suite = try DatasetSuite(
-                definition: definition, data: files, suiteFolder: folder, annotations: annotations,
+            var testSet = try DatasetTestSet(
+                definition: definition, data: files, testSetFolder: folder, annotations: annotations,
                 columns: inputOptions.columns)
-            suite.decoder = decoder
-            return suite
+            testSet.decoder = decoder
+            return testSet
         case (.dataset, nil):
             let homepage = definition.dataset?.homepage ?? ""
-            let advice = try DatasetRelease(suiteFolder: folder).advice(for: definition)
-            throw SuiteError.needsDataset(
-                suite: id, homepage: advice.map { "\($0) See \(homepage)" } ?? homepage)
-        case (_, let files?): throw SuiteError.takesNoData(suite: id, path: files)
-        case (.procedural, nil): return try DemoSuite(definition: definition)
+            let advice = try DatasetRelease(testSetFolder: folder).advice(for: definition)
+            throw TestSetError.needsDataset(
+                testSet: id, homepage: advice.map { "\($0) See \(homepage)" } ?? homepage)
+        case (_, let files?): throw TestSetError.takesNoData(testSet: id, path: files)
+        case (.procedural, nil): return try DemoTestSet(definition: definition)
         case (.manifest, nil):
-            return try FolderSuite(
+            return try FolderTestSet(
                 definition: definition, path: "\(folder)/\(definition.manifest ?? "")", decoder: decoder,
                 options: inputOptions)
         }

@@ -7,7 +7,7 @@ extension Factor {
 }
 
 // The comparisons along a factor, and their words.
-extension PageSuite {
+extension PageTestSet {
     /// With more levels, the pairs are too many to look at each.
     static let mostPairedLevels = 45
     private static let fewLevels = 8

@@ -2,7 +2,7 @@ import ArgumentParser
 import Benchmarks
 import Tensor
 
-extension SuiteCommand {
+extension TestSetCommand {
     struct Export: ExampleCommand {
         static let configuration = CommandConfiguration(
             abstract: "Write the input images and prompts of a test set, to run a model elsewhere.",
@@ -32,7 +32,7 @@ extension SuiteCommand {
         var output: String
 
         @OptionGroup var workers: ThreadOption
-        @OptionGroup var own: SuiteOptions
+        @OptionGroup var own: TestSetOptions
         @OptionGroup(title: TestSetArguments.title) var testSet: TestSetArguments
         @OptionGroup(title: "Messages") var messages: OutputOptions
 
@@ -41,7 +41,7 @@ extension SuiteCommand {
                 own.choice(named: suite, data: data), annotations: annotations, input: testSet.options)
             let progress = messages.progress("images")
             try Compute.$current.withValue(Compute(threads: workers.count)) {
-                try InputExport(suite: opened).write(to: output) { progress.update(done: $0, of: $1) }
+                try InputExport(testSet: opened).write(to: output) { progress.update(done: $0, of: $1) }
             }
             let count = opened.samples.count
             progress.finish("\(count) written")

@@ -2,13 +2,13 @@ import Foundation
 @_exported import Records
 import Tensor
 
-/// What is wrong with a test set: its suite, its tables, or the files that they name.
-package enum SuiteError: Error, Sendable, Equatable {
-    case unknownSuite(id: String, known: [String])
-    case needsData(suite: String)
-    case needsDataset(suite: String, homepage: String)
-    case takesNoData(suite: String, path: String)
-    case notADataset(suite: String)
+/// What is wrong with a test set: its test set, its tables, or the files that they name.
+package enum TestSetError: Error, Sendable, Equatable {
+    case unknownTestSet(id: String, known: [String])
+    case needsData(testSet: String)
+    case needsDataset(testSet: String, homepage: String)
+    case takesNoData(testSet: String, path: String)
+    case notADataset(testSet: String)
     case alreadyFrozen(file: String)
     case unknownProtocol(id: String, known: [String])
     case badModelName(String)
@@ -23,15 +23,15 @@ package enum SuiteError: Error, Sendable, Equatable {
     case duplicateID(file: String, id: String, lines: [Int])
     case missingFiles(manifest: String, files: [MissingFile])
     case empty(file: String, expected: String, found: String = "none")
-    case unknownSample(suite: String, id: String)
+    case unknownSample(testSet: String, id: String)
     case unknownName(file: String, line: Int, kind: String, name: String, nearest: [String])
     case sameName(folder: String, id: String, files: [String])
     case nothingMatches(file: String, what: String, names: [String])
     /// Names that cannot be matched, in full.
     case unmatched(String)
     /// Why samples of a data set cannot be used, one in each line.
-    case incomplete(suite: String, data: String, samples: Int, [String])
-    case otherSuite(file: String, expected: String, found: String)
+    case incomplete(testSet: String, data: String, samples: Int, [String])
+    case otherTestSet(file: String, expected: String, found: String)
     case tooShort(file: String, expected: Int, found: Int)
 
     package struct MissingFile: Sendable, Equatable {
@@ -41,7 +41,7 @@ package enum SuiteError: Error, Sendable, Equatable {
     }
 }
 
-extension SuiteError: UserFacingError, ReasonedError {
+extension TestSetError: UserFacingError, ReasonedError {
     package var reason: Reason {
         guard case .tooShort(let file, let expected, let found) = self else { return .other(description) }
         return .about(file, "expected at least \(expected) frames, found \(found); generate a longer video")
@@ -49,7 +49,7 @@ extension SuiteError: UserFacingError, ReasonedError {
 
     package var exitCode: Int32 {
         switch self {
-        case .unknownSuite, .needsData, .needsDataset, .takesNoData, .notADataset, .alreadyFrozen,
+        case .unknownTestSet, .needsData, .needsDataset, .takesNoData, .notADataset, .alreadyFrozen,
             .unknownProtocol, .badModelName, .unclearColumns:
             64
         case .unwritable: 1
@@ -59,17 +59,17 @@ extension SuiteError: UserFacingError, ReasonedError {
 
     package var description: String {
         switch self {
-        case .unknownSuite(let id, let known):
+        case .unknownTestSet(let id, let known):
             "unknown test set “\(id)”; \(Self.suggestion(id, known))known: \(known.joined(separator: ", "))"
-        case .needsData(let suite):
-            "the test set “\(suite)” needs your files: give a manifest (CSV, JSON, JSONL or YAML) or a folder"
-        case .needsDataset(let suite, let homepage):
-            "the test set “\(suite)” needs its dataset (\(homepage)). Pass the dataset's folder with "
+        case .needsData(let testSet):
+            "the test set “\(testSet)” needs your files: give a manifest (CSV, JSON, JSONL or YAML) or a folder"
+        case .needsDataset(let testSet, let homepage):
+            "the test set “\(testSet)” needs its dataset (\(homepage)). Pass the dataset's folder with "
                 + "--data, or a sample list from `i2vbench suite prepare`"
-        case .takesNoData(let suite, let path):
-            "the test set “\(suite)” has its own samples and cannot use \(path)"
-        case .notADataset(let suite):
-            "the test set “\(suite)” has no public dataset to check or prepare; see `i2vbench list suites`"
+        case .takesNoData(let testSet, let path):
+            "the test set “\(testSet)” has its own samples and cannot use \(path)"
+        case .notADataset(let testSet):
+            "the test set “\(testSet)” has no public dataset to check or prepare; see `i2vbench list suites`"
         case .alreadyFrozen(let file): "\(file): already a sample list; give the dataset's folder instead"
         case .unknownProtocol(let id, let known):
             "unknown protocol “\(id)”; \(Self.suggestion(id, known))known: "
@@ -95,7 +95,7 @@ extension SuiteError: UserFacingError, ReasonedError {
                 + "missing (paths are relative to the manifest; `i2vbench sweep TABLE --data FOLDER` takes a test set's files from another folder):\n"
                 + Self.lines(of: files)
         case .empty(let file, let expected, let found): "\(file): expected \(expected), found \(found)"
-        case .unknownSample(let suite, let id): "the test set “\(suite)” has no sample “\(id)”"
+        case .unknownSample(let testSet, let id): "the test set “\(testSet)” has no sample “\(id)”"
         case .unknownName(let file, let line, let kind, let name, let nearest):
             "\(file):\(line): unknown \(kind) “\(name)”"
                 + (nearest.isEmpty
@@ -105,12 +105,12 @@ extension SuiteError: UserFacingError, ReasonedError {
         case .nothingMatches(let file, let what, let names):
             "\(file): no \(what) matches any of the videos; expected names such as \(Self.list(names))"
         case .unmatched(let text): text
-        case .incomplete(let suite, let data, let samples, let findings):
-            "\(data): \(findings.count) of the \(samples) samples of “\(suite)” are unusable:\n"
+        case .incomplete(let testSet, let data, let samples, let findings):
+            "\(data): \(findings.count) of the \(samples) samples of “\(testSet)” are unusable:\n"
                 + findings.prefix(20).map { "  \($0)" }.joined(separator: "\n")
                 + (findings.count > 20 ? "\n  and \(findings.count - 20) more" : "")
-                + "\n`i2vbench suite check \(suite) --data …` validates the whole dataset"
-        case .otherSuite(let file, let expected, let found):
+                + "\n`i2vbench suite check \(testSet) --data …` validates the whole dataset"
+        case .otherTestSet(let file, let expected, let found):
             "\(file): expected samples of “\(expected)”, found a list of “\(found)”"
         case .tooShort: reason.description
         }

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 @Suite("Suites of public data sets as processes", .slow)
-struct SuiteProcessTests {
+struct TestSetProcessTests {
     let workspace: Workspace
 
     /// A look-alike of UCF-101 with six clips in two classes.

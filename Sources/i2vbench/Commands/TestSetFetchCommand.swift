@@ -5,7 +5,7 @@ import Downloads
 import Foundation
 import I2VBenchKit
 
-extension SuiteCommand {
+extension TestSetCommand {
     /// `i2vbench suite fetch`: downloads and unpacks a public dataset.
     struct Fetch: ExampleCommand {
         static let configuration = CommandConfiguration(
@@ -37,7 +37,7 @@ extension SuiteCommand {
         @Flag(help: "Do not download; unpack only archives that are in the folder.")
         var offline = false
 
-        @OptionGroup var own: SuiteOptions
+        @OptionGroup var own: TestSetOptions
         @OptionGroup(title: "Messages") var messages: OutputOptions
 
         private var folder: String { data ?? "data/\(suite)" }
@@ -49,9 +49,9 @@ extension SuiteCommand {
         func run() throws {
             let registry = try own.registry()
             let definition = try registry.definition(suite)
-            guard let dataset = definition.dataset else { throw SuiteError.notADataset(suite: suite) }
-            let suiteFolder = registry.folder(of: definition)
-            let release = try DatasetRelease(suiteFolder: suiteFolder)
+            guard let dataset = definition.dataset else { throw TestSetError.notADataset(testSet: suite) }
+            let testSetFolder = registry.folder(of: definition)
+            let release = try DatasetRelease(testSetFolder: testSetFolder)
             guard let archives = release.archives?.map(DatasetArchive.init) else {
                 printError(
                     "\(definition.title) cannot be downloaded by i2vbench. "
@@ -66,13 +66,13 @@ extension SuiteCommand {
                 environment: ProcessInfo.processInfo.environment, hub: locator.hub)
             if offline { settings.offlineVariable = "--offline" }
             var result = FetchResult(
-                suite: suite, data: folder, homepage: dataset.homepage, source: release.source,
+                testSet: suite, data: folder, homepage: dataset.homepage, source: release.source,
                 terms: release.terms,
                 archives: archives.map { FetchResult.Archive($0, endpoint: settings.endpoint) })
             if dryRun { return try messages.show(result, result.introduction) }
             messages.note(result.introduction)
 
-            let check = DatasetCheck(definition: definition, suiteFolder: suiteFolder, depth: .names)
+            let check = DatasetCheck(definition: definition, testSetFolder: testSetFolder, depth: .names)
             // A folder that cannot be read as the dataset yet is simply not complete.
             if (try? check.report(on: folder).isComplete) == true {
                 for index in archives.indices { result.archives[index].outcome = .present }
@@ -155,19 +155,21 @@ private struct FetchResult: Encodable {
         }
     }
 
-    var suite: String
+    var testSet: String
     var data: String
     var homepage: String
     var source: String?
     var terms: String?
     var archives: [Archive]
 
-    private enum CodingKeys: String, CodingKey { case suite, data, homepage, source, terms, archives }
+    private enum CodingKeys: String, CodingKey {
+        case testSet = "suite", data, homepage, source, terms, archives
+    }
 
     var conflicts: [String] { archives.flatMap(\.conflicts) }
 
     var introduction: String {
-        var lines = ["test set   \(suite)", "folder     \(data)", "home page  \(homepage)"]
+        var lines = ["test set   \(testSet)", "folder     \(data)", "home page  \(homepage)"]
         if let source { lines.append("source     \(source)") }
         if let terms { lines.append("terms      \(terms)") }
         for archive in archives {
@@ -184,7 +186,7 @@ private struct FetchResult: Encodable {
             lines.append("To get the archive's versions, move these files away and run the command again.")
         }
         lines.append(
-            "The dataset is in \(data). Validate it with `i2vbench suite check \(suite) --data \(data)`.")
+            "The dataset is in \(data). Validate it with `i2vbench suite check \(testSet) --data \(data)`.")
         return lines.joined(separator: "\n")
     }
 }

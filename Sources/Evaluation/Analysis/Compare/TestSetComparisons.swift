@@ -1,12 +1,12 @@
-/// The comparison of two runs, or of two sweeps suite by suite, with one outcome for all.
-package struct SuiteComparisons: Sendable {
+/// The comparison of two runs, or of two sweeps test set by test set, with one outcome for all.
+package struct TestSetComparisons: Sendable {
     package struct Part: Sendable {
         /// nil if two single runs are compared.
-        package var suite: String?
+        package var testSet: String?
         package var comparison: RunComparison
-        /// nil if no gate was asked for, or if the suite has none of its metrics.
+        /// nil if no gate was asked for, or if the test set has none of its metrics.
         package var gate: RegressionGate?
-        /// Says that one of the two suites is not current.
+        /// Says that one of the two test sets is not current.
         package var caution: String?
         /// How the first run's plan differs from the baseline's.
         package var changes: [PlanChange] = []
@@ -19,29 +19,29 @@ package struct SuiteComparisons: Sendable {
             return lines
         }
 
-        package init(suite: String?, comparison: RunComparison, gate: RegressionGate?) {
-            self.suite = suite
+        package init(testSet: String?, comparison: RunComparison, gate: RegressionGate?) {
+            self.testSet = testSet
             self.comparison = comparison
             self.gate = gate
         }
     }
 
-    /// A suite that was not compared.
+    /// A test set that was not compared.
     package struct Gap: Sendable, Encodable {
-        package var suite: String
+        package var testSet: String
         package var reason: String
         /// Whether the gate cannot pass without it: the baseline has it, or it is not current.
         package var isRequired: Bool
 
-        private enum CodingKeys: String, CodingKey { case suite, reason, isRequired }
+        private enum CodingKeys: String, CodingKey { case testSet = "suite", reason, isRequired }
 
-        package init(suite: String, reason: String, isRequired: Bool) {
-            self.suite = suite
+        package init(testSet: String, reason: String, isRequired: Bool) {
+            self.testSet = testSet
             self.reason = reason
             self.isRequired = isRequired
         }
 
-        package var text: String { "\(suite): \(reason)" }
+        package var text: String { "\(testSet): \(reason)" }
     }
 
     /// Never empty.
@@ -56,14 +56,14 @@ package struct SuiteComparisons: Sendable {
 
     private var gates: [RegressionGate] { parts.compactMap(\.gate) }
 
-    /// The worst outcome of all suites; nil without a gate.
+    /// The worst outcome of all test sets; nil without a gate.
     package var outcome: RegressionGate.Outcome? {
         guard !gates.isEmpty else { return nil }
         let outcomes = gates.map(\.outcome) + gaps.filter(\.isRequired).map { _ in .undecided }
         return RegressionGate.Outcome.allCases.last(where: outcomes.contains)
     }
 
-    /// About how many samples in each suite would decide an undecided gate; nil if more samples would not help.
+    /// About how many samples in each test set would decide an undecided gate; nil if more samples would not help.
     private var samplesNeeded: Int? {
         let open = gates.filter { $0.outcome == .undecided }.map(\.samplesNeeded)
         guard outcome == .undecided, !open.contains(nil), !gaps.contains(where: \.isRequired) else {
@@ -72,50 +72,50 @@ package struct SuiteComparisons: Sendable {
         return open.compactMap(\.self).max()
     }
 
-    /// The gate's outcome over all suites; nil without a gate, and for two single runs.
+    /// The gate's outcome over all test sets; nil without a gate, and for two single runs.
     package var conclusion: String? {
-        guard let outcome, parts[0].suite != nil else { return nil }
-        let missing = outcome == .undecided ? gaps.filter(\.isRequired).map(\.suite) : []
-        let names = parts.filter { $0.gate?.outcome == outcome }.compactMap(\.suite) + missing
-        let suites = names.count == 1 ? "the test set" : "the test sets"
-        return "\(outcome.rawValue.withCapital) in \(suites) \(Phrase.quoted(names))."
+        guard let outcome, parts[0].testSet != nil else { return nil }
+        let missing = outcome == .undecided ? gaps.filter(\.isRequired).map(\.testSet) : []
+        let names = parts.filter { $0.gate?.outcome == outcome }.compactMap(\.testSet) + missing
+        let testSets = names.count == 1 ? "the test set" : "the test sets"
+        return "\(outcome.rawValue.withCapital) in \(testSets) \(Phrase.quoted(names))."
     }
 }
 
-extension SuiteComparisons {
-    /// An entry of a list, with the name of its suite as one more key.
+extension TestSetComparisons {
+    /// An entry of a list, with the name of its test set as one more key.
     private struct Entry<Value: Encodable>: Encodable {
         var value: Value
-        var suite: String?
+        var testSet: String?
 
         func encode(to encoder: any Encoder) throws {
             try value.encode(to: encoder)
             var fields = encoder.container(keyedBy: FieldName.self)
-            try fields.encodeIfPresent(suite, forKey: FieldName(stringValue: "suite"))
+            try fields.encodeIfPresent(testSet, forKey: FieldName(stringValue: "suite"))
         }
     }
 
     private func entries<Value>(_ values: (Part) -> [Value]) -> [Entry<Value>] {
-        parts.flatMap { part in values(part).map { Entry(value: $0, suite: part.suite) } }
+        parts.flatMap { part in values(part).map { Entry(value: $0, testSet: part.testSet) } }
     }
 
-    /// `compare.json`. Its lists have the entries of all suites; `run` and `baseline_run` are those of the last suite.
+    /// `compare.json`. Its lists have the entries of all test sets; `run` and `baseline_run` are those of the last test set.
     package func json() throws -> String {
         func facts(_ report: Report) -> JSONObject {
             let content = report.content
             return [
-                "run": content.provenance.run, "suite": content.suite.id,
-                "suite_version": content.suite.version,
+                "run": content.provenance.run, "suite": content.testSet.id,
+                "suite_version": content.testSet.version,
                 "code_version": content.provenance.codeVersion, "command": content.provenance.command,
-                "suite_status": content.provenance.suiteStatus,
+                "suite_status": content.provenance.testSetStatus,
             ]
         }
         let last = parts[parts.count - 1].comparison
         let totals = entries(\.comparison.totals)
         let changes = entries(\.changes)
         let apart = entries(\.comparison.apart)
-        let suites = parts.compactMap { part in
-            part.suite.map { name -> JSONObject in
+        let testSets = parts.compactMap { part in
+            part.testSet.map { name -> JSONObject in
                 [
                     "suite": name, "run": facts(part.comparison.run),
                     "baseline_run": facts(part.comparison.baselineRun),
@@ -145,8 +145,8 @@ extension SuiteComparisons {
             "notices": parts.flatMap {
                 $0.comparison.doubts + $0.comparison.unpairedModels + $0.comparison.notices
             }.uniqued(),
-            "margins": last.margins, "gate": gate, "suites": suites.isEmpty ? nil : suites,
-            "uncompared_suites": suites.isEmpty ? nil : gaps, "changes": changes.isEmpty ? nil : changes,
+            "margins": last.margins, "gate": gate, "suites": testSets.isEmpty ? nil : testSets,
+            "uncompared_suites": testSets.isEmpty ? nil : gaps, "changes": changes.isEmpty ? nil : changes,
         ]
         return try CanonicalJSON.text(record, .readableSnakeCase) + "\n"
     }

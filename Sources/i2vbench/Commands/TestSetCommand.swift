@@ -4,7 +4,7 @@ import Benchmarks
 import Foundation
 import Tensor
 
-struct SuiteCommand: ExampleCommand {
+struct TestSetCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "suite", abstract: "Download or validate a dataset, or write its samples or inputs.",
         subcommands: [Fetch.self, Check.self, Prepare.self, Export.self])
@@ -30,22 +30,22 @@ struct DatasetOptions: ParsableArguments {
     var annotations: String?
 
     @OptionGroup var workers: ThreadOption
-    @OptionGroup var own: SuiteOptions
+    @OptionGroup var own: TestSetOptions
 
     var compute: Compute { Compute(threads: workers.count) }
 
-    /// The suite, which must be one of a data set, and its folder. Throws: `SuiteError`.
-    func definition() throws -> (SuiteDefinition, folder: String) {
+    /// The test set, which must be one of a data set, and its folder. Throws: `TestSetError`.
+    func definition() throws -> (TestSetDefinition, folder: String) {
         let registry = try own.registry()
         let definition = try registry.definition(suite)
-        guard definition.dataset != nil else { throw SuiteError.notADataset(suite: suite) }
+        guard definition.dataset != nil else { throw TestSetError.notADataset(testSet: suite) }
         return (definition, registry.folder(of: definition))
     }
 }
 
 extension DatasetCheck.Depth: ExpressibleByArgument {}
 
-extension SuiteCommand {
+extension TestSetCommand {
     struct Check: ExampleCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check a dataset for missing, extra, corrupt, too short or duplicate files.",
@@ -73,7 +73,7 @@ extension SuiteCommand {
 
         func run() throws {
             let (definition, folder) = try dataset.definition()
-            let check = DatasetCheck(definition: definition, suiteFolder: folder, depth: depth)
+            let check = DatasetCheck(definition: definition, testSetFolder: folder, depth: depth)
             let progress = messages.progress("files")
             let report = try Compute.$current.withValue(dataset.compute) {
                 try check.report(on: dataset.data, annotations: dataset.annotations) {
@@ -122,7 +122,7 @@ extension SuiteCommand {
             let progress = messages.progress("samples")
             let list = try Compute.$current.withValue(dataset.compute) {
                 try FrozenSamples(
-                    freezing: dataset.data, of: definition, suiteFolder: folder, for: output,
+                    freezing: dataset.data, of: definition, testSetFolder: folder, for: output,
                     annotations: dataset.annotations
                 ) { progress.update(done: $0, of: $1) }
             }
@@ -140,7 +140,7 @@ extension DatasetCheck.Report {
     /// The report, and how many findings there are of every kind that occurs.
     fileprivate var json: JSONObject {
         [
-            "suite": suite, "version": version, "data": data, "entries": entries, "opened": opened,
+            "suite": testSet, "version": version, "data": data, "entries": entries, "opened": opened,
             "samples": samples, "findings": findings, "complete": isComplete, "warnings": warnings,
             "counts": Dictionary(grouping: findings, by: \.kind.rawValue).mapValues(\.count),
         ]
@@ -148,7 +148,7 @@ extension DatasetCheck.Report {
 
     fileprivate func text(all: Bool) -> String {
         var lines = [
-            "test set   \(suite) \(version)", "data       \(data)",
+            "test set   \(testSet) \(version)", "data       \(data)",
             "entries    \(entries), \(opened) of their files opened", "samples    \(samples)",
             "complete   \(isComplete ? "yes" : "no")",
         ]
@@ -163,7 +163,7 @@ extension DatasetCheck.Report {
     }
 }
 
-extension SuiteCommand.Prepare: WritingCommand {
+extension TestSetCommand.Prepare: WritingCommand {
     var inputs: [NamedPath] {
         // An earlier list may lie among the dataset's files.
         let isList = (try? FrozenSamples(file: output)) != nil && PathKind(at: dataset.data) == .folder

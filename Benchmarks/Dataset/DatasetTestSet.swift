@@ -4,8 +4,8 @@ import Hashing
 import Media
 
 /// Samples of a public data set on disk, selected by rule or from a fixed list.
-package struct DatasetSuite: Suite {
-    package let definition: SuiteDefinition
+package struct DatasetTestSet: TestSet {
+    package let definition: TestSetDefinition
     package let samples: [Sample]
     let folder: String
     /// What the frozen list says of each sample, by id; empty when drawn just now.
@@ -14,20 +14,20 @@ package struct DatasetSuite: Suite {
     /// Which columns of its tables became what.
     package private(set) var notes: [String] = []
     private let release: DatasetRelease
-    /// A warning if the samples are not those of the full suite.
+    /// A warning if the samples are not those of the full test set.
     private let scopeWarning: String?
 
     /// - Parameters:
     ///   - data: the data folder, or a list that `suite prepare` froze.
-    ///   - suiteFolder: where `suite.yaml` and the prompts lie.
+    ///   - testSetFolder: where `suite.yaml` and the prompts lie.
     ///   - annotations: the user's annotation file, which replaces those that the definition names.
     ///
-    /// Throws: `SuiteError` naming file and line, or every sample whose file is not there.
+    /// Throws: `TestSetError` naming file and line, or every sample whose file is not there.
     package init(
-        definition: SuiteDefinition, data: String, suiteFolder: String, annotations: String? = nil,
+        definition: TestSetDefinition, data: String, testSetFolder: String, annotations: String? = nil,
         columns: [ColumnRole: String] = [:]
     ) throws {
-        release = try DatasetRelease(suiteFolder: suiteFolder)
+        release = try DatasetRelease(testSetFolder: testSetFolder)
         let missing: [DatasetFinding]
         switch PathKind(at: data) {
         case nil: throw release.notFound(data, of: definition)
@@ -46,7 +46,7 @@ package struct DatasetSuite: Suite {
             }
         case .folder:
             let survey = try DatasetSurvey(
-                definition: definition, data: data, suiteFolder: suiteFolder, annotations: annotations,
+                definition: definition, data: data, testSetFolder: testSetFolder, annotations: annotations,
                 columns: columns)
             self.definition = definition
             samples = survey.samples
@@ -75,8 +75,8 @@ package struct DatasetSuite: Suite {
     /// What to know about any copy of the dataset.
     package var caution: String? { release.caution }
 
-    private func unusable(_ findings: [DatasetFinding]) -> SuiteError {
-        .incomplete(suite: definition.id, data: folder, samples: samples.count, findings.map(\.text))
+    private func unusable(_ findings: [DatasetFinding]) -> TestSetError {
+        .incomplete(testSet: definition.id, data: folder, samples: samples.count, findings.map(\.text))
     }
 
     /// The frames of a sample's video that the protocol selects, beginning with the one that a frozen list names.
@@ -104,7 +104,7 @@ package struct DatasetSuite: Suite {
 
     /// Hash of the definition, the samples and the content of their files.
     ///
-    /// Throws: `SuiteError.incomplete` when a file is not the one that was frozen.
+    /// Throws: `TestSetError.incomplete` when a file is not the one that was frozen.
     package var hash: String {
         get throws {
             let inputs = try samples.map { try SHA256.hex(ofFile: $0.source) }
@@ -112,7 +112,7 @@ package struct DatasetSuite: Suite {
                 frozen[sample.id].flatMap { $0.sha256 == hash ? nil : DatasetFinding(.changed, $0.file) }
             }
             guard changed.isEmpty else { throw unusable(changed) }
-            return try SuiteHash.digest(definition: definition, samples: samples, inputs: inputs)
+            return try TestSetHash.digest(definition: definition, samples: samples, inputs: inputs)
         }
     }
 }
@@ -121,23 +121,23 @@ extension Sample {
     fileprivate var source: String { reference ?? image ?? "" }
 }
 
-/// What the annotations of a data set name, which of it a suite draws, and what is on disk for it.
+/// What the annotations of a data set name, which of it a test set draws, and what is on disk for it.
 package struct DatasetSurvey: Sendable {
     let files: DatasetFiles
     let entries: [DatasetEntry]
-    /// The entries that the suite draws; all of them if there are fewer than it asks for.
+    /// The entries that the test set draws; all of them if there are fewer than it asks for.
     private let drawn: [DatasetEntry]
     /// The drawn entries as samples, whether their files are there or not.
     package let samples: [Sample]
 
     package init(
-        definition: SuiteDefinition, data: String, suiteFolder: String, annotations: String? = nil,
+        definition: TestSetDefinition, data: String, testSetFolder: String, annotations: String? = nil,
         columns: [ColumnRole: String] = [:]
     )
         throws
     {
         files = try DatasetFiles(
-            definition, root: data, release: DatasetRelease(suiteFolder: suiteFolder),
+            definition, root: data, release: DatasetRelease(testSetFolder: testSetFolder),
             annotations: annotations, columns: columns)
         let (files, dataset) = (files, files.dataset)
         guard let layout = DatasetLayoutRegistry.all.first(where: { type(of: $0).id == dataset.layout })
@@ -148,7 +148,7 @@ package struct DatasetSurvey: Sendable {
         let draw = SampleDraw(seed: dataset.seed)
         let available = entries.count
         drawn = draw.entries(entries, of: definition, count: dataset.count.map { min($0, available) })
-        let prompts = try dataset.prompts.map { try PromptTable(file: "\(suiteFolder)/\($0)") }
+        let prompts = try dataset.prompts.map { try PromptTable(file: "\(testSetFolder)/\($0)") }
         samples = try drawn.map { entry in
             var prompt =
                 entry.prompts.isEmpty
@@ -156,7 +156,7 @@ package struct DatasetSurvey: Sendable {
             if let prompts {
                 prompt = prompts[entry.category]
                 if prompt == nil {
-                    throw SuiteError.definition(
+                    throw TestSetError.definition(
                         file: prompts.file, reason: "expected a prompt for \(entry.category)")
                 }
             }
@@ -167,7 +167,7 @@ package struct DatasetSurvey: Sendable {
         }
     }
 
-    /// Whether the suite draws more samples than there are entries.
+    /// Whether the test set draws more samples than there are entries.
     var isShort: Bool { (files.dataset.count ?? 0) > entries.count }
 
     /// A warning if the annotations are not those of the full release.
@@ -196,7 +196,7 @@ package struct DatasetSurvey: Sendable {
     }
 }
 
-/// The seeded choices of a suite. They depend on the seed and on ids alone: not on the order of files, folders or
+/// The seeded choices of a test set. They depend on the seed and on ids alone: not on the order of files, folders or
 /// annotations, not on what happens to be on disk, and a choice for one sample on no other sample.
 ///
 /// Every choice is made from h(what) = `SampleSeed.derive(planSeed: seed, sampleID: what)`, the first eight bytes of
@@ -204,7 +204,7 @@ package struct DatasetSurvey: Sendable {
 ///
 /// - *Samples of a category*: the categories share `count` by largest remainder: category c with n of the N entries gets
 ///   ⌊count·n/N⌋; what is left goes one by one to the largest remainders of count·n/N, equal ones in the order of the
-///   suite's categories. Of each category those entries are taken whose h("draw/<id>") are smallest, equal ones in the
+///   test set's categories. Of each category those entries are taken whose h("draw/<id>") are smallest, equal ones in the
 ///   order of their ids.
 /// - *Caption*: number h("caption/<id>") mod K of the K captions, in the order of their numbers.
 /// - *Conditioning frame*: frame h("frame/<id>") mod F of the F frames that a decoder delivers. With a `clip_stride`, F counts
@@ -241,8 +241,8 @@ package struct SampleDraw: Sendable {
         return shares
     }
 
-    /// The drawn entries: by category in the suite's order, then by id in the order of its bytes.
-    func entries(_ all: [DatasetEntry], of definition: SuiteDefinition, count: Int?) -> [DatasetEntry] {
+    /// The drawn entries: by category in the test set's order, then by id in the order of its bytes.
+    func entries(_ all: [DatasetEntry], of definition: TestSetDefinition, count: Int?) -> [DatasetEntry] {
         let groups = Dictionary(grouping: all, by: \.category)
         // A layout may give entries without a category one of its own.
         let categories = (definition.categories.map(\.id) + groups.keys.sorted()).uniqued()

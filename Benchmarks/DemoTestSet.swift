@@ -3,13 +3,13 @@ import Hashing
 import Media
 
 /// The demo test set. Its clips are rendered when needed, and nothing is downloaded.
-package struct DemoSuite: Suite {
-    package let definition: SuiteDefinition
+package struct DemoTestSet: TestSet {
+    package let definition: TestSetDefinition
     package let samples: [Sample]
     private let numbers: [String: Int]
 
-    /// Throws: `SuiteError.definition` when a category cannot be drawn.
-    package init(definition: SuiteDefinition) throws {
+    /// Throws: `TestSetError.definition` when a category cannot be drawn.
+    package init(definition: TestSetDefinition) throws {
         self.definition = definition
         var samples: [Sample] = []
         var numbers: [String: Int] = [:]
@@ -21,7 +21,7 @@ package struct DemoSuite: Suite {
                         category: category.id, split: .test, number: number, width: size.width,
                         height: size.height)
                 else {
-                    throw SuiteError.definition(
+                    throw TestSetError.definition(
                         file: "\(definition.id)/suite.yaml",
                         reason:
                             "`categories`: expected one of \(DemoClip.categories.joined(separator: ", ")),"
@@ -45,7 +45,7 @@ package struct DemoSuite: Suite {
             let clip = DemoClip(
                 category: sample.category, split: .test, number: number, width: size.width,
                 height: size.height)
-        else { throw SuiteError.unknownSample(suite: id, id: sample.id) }
+        else { throw TestSetError.unknownSample(testSet: id, id: sample.id) }
         return clip
     }
 
@@ -64,14 +64,14 @@ package struct DemoSuite: Suite {
     }
 
     package var hashWithoutPixels: String {
-        get throws { try SuiteHash.digest(definition: definition, samples: samples, inputs: []) }
+        get throws { try TestSetHash.digest(definition: definition, samples: samples, inputs: []) }
     }
 
     /// `hash`, by drawing every input image, which takes longer than a small run.
     package var renderedHash: String {
         get throws {
             let inputs = try samples.map { SHA256.hex(of: try firstFrame(of: $0).pixels) }
-            return try SuiteHash.digest(definition: definition, samples: samples, inputs: inputs)
+            return try TestSetHash.digest(definition: definition, samples: samples, inputs: inputs)
         }
     }
 

@@ -1,6 +1,6 @@
 import Analysis
 
-extension SuiteComparisons {
+extension TestSetComparisons {
     /// Short enough for a pull request if there is a gate.
     package var summary: Document { document { $0.gate?.document.blocks ?? $0.comparison.document.blocks } }
 
@@ -20,24 +20,24 @@ extension SuiteComparisons {
             return blocks
         }
 
-        guard parts[0].suite != nil else { return Document(blocks(parts[0])) }
+        guard parts[0].testSet != nil else { return Document(blocks(parts[0])) }
         let lead = conclusion.map { [Block.paragraph([.strong($0)])] } ?? []
         let missing = gaps.isEmpty ? [] : [Block.list(gaps.map { [.text("Not compared: \($0.text)")] })]
         let sections = parts.flatMap { part in
-            [.heading(2, part.suite ?? "")]
-                + blocks(part).compactMap { Self.nested($0, in: part.suite ?? "") }
+            [.heading(2, part.testSet ?? "")]
+                + blocks(part).compactMap { Self.nested($0, in: part.testSet ?? "") }
         }
         return Document([.heading(1, "Comparison by test set")] + lead + missing + sections)
     }
 
-    /// A block of a suite's own document, one level further down.
-    private static func nested(_ block: Block, in suite: String) -> Block? {
+    /// A block of a test set's own document, one level further down.
+    private static func nested(_ block: Block, in testSet: String) -> Block? {
         switch block {
         case .heading(1, _): nil
         case .heading(let level, let text): .heading(level + 1, text)
         case .table(var table):
             {
-                table.title.insert(.text("\(suite): "), at: 0)
+                table.title.insert(.text("\(testSet): "), at: 0)
                 return .table(table)
             }()
         default: block

@@ -1,7 +1,7 @@
 import Files
 
 /// The user's own input images or videos, from a folder or a manifest, with their prompts.
-package struct TestSet: Sendable {
+package struct TestSetFiles: Sendable {
     package private(set) var samples: [Sample] = []
     package private(set) var counts = FileCounts(noun: "sample")
     /// What the user must know before videos are generated: empty prompts, and prompt files that were not used. The notes
@@ -12,7 +12,7 @@ package struct TestSet: Sendable {
     private var excluded: [Sample] = []
     private var remarks = TableRemarks()
 
-    /// - Throws: `SuiteError` with the file and line.
+    /// - Throws: `TestSetError` with the file and line.
     package init(at path: String, options given: InputOptions) throws {
         var options = given
         options.hasPattern = FieldPattern(testSet: path) != nil
@@ -21,7 +21,7 @@ package struct TestSet: Sendable {
         if options.sharesPatterns, !absent.include.isEmpty, absent.include == options.include {
             var all = given
             all.include = []
-            self = try TestSet(at: path, options: all)
+            self = try TestSetFiles(at: path, options: all)
             videoPatterns.include = options.include
             return
         }
@@ -60,16 +60,16 @@ package struct TestSet: Sendable {
     private mutating func read(_ path: String, _ options: inout InputOptions) throws -> FolderScan? {
         let place = FieldPattern.place(ofTestSet: path)
         guard let kind = PathKind(at: place) else {
-            throw SuiteError.unreadable(file: place, reason: "no such file or folder")
+            throw TestSetError.unreadable(file: place, reason: "no such file or folder")
         }
         if let table = options.table {
             guard PathKind(at: path) == .folder else {
-                throw SuiteError.definition(
+                throw TestSetError.definition(
                     file: path, reason: "expected the folder with the files of \(table)")
             }
             if try select(rowsOf: table, in: FileTree(root: path), options.besidePrompts) { return nil }
             guard options.prompts == nil else {
-                throw SuiteError.definition(
+                throw TestSetError.definition(
                     file: table, reason: "no column has the names of the files in \(path)")
             }
             options.prompts = table
@@ -100,7 +100,7 @@ package struct TestSet: Sendable {
         try table.locateFiles(in: index, keepsIDs: true, options)
         samples = try table.selectSamples(in: tree, as: options.naming)
         guard !samples.isEmpty else {
-            throw SuiteError.empty(file: file, expected: "a row whose files all exist")
+            throw TestSetError.empty(file: file, expected: "a row whose files all exist")
         }
         remarks = table.remarks
 
@@ -128,10 +128,10 @@ package struct TestSet: Sendable {
         var join = TableJoin()
         do {
             try join.add(source, to: samples, besides: excluded, in: scan?.tree)
-        } catch SuiteError.unmatched(let text)
+        } catch TestSetError.unmatched(let text)
             where options.table == nil && scan?.warningAboutFrames(among: samples) != nil
         {
-            throw SuiteError.unmatched(
+            throw TestSetError.unmatched(
                 "\(text). If its rows name folders of frames, give \(file) as the test set, and the folder with --data"
             )
         }
@@ -162,7 +162,7 @@ package struct TestSet: Sendable {
             guard files.count == 1 else {
                 let tables = try join.addNamedRows(of: files, to: own + excluded, in: scan?.tree, options)
                 guard !tables.isEmpty else {
-                    throw SuiteError.severalPromptFiles(files, fitting: pattern.text)
+                    throw TestSetError.severalPromptFiles(files, fitting: pattern.text)
                 }
                 read += tables
                 continue
@@ -180,7 +180,7 @@ package struct TestSet: Sendable {
             read.append(file)
         }
         guard !read.isEmpty else {
-            throw SuiteError.unreadable(file: pattern.filled(with: values[0]), reason: "no such file")
+            throw TestSetError.unreadable(file: pattern.filled(with: values[0]), reason: "no such file")
         }
         if let folders = scan?.tree.folders { scan?.use(read, in: folders) }
         remarks.add(join.remarks)

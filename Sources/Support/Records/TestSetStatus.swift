@@ -1,5 +1,5 @@
-/// How the stored results of a suite relate to the plan of its experiment. SQL and JSON have the raw values.
-package enum SuiteStatus: String, Sendable, Codable, CaseIterable {
+/// How the stored results of a test set relate to the plan of its experiment. SQL and JSON have the raw values.
+package enum TestSetStatus: String, Sendable, Codable, CaseIterable {
     /// Every video of the plan has been tried. Some may have failed.
     case current
     /// The results belong to another version of the plan or of its inputs, or that could not be checked.
@@ -8,10 +8,10 @@ package enum SuiteStatus: String, Sendable, Codable, CaseIterable {
     case unfinished
     case notRun = "not run"
 
-    /// What follows the name of a suite.
+    /// What follows the name of a test set.
     package var label: String { self == .notRun ? "not run yet" : rawValue }
 
-    /// What a reader of the suite's numbers has to know; nil if nothing.
+    /// What a reader of the test set's numbers has to know; nil if nothing.
     package var caution: String? {
         switch self {
         case .current, .notRun: nil

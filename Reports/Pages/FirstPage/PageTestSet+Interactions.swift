@@ -3,7 +3,7 @@ import Statistics
 
 // Where the effect of one factor depends on another. Only a significant interaction counts: an effect that is significant at
 // one level and not at the other may be the same at both.
-extension PageSuite {
+extension PageTestSet {
     /// A significant interaction in one metric.
     private struct Reading {
         var interaction: Interaction

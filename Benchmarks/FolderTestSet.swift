@@ -4,8 +4,8 @@ import Hashing
 import Media
 
 /// The user's own images or videos, from a manifest or a folder.
-package struct FolderSuite: Suite {
-    package let definition: SuiteDefinition
+package struct FolderTestSet: TestSet {
+    package let definition: TestSetDefinition
     package let samples: [Sample]
     package let files: FileCounts?
     package let importedModels: [ImportedModel]
@@ -17,14 +17,14 @@ package struct FolderSuite: Suite {
 
     /// - Parameter path: a manifest, a folder with one, or a plain folder.
     ///
-    /// Throws: `SuiteError` saying which file and line is wrong and how.
-    package init(definition: SuiteDefinition, path: String, decoder: MediaDecoder = MediaDecoder()) throws {
+    /// Throws: `TestSetError` saying which file and line is wrong and how.
+    package init(definition: TestSetDefinition, path: String, decoder: MediaDecoder = MediaDecoder()) throws {
         try self.init(definition: definition, path: path, decoder: decoder, options: InputOptions())
     }
 
-    init(definition: SuiteDefinition, path: String, decoder: MediaDecoder, options: InputOptions) throws {
+    init(definition: TestSetDefinition, path: String, decoder: MediaDecoder, options: InputOptions) throws {
         self.decoder = decoder
-        let found = try TestSet(at: path, options: options)
+        let found = try TestSetFiles(at: path, options: options)
         samples = found.samples
         promptWarnings = found.warnings
         videoPatterns = found.videoPatterns
@@ -35,7 +35,7 @@ package struct FolderSuite: Suite {
     }
 
     /// - Parameter folder: the definition of `folder`, whose protocol finished videos have.
-    fileprivate init(_ videos: VideoSet, _ folder: SuiteDefinition, _ decoder: MediaDecoder) {
+    fileprivate init(_ videos: VideoSet, _ folder: TestSetDefinition, _ decoder: MediaDecoder) {
         self.decoder = decoder
         var definition = folder
         (definition.id, definition.title) = ("videos", "Scored videos")
@@ -60,7 +60,7 @@ package struct FolderSuite: Suite {
             $0.lowercased().filter { !$0.isWhitespace && !"_-".contains($0) }
         }
         return alike.prefix(3).map { names in
-            "the \(kind) \(SuiteError.list(names)) differ only in letter case or spacing, but are counted "
+            "the \(kind) \(TestSetError.list(names)) differ only in letter case or spacing, but are counted "
                 + "separately; spell them alike to make them one"
         }
     }
@@ -80,19 +80,19 @@ package struct FolderSuite: Suite {
                     path.flatMap { try? FileHash.of($0) } ?? "-"
                 }.joined(separator: " ")
             }
-            return try SuiteHash.digest(definition: definition, samples: samples, inputs: inputs)
+            return try TestSetHash.digest(definition: definition, samples: samples, inputs: inputs)
         }
     }
 }
 
-extension SuiteDefinition {
+extension TestSetDefinition {
     /// Computes each of VBench's dimensions on its own prompts only. Other metrics are computed on all.
     ///
     /// - Parameter dimensions: by category.
     fileprivate mutating func restrict(toVBench dimensions: [String: [String]]) {
         let isImageToVideo = dimensions.values.joined().contains(
             where: VBenchDimension.ofInputImages.contains)
-        if !isImageToVideo { title = VBenchDimension.suiteTitle }
+        if !isImageToVideo { title = VBenchDimension.testSetTitle }
         reading = "Each of VBench's dimensions is computed on its own prompts, which the categories name."
         categories = dimensions.sorted { $0.key < $1.key }.map { category, names in
             let others = VBenchDimension.all.filter { !names.contains($0.name) }
@@ -102,42 +102,42 @@ extension SuiteDefinition {
     }
 }
 
-extension Suite {
-    /// The finished videos that it was made of; nil for a suite of inputs.
-    package var finished: VideoSet? { (self as? FolderSuite)?.videos }
+extension TestSet {
+    /// The finished videos that it was made of; nil for a test set of inputs.
+    package var finished: VideoSet? { (self as? FolderTestSet)?.videos }
 
     /// Those of the user's patterns that select among finished videos, and not among its samples.
     package func patternsForVideos(of options: InputOptions) -> InputOptions {
-        (self as? FolderSuite)?.videoPatterns ?? options
+        (self as? FolderTestSet)?.videoPatterns ?? options
     }
 }
 
-extension SuiteRegistry {
-    /// Opens finished videos as a suite of one variant, with the protocol of `folder`; see `VideoSet`. For programs that use the
+extension TestSetRegistry {
+    /// Opens finished videos as a test set of one variant, with the protocol of `folder`; see `VideoSet`. For programs that use the
     /// library: `score` calls `systems`, also for one folder.
     ///
-    /// Throws: `SuiteError`.
+    /// Throws: `TestSetError`.
     package func videos(
         _ paths: [String], prompts: String? = nil, images: String? = nil
-    ) throws -> FolderSuite {
-        FolderSuite(
+    ) throws -> FolderTestSet {
+        FolderTestSet(
             try VideoSet(paths: paths, prompts: prompts, images: images), try definition("folder"), decoder)
     }
 
-    /// Opens finished videos as a suite: several folders as its variants, others as the videos of one.
+    /// Opens finished videos as a test set: several folders as its variants, others as the videos of one.
     ///
     /// - Parameters:
     ///   - paths: as for `VideoSet`; folders also as `NAME=FOLDER`.
     ///   - categories: those that the user asks for.
     ///   - choice: what the user says of all names.
-    /// - Throws: `SuiteError`.
+    /// - Throws: `TestSetError`.
     package func importedModels(
         _ paths: [String], prompts: String? = nil, images: String? = nil, categories: [String] = [],
         by choice: SampleMatching.Choice? = nil
-    ) throws -> FolderSuite {
+    ) throws -> FolderTestSet {
         let videos = try VideoSet(
             models: paths, prompts: prompts, images: images, categories: categories, by: choice,
             options: inputOptions)
-        return FolderSuite(videos, try definition("folder"), decoder)
+        return FolderTestSet(videos, try definition("folder"), decoder)
     }
 }

@@ -3,27 +3,27 @@ import Foundation
 import Media
 import Testing
 
-struct SuiteRegistryTests {
-    @Test func embeddedSuites() throws {
-        let registry = try SuiteRegistry()
+struct TestSetRegistryTests {
+    @Test func embeddedTestSets() throws {
+        let registry = try TestSetRegistry()
         let ids = ["demo", "demo-56", "folder", "i2v-bench", "msr-vtt", "ucf-101", "vbench-i2v"]
         #expect(registry.definitions.map(\.id) == ids)
         #expect(registry.definitions.allSatisfy { !$0.summary.isEmpty && !$0.metrics.isEmpty })
     }
 
     @Test func wrongRequests() throws {
-        let registry = try SuiteRegistry()
-        #expect(throws: SuiteError.unknownSuite(id: "demmo", known: registry.definitions.map(\.id))) {
-            _ = try registry.suite("demmo")
+        let registry = try TestSetRegistry()
+        #expect(throws: TestSetError.unknownTestSet(id: "demmo", known: registry.definitions.map(\.id))) {
+            _ = try registry.testSet("demmo")
         }
         #expect(
-            "\(SuiteError.unknownSuite(id: "ucf", known: ["demo", "ucf-101"]))".contains(
+            "\(TestSetError.unknownTestSet(id: "ucf", known: ["demo", "ucf-101"]))".contains(
                 "did you mean ucf-101?"))
-        #expect(throws: SuiteError.needsData(suite: "folder")) { _ = try registry.suite("folder") }
-        #expect(throws: SuiteError.takesNoData(suite: "demo", path: "x")) {
-            _ = try registry.suite("demo", files: "x")
+        #expect(throws: TestSetError.needsData(testSet: "folder")) { _ = try registry.testSet("folder") }
+        #expect(throws: TestSetError.takesNoData(testSet: "demo", path: "x")) {
+            _ = try registry.testSet("demo", files: "x")
         }
-        #expect(SuiteError.needsData(suite: "folder").exitCode == 64)
+        #expect(TestSetError.needsData(testSet: "folder").exitCode == 64)
     }
 
     private static let definition = """
@@ -38,39 +38,39 @@ struct SuiteRegistryTests {
         sampler: { steps: 5, text_guidance: 7.5 }
         """
 
-    /// A new suite is a folder of files and no code.
-    @Test func aSuiteIsAFolder() throws {
+    /// A new test set is a folder of files and no code.
+    @Test func aTestSetIsAFolder() throws {
         let root = try TemporaryFolder()
         try root.write(Self.definition, to: "mine/suite.yaml")
         try root.image("mine/x.png", grey: 33)
         try root.write("id,category,image,prompt\nx,grey,x.png,a grey picture\n", to: "mine/rows.csv")
         try root.write("not a suite", to: "README.md")
-        let suite = try SuiteRegistry(root: root.path).suite("mine")
-        #expect((suite.id, suite.version, suite.title) == ("mine", "2", "Mine"))
-        #expect(suite.protocolSettings.width == 32 && suite.protocolSettings.height == 24)
-        #expect(suite.definition.conditioningFrame == .middle)
-        #expect(suite.definition.sampler.steps == 5 && suite.definition.sampler.textGuidance == 7.5)
-        #expect(suite.definition.weights == .official)
-        #expect(try suite.firstFrame(of: suite.samples[0]).pixels[0] == 33)
+        let testSet = try TestSetRegistry(root: root.path).testSet("mine")
+        #expect((testSet.id, testSet.version, testSet.title) == ("mine", "2", "Mine"))
+        #expect(testSet.protocolSettings.width == 32 && testSet.protocolSettings.height == 24)
+        #expect(testSet.definition.conditioningFrame == .middle)
+        #expect(testSet.definition.sampler.steps == 5 && testSet.definition.sampler.textGuidance == 7.5)
+        #expect(testSet.definition.weights == .official)
+        #expect(try testSet.firstFrame(of: testSet.samples[0]).pixels[0] == 33)
     }
 
-    @Test func suitesOfTheUsersOwnJoinThoseOfTheProgram() throws {
+    @Test func testSetsOfTheUsersOwnJoinThoseOfTheProgram() throws {
         let own = try TemporaryFolder()
         try own.write(Self.definition, to: "mine/suite.yaml")
-        let registry = try SuiteRegistry(own: [own.path])
+        let registry = try TestSetRegistry(own: [own.path])
         #expect(Set(registry.definitions.map(\.id)).isSuperset(of: ["demo", "mine"]))
         #expect(try registry.folder(of: registry.definition("mine")) == own.path + "/mine")
 
         let twin = try TemporaryFolder()
         try twin.write(Self.definition.replacing("id: mine", with: "id: demo"), to: "demo/suite.yaml")
         #expect {
-            try SuiteRegistry(own: [twin.path])
+            try TestSetRegistry(own: [twin.path])
         } throws: {
             "\($0)".contains("duplicate test set “demo”")
         }
         let empty = try TemporaryFolder()
         #expect {
-            try SuiteRegistry(own: [empty.path])
+            try TestSetRegistry(own: [empty.path])
         } throws: {
             "\($0)".contains("expected folders with a suite.yaml, found none")
         }
@@ -89,9 +89,9 @@ struct SuiteRegistryTests {
         let root = try TemporaryFolder()
         let file = try root.write(text, to: "mine/suite.yaml")
         do {
-            _ = try SuiteRegistry(root: root.path)
+            _ = try TestSetRegistry(root: root.path)
             Issue.record("no error")
-        } catch let error as SuiteError {
+        } catch let error as TestSetError {
             #expect("\(error)".contains(file))
             #expect(says.isEmpty || "\(error)".contains(says), "\(error)")
         }
@@ -102,18 +102,18 @@ struct SuiteRegistryTests {
         let folder = try TemporaryFolder()
         try folder.write("no picture", to: "x.png")
         try folder.write("a grey picture", to: "x.txt")
-        var definition = try SuiteRegistry().definition("folder")
+        var definition = try TestSetRegistry().definition("folder")
         #expect(definition.imageMetrics == ["i2v_subject"])
         let hash = "de37a5f9386b99703affab62daa49aa602f93f8a6126210a3c091dbdc6a95972"
-        #expect(try FolderSuite(definition: definition, path: folder.path).hash == hash)
+        #expect(try FolderTestSet(definition: definition, path: folder.path).hash == hash)
         definition.metrics.removeLast()
-        #expect(try FolderSuite(definition: definition, path: folder.path).hash != hash)
+        #expect(try FolderTestSet(definition: definition, path: folder.path).hash != hash)
     }
 
     @Test func definitionsSurviveCoding() throws {
-        for definition in try SuiteRegistry().definitions {
+        for definition in try TestSetRegistry().definitions {
             let coded = try JSONEncoder().encode(definition)
-            #expect(try JSONDecoder().decode(SuiteDefinition.self, from: coded) == definition)
+            #expect(try JSONDecoder().decode(TestSetDefinition.self, from: coded) == definition)
         }
     }
 }

@@ -1,8 +1,8 @@
 import Analysis
 import Statistics
 
-/// The part of one suite's report that a page shows. Marks, findings, categories and the chart all read it, so they agree.
-struct PageSuite {
+/// The part of one test set's report that a page shows. Marks, findings, categories and the chart all read it, so they agree.
+struct PageTestSet {
     /// What the marks compare each variant with.
     enum Reference: Hashable {
         /// The variant before it, from which it differs in one component.
@@ -33,7 +33,7 @@ struct PageSuite {
         var contrast: VariantContrast { VariantContrast(variant, against: baseline) }
     }
 
-    /// nil on the page of a single suite.
+    /// nil on the page of a single test set.
     let name: String?
     let context: ReportContext
     let metrics: [MetricInfo]
@@ -51,7 +51,7 @@ struct PageSuite {
     private let bestVariants: [String: String]
 
     /// - Parameters:
-    ///   - columns: the variants of the main table, some of which may belong to other suites.
+    ///   - columns: the variants of the main table, some of which may belong to other test sets.
     ///   - block: ids of the variants that it is limited to.
     init(
         _ name: String?, _ context: ReportContext, metrics: [MetricInfo], columns: [Variant],
@@ -104,11 +104,12 @@ struct PageSuite {
     var content: ReportContent { context.content }
 
     /// The parts in which variants can be compared: its blocks of shared samples, or else the whole.
-    var comparableParts: [PageSuite] {
+    var comparableParts: [PageTestSet] {
         guard reference == .withinBlock else { return [self] }
         return context.sampleBlocks.filter { $0.count > 1 }.map { block in
             let columns = variants.filter { block.contains($0.id) }
-            return PageSuite(name, context, metrics: metrics, columns: columns, labels: labels, block: block)
+            return PageTestSet(
+                name, context, metrics: metrics, columns: columns, labels: labels, block: block)
         }
     }
 
