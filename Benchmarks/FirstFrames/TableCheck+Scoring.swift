@@ -269,9 +269,9 @@ extension TableCheck {
 
     /// Whether wrong guesses have put unrelated videos into one sample, or given them one image. Intervals depend on that.
     package var hasWrongGroups: Bool {
-        func unit(_ row: VideoTable.Row) -> String { row.sample.image ?? row.sample.id }
-        return table.rows.indices.twins { unit(table.rows[$0]) }.contains { rows in
-            Set(rows.map { unit(corrected.rows[$0]) }).count > 1
+        func group(_ row: VideoTable.Row) -> String { row.sample.image ?? row.sample.id }
+        return table.rows.indices.twins { group(table.rows[$0]) }.contains { rows in
+            Set(rows.map { group(corrected.rows[$0]) }).count > 1
         }
     }
 
@@ -289,7 +289,7 @@ extension TableCheck {
     /// - Parameter areSeedsGuessed: whether to compare all videos of a sample, instead of the first.
     /// - Returns: whether equal frames were found in samples that counted as independent.
     package mutating func groupEqualFrames(areSeedsGuessed: Bool) throws -> Bool {
-        func unit(_ index: Int) -> String { table.rows[index].sample.group ?? table.rows[index].sample.id }
+        func group(_ index: Int) -> String { table.rows[index].sample.group ?? table.rows[index].sample.id }
         var areRelated = false
         for all in table.models {
             var rows = all.filter { index in
@@ -299,7 +299,7 @@ extension TableCheck {
             if !areSeedsGuessed { rows = rows.uniqued { table.rows[$0].sample.id } }
             guard rows.count > 2 else { continue }
             let families = try frames.twins(among: videos(rows)).map { $0.map { rows[$0] } }
-            let joining = families.filter { Set($0.map(unit)).count > 1 }
+            let joining = families.filter { Set($0.map(group)).count > 1 }
             // One frame for most samples is a title, or one image with many prompts.
             guard !joining.isEmpty, families.allSatisfy({ 2 * $0.count <= rows.count }) else { continue }
             areRelated = true
@@ -308,8 +308,8 @@ extension TableCheck {
             }
 
             // If the groups that names suggest run across the frames, the frames replace them. Otherwise they join them.
-            let areCrossed = rows.grouped(by: unit).allSatisfy { Set($0.compactMap { twins[$0] }).count > 1 }
-            let keys = table.rows.indices.map { areCrossed ? table.rows[$0].sample.id : unit($0) }
+            let areCrossed = rows.grouped(by: group).allSatisfy { Set($0.compactMap { twins[$0] }).count > 1 }
+            let keys = table.rows.indices.map { areCrossed ? table.rows[$0].sample.id : group($0) }
             var labels: [String: String] = [:]
             for family in joining {
                 let known = family.compactMap { labels[keys[$0]] }.first

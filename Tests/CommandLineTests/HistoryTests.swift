@@ -137,7 +137,7 @@ struct HistoryTests {
         try project.evaluate(["score", "renamed"], Self.flicker)
         let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
         #expect(
-            try store.units(run: 1).map(\.file?.path)
+            try store.videos(run: 1).map(\.file?.path)
                 == ["a", "b", "c"].map { project.path("renamed/\($0).npy") })
     }
 

@@ -92,7 +92,7 @@ struct OldStoreTests {
         #expect(others[0] == others[1])
         #expect(after.count { $0.hasPrefix("| decode") } == 2)
         let store = try Store(path: workspace.path("86022f7/faults/store.sqlite"), access: .readOnly)
-        let traits = try store.units(run: 1).flatMap { $0.file?.traits ?? [] }
+        let traits = try store.videos(run: 1).flatMap { $0.file?.traits ?? [] }
         #expect(
             Set(traits).isSuperset(of: [.variableFrameRate, .whiteTransparency, .unitRange, .signedRange]))
         #expect(

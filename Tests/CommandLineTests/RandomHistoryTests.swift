@@ -272,12 +272,12 @@ private final class SweepHistory {
         _ = project.takeCalls()
         let stored = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
         let run = try #require(try stored.lastExperiment()?.testSets[0].run)
-        for unit in try stored.units(run: run) where unit.status == .finished {
-            let prompt = try #require(prompts[unit.sample])
+        for video in try stored.videos(run: run) where video.status == .finished {
+            let prompt = try #require(prompts[video.sample])
             merged.insert(
                 Video(
-                    variant: variants[unit.variantIndex], seed: unit.seed, sample: unit.sample, prompt: prompt
-                ))
+                    variant: variants[video.variantIndex], seed: video.seed, sample: video.sample,
+                    prompt: prompt))
         }
     }
 

@@ -79,7 +79,7 @@ struct TestSetSampleTests {
         func files() throws -> Set<String> {
             try run("sweep plan.yaml --out runs/out")
             let store = try Store(path: model.project.path("runs/out/store.sqlite"), access: .readOnly)
-            return Set(try store.units(run: #require(store.runsByRequest().first)).compactMap(\.file?.path))
+            return Set(try store.videos(run: #require(store.runsByRequest().first)).compactMap(\.file?.path))
         }
         let before = try files()
         try run("sweep plan.yaml --shard 1/1 --out runs/parts")

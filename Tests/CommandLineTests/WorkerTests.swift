@@ -250,7 +250,7 @@ import Testing
             try #require(result.status == 0, "\(result)")
             let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
             let run = try #require(try store.runs().last).id
-            return try store.units(run: run).map { try store.scores(run: run)[$0.video]?.first?.value }
+            return try store.videos(run: run).map { try store.scores(run: run)[$0.id]?.first?.value }
         }
         for (start, name) in ["a", "b"].enumerated() {
             _ = try workspace.clip("videos/\(name).mp4", start: start)

@@ -10,17 +10,16 @@ import Testing
     ])
     func aModelLacksOnlyTheSamplesOfItsPartners(models: [String], missing: Int) {
         let samples = Set(models.joined()).sorted()
-        var units: [RunUnit] = []
+        var videos: [RunVideo] = []
         for (variantIndex, own) in models.enumerated() {
             for sample in samples {
                 let isPresent = own.contains(sample)
-                units.append(
-                    RunUnit(
-                        video: Int64(units.count), variantIndex: variantIndex, sample: String(sample),
-                        seed: 0,
+                videos.append(
+                    RunVideo(
+                        id: Int64(videos.count), variantIndex: variantIndex, sample: String(sample), seed: 0,
                         status: isPresent ? .finished : .failed, isAbsent: !isPresent))
             }
         }
-        #expect(units.expected.count(where: \.isAbsent) == missing)
+        #expect(videos.expected.count(where: \.isAbsent) == missing)
     }
 }

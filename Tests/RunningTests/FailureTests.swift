@@ -135,7 +135,7 @@ struct FailureTests {
         let outcome = try bench.run()
         #expect(outcome.isComplete)
         #expect(try bench.open().samples(run: outcome.run)[0].prompt == prompt)
-        let paths = try bench.open().units(run: outcome.run).compactMap(\.file?.path)
+        let paths = try bench.open().videos(run: outcome.run).compactMap(\.file?.path)
         #expect(paths.allSatisfy { $0.hasPrefix("videos/") && !$0.contains("..") && !$0.contains("\n") })
     }
 
@@ -178,7 +178,7 @@ struct FailureTests {
                 + store.rows("SELECT * FROM set_score WHERE run = \(run)")
         }
         let before = try results(first.run)
-        let file = try #require(try store.units(run: first.run)[0].file)
+        let file = try #require(try store.videos(run: first.run)[0].file)
         let path = store.absolute(file.path)
         let original = try Data(contentsOf: URL(fileURLWithPath: path))
         let other = Data("other bytes".utf8)
@@ -198,7 +198,7 @@ struct FailureTests {
         #expect(whole.isComplete && whole.work.generated == 1)
         #expect(try Data(contentsOf: URL(fileURLWithPath: path)) == other)
         // A finished run keeps what it has when its command is repeated.
-        let made = store.absolute(try #require(try store.units(run: whole.run)[0].file).path)
+        let made = store.absolute(try #require(try store.videos(run: whole.run)[0].file).path)
         try other.write(to: URL(fileURLWithPath: made))
         #expect(try bench.run().isComplete)
         #expect(try results(whole.run) == finished)
@@ -224,7 +224,7 @@ struct FailureTests {
             bench.framesPerSecond = rate
             let outcome = try bench.run()
             #expect(outcome.isComplete)
-            let found = try bench.open().units(run: outcome.run).compactMap(\.file?.framesPerSecond)
+            let found = try bench.open().videos(run: outcome.run).compactMap(\.file?.framesPerSecond)
             #expect(found == [rate])
         }
     }
@@ -233,7 +233,7 @@ struct FailureTests {
     func occupied() throws {
         let bench = try Bench(samples: 1)
         func files() throws -> [String] {
-            try bench.open().units(run: 1).compactMap(\.file?.path)
+            try bench.open().videos(run: 1).compactMap(\.file?.path)
         }
         #expect(try bench.run().isComplete)
         let paths = try files()

@@ -78,9 +78,9 @@ struct PipelineTests {
         ]
         let earlier = [Timing(stage: "generate", seconds: 7)]
         let present = [Timing(stage: "generate", seconds: 2), Timing(stage: "generate.wait", seconds: 3)]
-        for (unit, timings) in zip(try store.units(run: run), [earlier, present]) {
-            try store.revise(timings + overhead, video: unit.video, origin: Origin(run: run))
-            let whole = try store.stages(run: run, variantIndex: unit.variantIndex).first {
+        for (video, timings) in zip(try store.videos(run: run), [earlier, present]) {
+            try store.revise(timings + overhead, video: video.id, origin: Origin(run: run))
+            let whole = try store.stages(run: run, variantIndex: video.variantIndex).first {
                 $0.stage == "generate"
             }
             #expect(whole?.seconds == 2)

@@ -118,7 +118,7 @@ struct ResumeTests {
         let outcome = try bench.run()
         let before = try bench.contents()
         let store = try bench.open()
-        let file = try #require(try store.units(run: outcome.run)[3].file)
+        let file = try #require(try store.videos(run: outcome.run)[3].file)
         try FileManager.default.removeItem(atPath: store.absolute(file.path))
         #expect(try bench.run().work == RunOutcome.Work(generated: 1, decoded: 0, scored: 0))
         #expect(FileManager.default.fileExists(atPath: store.absolute(file.path)))

@@ -9,11 +9,11 @@ import Testing
 struct RoundTests {
     /// Two variants; the first half of the samples is of one category.
     private func rounds(samples: Int, batch: Int = 1, referenceVariantIndex: Int? = nil) -> GenerationRounds {
-        let units = (0..<2).flatMap { variantIndex in
-            (0..<samples).map { RunUnit(expected: "\($0)", variantIndex: variantIndex, seed: 0, video: -1) }
+        let videos = (0..<2).flatMap { variantIndex in
+            (0..<samples).map { RunVideo(expected: "\($0)", variantIndex: variantIndex, seed: 0, id: -1) }
         }
         return GenerationRounds(
-            units, category: { (Int($0) ?? 0) < samples / 2 ? "first" : "second" },
+            videos, category: { (Int($0) ?? 0) < samples / 2 ? "first" : "second" },
             referenceVariantIndex: referenceVariantIndex,
             batch: batch)
     }

@@ -7,7 +7,7 @@ import Workers
 @Suite("The order in which workers get their videos")
 struct WorkerScheduleTests {
     private struct Simulation {
-        var videos: [RunUnit] = []
+        var videos: [RunVideo] = []
         var loads = 0
         var loadingFraction = 0.0
     }
@@ -19,11 +19,10 @@ struct WorkerScheduleTests {
         var isDone = false
     }
 
-    private static func order(variants: Int, samples: Int) -> [[RunUnit]] {
+    private static func order(variants: Int, samples: Int) -> [[RunVideo]] {
         (0..<samples).map { sample in
             (0..<variants).map {
-                RunUnit(
-                    expected: "\(sample)", variantIndex: $0, seed: 0, video: Int64(sample * variants + $0))
+                RunVideo(expected: "\(sample)", variantIndex: $0, seed: 0, id: Int64(sample * variants + $0))
             }
         }
     }
@@ -44,13 +43,13 @@ struct WorkerScheduleTests {
         while let index = workers.indices.filter({ !workers[$0].isDone })
             .min(by: { workers[$0].clock < workers[$1].clock })
         {
-            guard let unit = schedule.next(for: index, usage: workers[index].usage)?.first else {
+            guard let video = schedule.next(for: index, usage: workers[index].usage)?.first else {
                 workers[index].isDone = true
                 continue
             }
-            let loads = workers[index].model != model(unit.variantIndex)
+            let loads = workers[index].model != model(video.variantIndex)
             if loads {
-                workers[index].model = model(unit.variantIndex)
+                workers[index].model = model(video.variantIndex)
                 workers[index].usage = WorkerPool.Usage()
                 result.loads += 1
             }
@@ -59,7 +58,7 @@ struct WorkerScheduleTests {
                 videos: 1, loading: announces ? seconds : 0, working: announces ? 1 : 1 + seconds,
                 includesLoading: loads && !announces)
             workers[index].clock += seconds + 1
-            result.videos.append(unit)
+            result.videos.append(video)
         }
         result.loadingFraction = Double(result.loads) * loading / workers.map(\.clock).reduce(0, +)
         return result
@@ -68,7 +67,7 @@ struct WorkerScheduleTests {
     @Test(arguments: [1, 8]) func variantsOfOneModelAdvanceTogether(workers: Int) {
         let result = simulate(variants: 12, samples: 10, workers: workers) { _ in 0 }
         #expect(result.loads == workers)
-        #expect(result.videos.map(\.video) == Array(0..<120))
+        #expect(result.videos.map(\.id) == Array(0..<120))
     }
 
     @Test func aSmallSweepLoadsEachCheckpointOnce() {
@@ -83,7 +82,7 @@ struct WorkerScheduleTests {
             $0
         }
         #expect(result.loadingFraction <= 0.05)
-        #expect(result.videos.map(\.video).sorted() == Array(0..<1800))
+        #expect(result.videos.map(\.id).sorted() == Array(0..<1800))
         #expect(Set(result.videos.prefix(400).map(\.variantIndex)).count == 6)
     }
 

@@ -24,19 +24,19 @@ struct JoiningTests {
         let extractor = ExtractorRecord(
             hash: "e", name: "e", version: 1, weightsName: "w", weightsHash: "w", provenance: "synthetic",
             arithmetic: "fp32")
-        for unit in try store.units(run: run) where samples.contains(unit.sample) {
-            let content = "\(hash) \(unit.variantIndex) \(unit.sample)"
+        for video in try store.videos(run: run) where samples.contains(video.sample) {
+            let content = "\(hash) \(video.variantIndex) \(video.sample)"
             try store.finish(
-                video: unit.video,
+                video: video.id,
                 file: VideoFile(
-                    sha256: content, path: "videos/\(unit.variantIndex)\(unit.sample).mp4", frames: 16,
+                    sha256: content, path: "videos/\(video.variantIndex)\(video.sample).mp4", frames: 16,
                     width: 64,
                     height: 64, framesPerSecond: 8), timings: [Timing(stage: "generate", seconds: 1)])
             let feature = FeatureRecord(
                 address: .init(extractor: "e", preprocessing: "p", kind: .frames, content: content),
                 elements: [1, 2], rows: 2, columns: 1)
             try store.finish(
-                scoring: unit.video,
+                scoring: video.id,
                 ScoredVideo(
                     extractors: [extractor], features: [feature],
                     scores: [
@@ -78,7 +78,7 @@ struct JoiningTests {
             let store = try Self.store(scratch)
             for other in order { try store.copy(.shard, from: other.store) }
             #expect(try Self.contents(store) == Self.contents(complete))
-            #expect(try store.units(run: 1).allSatisfy { $0.status == .finished })
+            #expect(try store.videos(run: 1).allSatisfy { $0.status == .finished })
         }
     }
 
@@ -89,7 +89,7 @@ struct JoiningTests {
         try Self.work(finished, samples: ["a", "b"])
         let failed = try Self.store(open)
         let run = try failed.register(exampleRequest())
-        for unit in try failed.units(run: run).prefix(2) { try failed.fail(video: unit.video, cause: "no") }
+        for video in try failed.videos(run: run).prefix(2) { try failed.fail(video: video.id, cause: "no") }
         try finished.copy(.shard, from: open.store)
         #expect(try finished.rows("SELECT DISTINCT status FROM video") == [#""finished""#])
         try failed.copy(.shard, from: done.store)
@@ -99,8 +99,8 @@ struct JoiningTests {
         _ = try empty.register(exampleRequest())
         let again = try Scratch()
         let failing = try Self.store(again)
-        for unit in try failing.units(run: failing.register(exampleRequest())).prefix(1) {
-            try failing.fail(video: unit.video, cause: "no")
+        for video in try failing.videos(run: failing.register(exampleRequest())).prefix(1) {
+            try failing.fail(video: video.id, cause: "no")
         }
         try empty.copy(.shard, from: again.store)
         #expect(

@@ -171,7 +171,7 @@ struct OpeningTests {
         }
         let store = try Store(path: scratch.store, maximumPages: pages + 8)
         let run = try store.register(exampleRequest())
-        let video = try #require(try store.units(run: run).first).video
+        let video = try #require(try store.videos(run: run).first).id
         try store.finish(video: video, file: exampleFile, timings: [])
         let feature = FeatureRecord(
             address: .init(extractor: "e", preprocessing: "p", kind: .frames, content: "f00d"),
@@ -187,7 +187,7 @@ struct OpeningTests {
         }
         #expect(try store.settledMetrics(videos: [video]).isEmpty)
         #expect(try store.extractors().isEmpty)
-        #expect(try store.units(run: run).first?.file == exampleFile)
+        #expect(try store.videos(run: run).first?.file == exampleFile)
         #expect(try store.problems() == ["the video videos/a.mp4 is recorded as finished and is not there"])
     }
 
@@ -245,7 +245,7 @@ struct OpeningTests {
         let run = try store.register(exampleRequest())
         let copy = scratch.folder + "/copy.sqlite"
         try FileManager.default.copyItem(atPath: scratch.store, toPath: copy)
-        #expect(try Store(path: copy, access: .readOnly).units(run: run).count == 4)
+        #expect(try Store(path: copy, access: .readOnly).videos(run: run).count == 4)
         withExtendedLifetime(store) {}
     }
 

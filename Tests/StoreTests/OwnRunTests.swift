@@ -24,18 +24,18 @@ struct OwnRunTests {
 
     /// Gives every video of a run a file and a score, except that the last one may fail.
     private func work(on run: Int64, failing: Bool) throws {
-        let units = try store.units(run: run)
-        for unit in units where unit.status != .finished {
-            if failing, unit == units.last {
-                try store.fail(video: unit.video, cause: .other("out of memory"), origin: Origin(run: run))
+        let videos = try store.videos(run: run)
+        for video in videos where video.status != .finished {
+            if failing, video == videos.last {
+                try store.fail(video: video.id, cause: .other("out of memory"), origin: Origin(run: run))
             } else {
-                try store.finish(video: unit.video, file: exampleFile, timings: [], origin: Origin(run: run))
+                try store.finish(video: video.id, file: exampleFile, timings: [], origin: Origin(run: run))
             }
         }
-        for unit in try store.units(run: run) where unit.status == .finished {
+        for video in try store.videos(run: run) where video.status == .finished {
             var score = ScoreRecord(exampleRequest().metrics[0], status: .finished, value: 0.5)
-            score.key = "key of \(unit.variantIndex) \(unit.sample)"
-            try store.show(score, video: unit.video, run: run)
+            score.key = "key of \(video.variantIndex) \(video.sample)"
+            try store.show(score, video: video.id, run: run)
         }
         try store.finish(run: run, state: failing ? .partial : .finished)
     }
@@ -48,7 +48,7 @@ struct OwnRunTests {
         #expect(try store.experiments().map(\.testSets[0].run) == [first, second])
         #expect(second != first)
         #expect(try store.run(second).state == .finished)
-        #expect(try store.units(run: second) == store.units(run: first))
+        #expect(try store.videos(run: second) == store.videos(run: first))
         #expect(try store.rows("SELECT count(*) FROM run_score GROUP BY run") == ["4", "4"])
         #expect(try store.runs().map(\.plan) == ["1%", "2%"].map(Self.plan))
         #expect(try register(margin: "2%") == second)
@@ -57,13 +57,13 @@ struct OwnRunTests {
     @Test func aLaterExperimentLeavesTheFailuresOfAnEarlierOne() throws {
         let first = try register(margin: "1%")
         try work(on: first, failing: true)
-        let units = try store.units(run: first)
+        let videos = try store.videos(run: first)
         let record = try store.run(first)
 
         let second = try register(margin: "2%")
         try work(on: second, failing: false)
-        #expect(try store.units(run: second).allSatisfy { $0.status == .finished })
-        #expect(try store.units(run: first) == units)
+        #expect(try store.videos(run: second).allSatisfy { $0.status == .finished })
+        #expect(try store.videos(run: first) == videos)
         #expect(try store.run(first) == record)
         #expect(try store.rows("SELECT count(*) FROM run_score GROUP BY run") == ["3", "4"])
     }

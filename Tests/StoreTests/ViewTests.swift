@@ -10,17 +10,17 @@ struct ViewTests {
         let scratch = try Scratch()
         let store = try Store(path: scratch.store)
         let run = try store.register(exampleRequest())
-        let units = try store.units(run: run)
-        for (index, unit) in units.prefix(2).enumerated() {
+        let videos = try store.videos(run: run)
+        for (index, video) in videos.prefix(2).enumerated() {
             var file = exampleFile
             file.sha256 += "\(index)"
-            try store.finish(video: unit.video, file: file, timings: [])
+            try store.finish(video: video.id, file: file, timings: [])
             let score = ScoreRecord(
                 metric: "flicker", version: 1, weights: "", provenance: "", status: .finished,
                 value: Double(index))
-            try store.finish(scoring: unit.video, ScoredVideo(scores: [score]))
+            try store.finish(scoring: video.id, ScoredVideo(scores: [score]))
         }
-        try store.fail(video: units[2].video, cause: "broken")
+        try store.fail(video: videos[2].id, cause: "broken")
         let lines = try store.rows("SELECT variant, sample, metric, value, status, reason FROM scores_long")
         #expect(
             lines.sorted() == [
@@ -59,12 +59,12 @@ struct ViewTests {
                     imageHash: nil)
             }
             for request in [earlier, exampleRequest()] {
-                for unit in try store.units(run: store.register(request)) {
-                    try store.finish(video: unit.video, file: exampleFile, timings: [])
+                for video in try store.videos(run: store.register(request)) {
+                    try store.finish(video: video.id, file: exampleFile, timings: [])
                     let score = ScoreRecord(
                         metric: "flicker", version: 1, weights: "", provenance: "", status: .finished,
                         value: 0.5)
-                    try store.finish(scoring: unit.video, ScoredVideo(scores: [score]))
+                    try store.finish(scoring: video.id, ScoredVideo(scores: [score]))
                 }
             }
             return try DatabaseQueue(path: scratch.store).read { database in
@@ -84,7 +84,7 @@ struct ViewTests {
         var request = exampleRequest(planHash: "other")
         request.metrics[0].identity = "other weights"
         let second = try store.register(request)
-        let video = try store.units(run: first)[0].video
+        let video = try store.videos(run: first)[0].id
         try store.finish(video: video, file: exampleFile, timings: [])
         let score = ScoreRecord(
             metric: "flicker", version: 1, weights: "", provenance: "", status: .finished, value: 0.5)

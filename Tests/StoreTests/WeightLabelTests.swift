@@ -20,14 +20,14 @@ struct WeightLabelTests {
         let scratch = try Scratch()
         let store = try Store(path: scratch.store)
         let run = try store.register(request(.official))
-        let videos = try store.units(run: run).map(\.video)
+        let videos = try store.videos(run: run).map(\.id)
         let score = ScoreRecord(
             metric: "subject", version: 1, weights: "same", provenance: "official", status: .finished,
             value: 0.5)
         try store.finish(scoring: videos[0], ScoredVideo(scores: [score]))
 
         #expect(try store.register(request(.unverified)) == run)
-        #expect(try store.units(run: run).map(\.video) == videos)
+        #expect(try store.videos(run: run).map(\.id) == videos)
         func rows(_ query: String) throws -> [String] {
             try store.rows(query).map { $0.replacing("\"", with: "") }
         }

@@ -110,11 +110,12 @@ struct CategoryResults {
     private func pValues(_ column: Column) -> [String: Double] {
         guard !testSet.content.isSequential(column.metric.id) else { return [:] }
         let groups = testSet.content.sampleGroups
-        let units = column.samples.grouped { [$0.category, groups[$0.name] ?? $0.name] }
-        let test = RankSumTest(units.map { Summary($0.map(\.value))?.mean ?? 0 })
-        let members = Dictionary(grouping: units.indices) { units[$0][0].category }
-        return members.filter { min($1.count, units.count - $1.count) >= Self.fewestSamples }.mapValues(
-            test.pValue(of:))
+        let groupedSamples = column.samples.grouped { [$0.category, groups[$0.name] ?? $0.name] }
+        let test = RankSumTest(groupedSamples.map { Summary($0.map(\.value))?.mean ?? 0 })
+        let members = Dictionary(grouping: groupedSamples.indices) { groupedSamples[$0][0].category }
+        return members.filter { min($1.count, groupedSamples.count - $1.count) >= Self.fewestSamples }
+            .mapValues(
+                test.pValue(of:))
     }
 
     /// Those behind the marks.

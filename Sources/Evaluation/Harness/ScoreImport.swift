@@ -117,11 +117,11 @@ package struct ScoreImport {
     /// Stores everything at once, so that an import is there as a whole or not at all.
     private func keep(_ resolved: ResolvedPlan, as run: Int64, in store: Store, _ note: (Note) -> Void) throws
     {
-        let units = try store.units(run: run)
-        let entries = units.map(resolved.ratings.entries)
+        let videos = try store.videos(run: run)
+        let entries = videos.map(resolved.ratings.entries)
         let decoder = try GuardedDecoder(store)
         let rate = resolved.plan.testSet.settings.framesPerSecond
-        let files = Parallel.map(units.count) { place in
+        let files = Parallel.map(videos.count) { place in
             Result {
                 try entries[place].lazy.compactMap(\.file).first.map {
                     try Self.video($0, in: store, decoder, assumedRate: rate)
@@ -129,11 +129,11 @@ package struct ScoreImport {
             }
         }
         try store.together {
-            for (place, unit) in units.enumerated() {
+            for (place, video) in videos.enumerated() {
                 guard !entries[place].isEmpty else {
                     let reason = Reason.noVideo(
-                        variantID: resolved.plan.variants[unit.variantIndex].id, number: unit.seed)
-                    try store.fail(video: unit.video, cause: reason)
+                        variantID: resolved.plan.variants[video.variantIndex].id, number: video.seed)
+                    try store.fail(video: video.id, cause: reason)
                     continue
                 }
                 if case .failure(let error) = files[place] {
@@ -141,8 +141,8 @@ package struct ScoreImport {
                         Note("scores imported, but their video cannot be read: \(error.readableDescription)"))
                 }
                 let scored = ScoredVideo(
-                    file: try? files[place].get(), scores: resolved.ratings.scores(of: unit))
-                try store.finish(scoring: unit.video, scored, origin: Origin(run: run))
+                    file: try? files[place].get(), scores: resolved.ratings.scores(of: video))
+                try store.finish(scoring: video.id, scored, origin: Origin(run: run))
             }
             try store.finish(run: run, state: .finished)
         }

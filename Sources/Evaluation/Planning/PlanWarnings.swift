@@ -149,15 +149,15 @@ package struct PlanWarnings {
     private var fewSamples: [String] {
         guard compared.count > 1, computed.contains(where: { $0.describesSets != true }) else { return [] }
         // Early stopping ignores the groups.
-        let units = plan.hashed.stopping == nil ? resolved.independentGroups : plan.selection.count
-        let noun = units < plan.selection.count ? "independent group" : "sample"
-        let families = ComparisonFamily.all(of: plan).filter { units < $0.samplesNeeded }
+        let groupCount = plan.hashed.stopping == nil ? resolved.independentGroups : plan.selection.count
+        let noun = groupCount < plan.selection.count ? "independent group" : "sample"
+        let families = ComparisonFamily.all(of: plan).filter { groupCount < $0.samplesNeeded }
         guard let needed = families.first?.samplesNeeded else { return [] }
         let factors = families.flatMap(\.factors).uniqued().joined(separator: ", ")
         let subject =
             factors.isEmpty ? "difference between the models" : "contrast between the variants in \(factors)"
         return [
-            "with \(CountText.text(units, noun)), no \(subject) can be significant; at least "
+            "with \(CountText.text(groupCount, noun)), no \(subject) can be significant; at least "
                 + "\(needed) \(noun)s are needed (more seeds do not help)"
         ]
     }

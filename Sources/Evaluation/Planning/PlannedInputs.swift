@@ -31,20 +31,20 @@ package struct PlannedInputs {
     }
 
     /// The sample as this video has it.
-    package func sample(of unit: RunUnit) -> Sample {
-        own[resolved.plan.place(of: unit)] ?? member(unit.sample).sample
+    package func sample(of video: RunVideo) -> Sample {
+        own[resolved.plan.place(of: video)] ?? member(video.sample).sample
     }
 
-    package func video(_ unit: RunUnit) -> VideoPairs.Video {
+    package func video(_ video: RunVideo) -> VideoPairs.Video {
         VideoPairs.Video(
-            sample: sample(of: unit), place: resolved.plan.place(of: unit), address: .init(unit),
-            frames: unit.file?.frames, rate: unit.file?.framesPerSecond)
+            sample: sample(of: video), place: resolved.plan.place(of: video), address: .init(video),
+            frames: video.file?.frames, rate: video.file?.framesPerSecond)
     }
 
-    package func inputs(of unit: RunUnit) -> RecordedInputs {
-        let shared = member(unit.sample)
-        let sample = sample(of: unit)
-        let place = resolved.plan.place(of: unit)
+    package func inputs(of runVideo: RunVideo) -> RecordedInputs {
+        let shared = member(runVideo.sample)
+        let sample = sample(of: runVideo)
+        let place = resolved.plan.place(of: runVideo)
         var values = VideoInputs()
         values.prompt = sample.prompt
         values.image =
@@ -54,7 +54,7 @@ package struct PlannedInputs {
         values.scene = sample.scene
         values.labels = sample.completedLabels
         values.movement = sample.requestedMovement
-        values.clip = clips?.identity(of: video(unit))
+        values.clip = clips?.identity(of: video(runVideo))
 
         let clip = clips?.file(at: place)
         var inputs = RecordedInputs(
@@ -70,19 +70,19 @@ package struct PlannedInputs {
     /// A video with all that its scores depend on.
     ///
     /// - Parameter content: SHA-256 of its file.
-    package func scored(_ unit: RunUnit, at path: String, content: String) -> ScoredFile {
-        let isFound = resolved.plan.variants[unit.variantIndex].kind == .imported
+    package func scored(_ video: RunVideo, at path: String, content: String) -> ScoredFile {
+        let isFound = resolved.plan.variants[video.variantIndex].kind == .imported
         // A custom generator tells the rate of its arrays; other people's have the test set's.
-        let rate = isFound ? nil : unit.file?.framesPerSecond
-        let name = isFound ? path.withoutEnding : unit.sample
+        let rate = isFound ? nil : video.file?.framesPerSecond
+        let name = isFound ? path.withoutEnding : video.sample
         return ScoredFile(
             content: content,
             assumedRate: MediaPath(path).canStateFrameRate
                 ? nil : rate ?? resolved.plan.testSet.settings.framesPerSecond,
-            inputs: (unit.inputs ?? inputs(of: unit)).values,
+            inputs: (video.inputs ?? inputs(of: video)).values,
             name: String(name.split(separator: "/").last ?? ""),
-            sample: unit.sample, frames: resolved.plan.frameSelection(of: unit),
-            imageWindow: resolved.plan.imageWindow(of: unit))
+            sample: video.sample, frames: resolved.plan.frameSelection(of: video),
+            imageWindow: resolved.plan.imageWindow(of: video))
     }
 
     /// Adds to a plan what its samples do not say of their videos, so that other inputs make another plan.
@@ -92,31 +92,32 @@ package struct PlannedInputs {
         guard readsMovement || videos.contains(where: \.hasOwnInputs) else { return }
         var lines: [String] = []
         var movements: [String: CameraMovement] = [:]
-        for unit in finishedUnits {
-            let shared = member(unit.sample)
+        for video in finishedVideos {
+            let shared = member(video.sample)
             var stored = shared.sample
             stored.video = nil
             var usual = VideoInputs(shared)
-            var values = inputs(of: unit).values
+            var values = inputs(of: video).values
             values.clip = nil
             usual.movement = readsMovement ? stored.requestedMovement : values.movement
             guard values != usual else { continue }
             if values.movement != usual.movement {
-                movements[unit.sample] = movements[unit.sample] ?? values.movement
+                movements[video.sample] = movements[video.sample] ?? values.movement
             }
             lines.append(
-                "\(unit.variantIndex) \(unit.sample) \(unit.seed) \((try? CanonicalJSON.text(values)) ?? "")")
+                "\(video.variantIndex) \(video.sample) \(video.seed) \((try? CanonicalJSON.text(values)) ?? "")"
+            )
         }
         plan.inputs.movementsInPaths = movements.isEmpty ? nil : movements
         plan.hashed.ownInputsHash = lines.isEmpty ? nil : SHA256.hex(of: lines.joined(separator: "\n").utf8)
     }
 
     /// The videos that came finished, before a store has rows for them.
-    private var finishedUnits: [RunUnit] {
-        resolved.sources.enumerated().flatMap { variantIndex, source -> [RunUnit] in
+    private var finishedVideos: [RunVideo] {
+        resolved.sources.enumerated().flatMap { variantIndex, source -> [RunVideo] in
             guard case .files(let videos) = source.producer else { return [] }
             return videos.readable(of: resolved.plan.selection).map {
-                RunUnit(expected: $0.sample, variantIndex: variantIndex, seed: $0.index, video: -1)
+                RunVideo(expected: $0.sample, variantIndex: variantIndex, seed: $0.index, id: -1)
             }
         }
     }

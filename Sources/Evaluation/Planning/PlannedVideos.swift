@@ -2,8 +2,8 @@
 package struct PlannedVideos {
     /// The videos of a plan that earlier plans generate, and the scores that those compute for them.
     package struct Shared {
-        package var units: [RunUnit] = []
-        /// Metric columns by `RunUnit.video`.
+        package var videos: [RunVideo] = []
+        /// Metric columns by `RunVideo.video`.
         package var scores: [Int64: Set<String>] = [:]
 
         package init() {}
@@ -24,16 +24,16 @@ package struct PlannedVideos {
         for video in try Self.videos(of: resolved) { scores[video.key, default: []].formUnion(columns) }
     }
 
-    package func units(sharedWith resolved: ResolvedPlan) throws -> Shared {
+    package func videos(sharedWith resolved: ResolvedPlan) throws -> Shared {
         var shared = Shared()
         guard !scores.isEmpty else { return shared }
         for video in try Self.videos(of: resolved) {
             guard let columns = scores[video.key] else { continue }
-            let number = Int64(-1 - shared.units.count)
-            shared.units.append(
-                RunUnit(
-                    expected: video.sample, variantIndex: video.variantIndex, seed: video.key.seed,
-                    video: number))
+            let number = Int64(-1 - shared.videos.count)
+            shared.videos.append(
+                RunVideo(
+                    expected: video.sample, variantIndex: video.variantIndex, seed: video.key.seed, id: number
+                ))
             shared.scores[number] = columns
         }
         return shared

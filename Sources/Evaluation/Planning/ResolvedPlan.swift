@@ -233,9 +233,11 @@ extension ResolvedPlan {
     package var makesVideos: Bool { plan.variants.contains { $0.kind != .imported } }
 
     /// SHA-256 of a video's file, as far as it is known without reading it.
-    package func content(of unit: RunUnit) -> String? {
-        guard case .files(let videos) = sources[unit.variantIndex].producer else { return unit.file?.sha256 }
-        return videos.video(of: unit.sample, number: unit.seed)?.sha256
+    package func content(of video: RunVideo) -> String? {
+        guard case .files(let videos) = sources[video.variantIndex].producer else {
+            return video.file?.sha256
+        }
+        return videos.video(of: video.sample, number: video.seed)?.sha256
     }
 
     /// How many videos are scored at once.

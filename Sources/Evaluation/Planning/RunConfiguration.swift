@@ -236,7 +236,7 @@ extension UInt64 {
     package var stored: Int { Int(truncatingIfNeeded: self) }
 }
 
-extension RunUnit {
+extension RunVideo {
     /// The seed as the user wrote it.
     package var planSeed: UInt64 { UInt64(truncatingIfNeeded: seed) }
 }

@@ -31,7 +31,7 @@ package struct SampleGrouping {
     package init(_ samples: [SampleRecord], declared: (String) -> String?) {
         let needed = PairedPermutationTest.minimumClusters()
         guard samples.count >= needed else { return }
-        func count(_ groups: [String: String]) -> Int { Self.units(of: samples.count, in: groups) }
+        func count(_ groups: [String: String]) -> Int { Self.groupCount(of: samples.count, in: groups) }
 
         let areDeclared = samples.allSatisfy { Self.manifestGroup(declared($0.id)) != nil }
         var used: [String] = []
@@ -79,7 +79,7 @@ package struct SampleGrouping {
     }
 
     /// The number of units that tests resample: groups of related samples, and the other samples.
-    fileprivate static func units(of samples: Int, in groups: [String: String]) -> Int {
+    fileprivate static func groupCount(of samples: Int, in groups: [String: String]) -> Int {
         samples - groups.count + Set(groups.values).count
     }
 }
@@ -87,5 +87,5 @@ package struct SampleGrouping {
 extension ResolvedPlan {
     var grouping: SampleGrouping { SampleGrouping(members) { plan.inputs.declaredGroups?[$0] } }
 
-    var independentGroups: Int { SampleGrouping.units(of: members.count, in: grouping.groups) }
+    var independentGroups: Int { SampleGrouping.groupCount(of: members.count, in: grouping.groups) }
 }

@@ -198,10 +198,10 @@ extension LiveView {
                     "<li><a href=\"sweep?run=\(number):\(latest)\">\(title)</a>: \(testSets)\(note)</li>")
             }
             for run in try store.runs().reversed() {
-                let units = try store.units(run: run.id)
+                let videos = try store.videos(run: run.id)
                 let bar = Self.bar(
-                    units.count { $0.status == .finished }, units.count,
-                    failed: units.count { $0.status == .failed })
+                    videos.count { $0.status == .finished }, videos.count,
+                    failed: videos.count { $0.status == .failed })
                 let title = ExperimentName.of(run: run.id, in: try store.experiment(with: run.id), at: folder)
                 let state = Self.state(of: run, isUnmerged: results.shards != nil)
                 let status = last?.testSets.first { $0.run == run.id }?.status.label ?? "earlier"

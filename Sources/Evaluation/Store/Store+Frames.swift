@@ -33,13 +33,13 @@ extension FrameSelection {
 }
 
 /// One video of one variant in a run. Two variants may share a video and read it in different ways.
-package struct RunVideo: Sendable, Hashable {
+package struct VariantVideo: Sendable, Hashable {
     package var variantIndex: Int
     package var video: Int64
 
-    package init(_ unit: RunUnit) {
-        variantIndex = unit.variantIndex
-        video = unit.video
+    package init(_ runVideo: RunVideo) {
+        variantIndex = runVideo.variantIndex
+        video = runVideo.id
     }
 
     fileprivate init(_ row: Row) {
@@ -59,10 +59,10 @@ package struct FrameReading: Sendable, Hashable {
     fileprivate var pairSpacing: Double
 
     /// - Parameter image: the hash of the input image; nil for none.
-    package init(of unit: RunUnit, _ selection: FrameSelection, _ pairing: FramePairing, image: String?) {
-        variantIndex = unit.variantIndex
-        sample = unit.sample
-        seed = unit.seed
+    package init(of video: RunVideo, _ selection: FrameSelection, _ pairing: FramePairing, image: String?) {
+        variantIndex = video.variantIndex
+        sample = video.sample
+        seed = video.seed
         crop = selection.storedCrop(image: image)
         rate = selection.rate
         pairStart = pairing.pairStart
@@ -157,19 +157,19 @@ extension Store {
     }
 
     /// The events of the videos of a run in which they were looked for.
-    package func events(run: Int64) throws -> [RunVideo: [VideoEvent]] {
+    package func events(run: Int64) throws -> [VariantVideo: [VideoEvent]] {
         let sql =
             "WITH \(Schema.seenVideos) SELECT position, video, events FROM seen WHERE run = ? AND events NOTNULL"
         let rows = try fetch(sql, arguments: [run]) { row in
             let text: String = row["events"]
-            return (RunVideo(row), text == "[]" ? [] : try CanonicalJSON.value([VideoEvent].self, text))
+            return (VariantVideo(row), text == "[]" ? [] : try CanonicalJSON.value([VideoEvent].self, text))
         }
         return Dictionary(rows) { first, _ in first }
     }
 
     /// The per-frame values of one metric for one video.
     package struct StoredSeries: Sendable {
-        package var video: RunVideo
+        package var video: VariantVideo
         package var metric: String
         package var series: FrameSeries
     }
@@ -190,7 +190,7 @@ extension Store {
             """
         let names = try parts.map { try CanonicalJSON.text($0) }
         return try fetch(sql, arguments: ["run": run, "video": video, "parts": names]) { row in
-            StoredSeries(video: RunVideo(row), metric: row["metric"], series: Self.series(row))
+            StoredSeries(video: VariantVideo(row), metric: row["metric"], series: Self.series(row))
         }
     }
 

@@ -4,7 +4,7 @@ internal import GRDB
 // What each video of a run is made and scored from.
 extension Store {
     /// Records what metrics read beside a video of a run.
-    package func record(_ inputs: RecordedInputs, of unit: RunUnit, run: Int64) throws {
+    package func record(_ inputs: RecordedInputs, of video: RunVideo, run: Int64) throws {
         let values = inputs.values
         try write { database in
             try database.run(
@@ -18,7 +18,7 @@ extension Store {
                     try values.storedLabels,
                     values.scene, values.movement?.rawValue, values.clip, inputs.imagePath, inputs.clipPath,
                     inputs.sourcePath, run,
-                    unit.variantIndex, unit.video,
+                    video.variantIndex, video.id,
                 ])
         }
     }

@@ -265,7 +265,7 @@ extension Store {
     }
 
     /// All videos of a run, sorted by variant, sample and seed.
-    package func units(run: Int64) throws -> [RunUnit] {
+    package func videos(run: Int64) throws -> [RunVideo] {
         try fetch(
             """
             SELECT run_video.*, sample.name, video.*
@@ -277,14 +277,14 @@ extension Store {
             ORDER BY run_video.variant, run_sample.position, video.seed
             """, arguments: [run]
         ) { row in
-            var unit = try Self.unit(row)
-            unit.inputs = try Self.inputs(row)
-            return unit
+            var video = try Self.video(row)
+            video.inputs = try Self.inputs(row)
+            return video
         }
     }
 
     /// The videos of a plan that the store has, whichever run made them.
-    package func units(of request: RunRequest) throws -> [RunUnit] {
+    package func videos(of request: RunRequest) throws -> [RunVideo] {
         let samples = Set(request.samples.map(\.hash))
         return try request.variants.enumerated().flatMap { position, variant in
             let seeds = Set(variant.storedSeeds)
@@ -299,8 +299,8 @@ extension Store {
                 arguments: [
                     position, try variant.generatorHash(arithmetic: request.arithmetic), request.encoding,
                 ]
-            ) { row in (sample: row["hash"] as String, unit: try Self.unit(row)) }
-            .filter { samples.contains($0.sample) && seeds.contains($0.unit.seed) }.map(\.unit)
+            ) { row in (sample: row["hash"] as String, video: try Self.video(row)) }
+            .filter { samples.contains($0.sample) && seeds.contains($0.video.seed) }.map(\.video)
         }
     }
 }
@@ -325,10 +325,10 @@ extension Store {
             finished: row["finished"])
     }
 
-    private static func unit(_ row: Row) throws -> RunUnit {
-        RunUnit(
-            video: row["id"], variantIndex: row["variant"], sample: row["name"], seed: row["seed"],
-            status: RunUnit.Status(rawValue: row["status"]) ?? .planned,
+    private static func video(_ row: Row) throws -> RunVideo {
+        RunVideo(
+            id: row["id"], variantIndex: row["variant"], sample: row["name"], seed: row["seed"],
+            status: RunVideo.Status(rawValue: row["status"]) ?? .planned,
             cause: try reason(row["reason"], parts: row["reason_parts"]),
             file: try file(row), isAbsent: row["is_absent"])
     }

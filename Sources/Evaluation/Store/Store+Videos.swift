@@ -33,10 +33,10 @@ extension Store {
     }
 
     /// Current status of a video, the reason if it failed, and its file if it is finished.
-    package func outcome(video: Int64) throws -> (status: RunUnit.Status, cause: Reason?, file: VideoFile?) {
+    package func outcome(video: Int64) throws -> (status: RunVideo.Status, cause: Reason?, file: VideoFile?) {
         let found = try fetch("SELECT * FROM video WHERE id = ?", arguments: [video]) { row in
             (
-                RunUnit.Status(rawValue: row["status"]) ?? .planned,
+                RunVideo.Status(rawValue: row["status"]) ?? .planned,
                 try Self.reason(row["reason"], parts: row["reason_parts"]),
                 try Self.file(row)
             )

@@ -202,7 +202,7 @@ package struct StudyResults {
                     .count))
         }
         let alpha = KrippendorffAlpha(
-            units(judgements), scale: study.form == .scale ? .interval : .nominal)
+            groups(judgements), scale: study.form == .scale ? .interval : .nominal)
         return People.Question(
             id: question.id, text: question.text, results: results, agreement: alpha.value,
             agreementInterval: alpha.interval(), needs: needs,
@@ -264,12 +264,12 @@ package struct StudyResults {
     }
 
     /// By sample: the ratings that each video or pair got.
-    private func units(_ judgements: [Judgement]) -> [[[Double]]] {
+    private func groups(_ judgements: [Judgement]) -> [[[Double]]] {
         Dictionary(grouping: judgements, by: \.sample).sorted { $0.key < $1.key }.map { _, own in
-            let units = Dictionary(grouping: own) { [$0.variantIndex, $0.other] }
+            let pairs = Dictionary(grouping: own) { [$0.variantIndex, $0.other] }
                 .sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { $0.value.map(\.value) }
             // A pair counts in both directions, so that it does not matter which model is named first.
-            return study.form == .pairs ? units + units.map { $0.map { 1 - $0 } } : units
+            return study.form == .pairs ? pairs + pairs.map { $0.map { 1 - $0 } } : pairs
         }
     }
 }

@@ -204,7 +204,7 @@ final class ConsoleObserver: NoteObserver {
 
     private let messages: OutputOptions
     /// What is counted while videos are generated: they, or the steps of a single one.
-    private let unit: String
+    private let label: String
     private let endsWithResults: Bool
     private let state = Mutex(State())
     private let topics = Mutex<Set<Note.Topic>>([])
@@ -217,11 +217,12 @@ final class ConsoleObserver: NoteObserver {
     /// - Parameter endsWithResults: whether the command will list the failed videos with its results. Until then, it
     ///   says only why generating fails, once for each reason.
     init(
-        _ messages: OutputOptions, generating unit: String = "generating video", endsWithResults: Bool = false
+        _ messages: OutputOptions, generating label: String = "generating video",
+        endsWithResults: Bool = false
     ) {
         self.endsWithResults = endsWithResults
         self.messages = messages
-        self.unit = unit
+        self.label = label
     }
 
     var stage: RunStage? { state.withLock(\.stage) }
@@ -343,7 +344,7 @@ final class ConsoleObserver: NoteObserver {
         switch stage {
         case .download: "downloading file"
         case .firstFrame: "first frame, step"
-        case .generate: unit
+        case .generate: label
         case .score: "scoring video"
         case .reference: "reading reference video"
         case .sets: "computing distribution metric"

@@ -67,19 +67,19 @@ struct ShardTests {
     func dealing() throws {
         let bench = try Bench(samples: 7)
         let run = try bench.run()
-        let units = try bench.open().units(run: run.run)
-        let parts = try (1...3).map { RunPart.shard(try Shard(position: $0, of: 3)).units(units) }
+        let videos = try bench.open().videos(run: run.run)
+        let parts = try (1...3).map { RunPart.shard(try Shard(position: $0, of: 3)).videos(videos) }
         #expect(parts.map(\.count).sorted() == [8, 10, 10])
-        #expect(Set(parts.joined().map(\.video)).count == units.count && parts.joined().count == units.count)
+        #expect(Set(parts.joined().map(\.id)).count == videos.count && parts.joined().count == videos.count)
         // Every variant's video of one sample and seed is in the same shard.
         for part in parts { #expect(Set(part.map { "\($0.sample) \($0.seed)" }).count * 2 == part.count) }
         let other = try Bench(samples: 7)
         let planned = try Runner(
             try other.plan(), store: try other.open(), videoRoot: other.folder, part: .joined
         ).run()
-        let again = try other.open().units(run: planned.run)
+        let again = try other.open().videos(run: planned.run)
         #expect(
-            RunPart.shard(try Shard("2/3")).units(again).map { "\($0.variantIndex) \($0.sample) \($0.seed)" }
+            RunPart.shard(try Shard("2/3")).videos(again).map { "\($0.variantIndex) \($0.sample) \($0.seed)" }
                 == parts[1].map { "\($0.variantIndex) \($0.sample) \($0.seed)" })
     }
 

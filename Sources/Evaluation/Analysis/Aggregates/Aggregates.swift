@@ -99,7 +99,7 @@ public struct Aggregates: Sendable {
             Aggregate(
                 variantID: variantID, metric: metric.id, category: category, expectedVideos: expected,
                 samples: Self.clusters(of: members).count, summary: summary,
-                interval: category == nil ? interval(metric, units(of: members)) : nil,
+                interval: category == nil ? interval(metric, groups(of: members)) : nil,
                 termWeightedMean: Self.termWeightedMean(members))
         }
     }
@@ -107,7 +107,7 @@ public struct Aggregates: Sendable {
     /// Computes the interval for one category, or all videos (nil). Most reports need only a few of them.
     package func interval(variantID: String, metric: MetricInfo, category: String?) -> Interval? {
         guard let category else { return group(variantID: variantID, metric: metric.id)?.interval }
-        return interval(metric, units(of: compared(variantID, metric.id, category: category)))
+        return interval(metric, groups(of: compared(variantID, metric.id, category: category)))
     }
 
     /// Why the value for all videos has no interval; nil if it has one, or if there is no value.
@@ -122,7 +122,7 @@ public struct Aggregates: Sendable {
     ///
     /// Formula: √(S/(S−1) · Σ_s (Σ_i (x_si − m))²) / N. With one video a sample it is the standard deviation over √N.
     package func standardError(variantID: String, metric: String) -> Double? {
-        let clusters = units(of: compared(variantID, metric))
+        let clusters = groups(of: compared(variantID, metric))
         return ClusteredMean(clusters.map { $0.compactMap(\.value) })?.standardError
     }
 
@@ -217,7 +217,7 @@ public struct Aggregates: Sendable {
     }
 
     /// The scores of each independent unit: a group of samples, or a sample that is in none.
-    private func units(of scores: [ReportContent.Score]) -> [[ReportContent.Score]] {
+    private func groups(of scores: [ReportContent.Score]) -> [[ReportContent.Score]] {
         guard !sampleGroups.isEmpty else { return Self.clusters(of: scores) }
         return scores.grouped { sampleGroups[$0.video.sample] ?? $0.video.sample }
     }

@@ -189,8 +189,8 @@ package enum SlurmCluster {
             let testSet = division.add(preview.plan, samples: preview.samples)
             for index in planned.indices {
                 let part = testSet.applied(to: .shard(try Shard(position: index + 1, of: submission.shards)))
-                planned[index] += part.units(testSet.videos).count
-                finished[index] += part.units(preview.finishedVideos).count
+                planned[index] += part.videos(testSet.videos).count
+                finished[index] += part.videos(preview.finishedVideos).count
             }
         }
         submission.plannedVideos = planned

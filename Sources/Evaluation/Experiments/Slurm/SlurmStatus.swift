@@ -157,22 +157,22 @@ extension SlurmStatus.Task {
         // A task of the submission before has saved while this one was waiting for it.
         if state == "PENDING", let hashes = jobs.planHashes, hashes != runs.map(\.planHash) { return }
         var division = ShardDivision()
-        var units: [RunUnit] = []
+        var runVideos: [RunVideo] = []
         for run in runs {
             let plan = try run.decodedPlan()
             let testSet = division.add(plan, samples: try store.samples(run: run.id))
             let part = testSet.applied(to: .shard(try Shard(position: shard, of: jobs.shards)))
-            let own = part.units(try store.units(run: run.id))
-            units += own
-            scores += try store.countScores(run: run.id, videos: own.map(\.video))[.finished] ?? 0
+            let own = part.videos(try store.videos(run: run.id))
+            runVideos += own
+            scores += try store.countScores(run: run.id, videos: own.map(\.id))[.finished] ?? 0
             if reason == nil, let failed = own.first(where: { $0.status == .failed }) {
                 reason =
                     "\(failed.sample) (\(plan.variants[failed.variantIndex].id), seed \(failed.seed)): \(failed.reason ?? "")"
             }
         }
-        plannedVideos = max(plannedVideos, units.count)
-        videos = units.count { $0.status == .finished }
-        failedVideos = units.count { $0.status == .failed }
+        plannedVideos = max(plannedVideos, runVideos.count)
+        videos = runVideos.count { $0.status == .finished }
+        failedVideos = runVideos.count { $0.status == .failed }
         secondsSinceBackup = max(0, Int(-saved.timeIntervalSinceNow))
     }
 }

@@ -85,7 +85,7 @@ extension EvaluationDriver {
         return try zip(requests, drafts).map { request, draft in
             let plan = try asIfDownloaded(draft, request, resolver)
             let estimate = try PlanEstimate(
-                plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan),
+                plan, store: store, others: [], jobs: context.jobs, shared: earlier.videos(sharedWith: plan),
                 triesDevice: announce != nil && !leavesDeviceToWorkers)
             try earlier.add(plan)
             announce?(plan.plan, estimate, !draft.downloads.isEmpty)
@@ -105,7 +105,7 @@ extension EvaluationDriver {
     /// Without its encoder, every video would fail after it has been generated. Finished ones can still be scored.
     func checkEncoder(for resolved: ResolvedPlan) throws {
         guard resolved.makesVideos, case .h264 = resolved.encoding, !FFmpegLibrary.writesH264 else { return }
-        let stored = try withStoreForReading { try $0?.units(of: resolved.request(RunEnvironment())) ?? [] }
+        let stored = try withStoreForReading { try $0?.videos(of: resolved.request(RunEnvironment())) ?? [] }
         for (index, variant) in resolved.plan.variants.enumerated() where variant.kind != .imported {
             let finished = stored.count { $0.variantIndex == index && $0.status == .finished }
             if finished < resolved.members.count * max(1, variant.seeds.count) {

@@ -31,7 +31,7 @@ extension EvaluationDriver {
                 queue[index].assignment.borrowedChecks += try plan.deviceChecks(in: lender)
             }
             let estimate = try PlanEstimate(
-                plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan),
+                plan, store: store, others: [], jobs: context.jobs, shared: earlier.videos(sharedWith: plan),
                 relatedStores: related, triesDevice: !leavesDeviceToWorkers)
             if requests.count > 1 { try earlier.add(plan) }
             announce?(plan.plan, estimate, false)
@@ -51,7 +51,7 @@ extension EvaluationDriver {
             if let warning = overwritten.regenerationWarning {
                 observer.report(.warning(warning).inTestSets(names))
             }
-            PreviewFiles.remove(of: overwritten.units, in: reportFolder(of: plan.plan))
+            PreviewFiles.remove(of: overwritten.videos, in: reportFolder(of: plan.plan))
             if try !store.hasFinished(plan.request(RunEnvironment())) {
                 for note in try PlanWarnings(plan, decoder: GuardedDecoder(store)).notes {
                     observer.report(note.inTestSets(names))
@@ -69,7 +69,7 @@ extension EvaluationDriver {
         let work = plans.map { plan in
             guard part.isShard else { return ReuseDecision.Work(plan: plan) }
             let testSet = division.add(plan.plan, samples: plan.members)
-            return ReuseDecision.Work(plan: plan, shard: testSet.applied(to: part).units(testSet.videos))
+            return ReuseDecision.Work(plan: plan, shard: testSet.applied(to: part).videos(testSet.videos))
         }
         return try ReuseDecision(work, stores: context.stores, keepsVideos: context.keepsVideos)
     }
@@ -173,7 +173,7 @@ extension EvaluationDriver {
         guard let last = try store.runsByRequest().first.map(store.run), try last.planHash != plan.plan.hash
         else { return }
         let contents = Set(plan.contents)
-        let changed = try store.units(run: last.id).compactMap(\.file).filter { file in
+        let changed = try store.videos(run: last.id).compactMap(\.file).filter { file in
             let path = store.absolute(file.path)
             return !contents.contains(file.sha256) && (try? FileHash.of(path)).map(contents.contains) == true
         }

@@ -32,7 +32,7 @@ package struct PlanPreview: Sendable {
     package var firstRequests: [RequestPreview]
     package var samples: [SampleRecord]
     /// The videos of the plan that the results folder has.
-    package var finishedVideos: [RunUnit]
+    package var finishedVideos: [RunVideo]
     package var inputs: UnderstoodInputs
 }
 
@@ -88,11 +88,11 @@ extension EvaluationDriver {
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let inputs = try UnderstoodInputs(draft.resolved, request)
         warnings += inputs.warnings
-        var shared = try earlier.units(sharedWith: complete)
-        let sharedVideos = shared.units.count
+        var shared = try earlier.videos(sharedWith: complete)
+        let sharedVideos = shared.videos.count
         notes += try previewNeighbours(of: complete, store, adding: &shared)
         try earlier.add(complete)
-        let stored = try store?.units(of: complete.request(RunEnvironment())) ?? []
+        let stored = try store?.videos(of: complete.request(RunEnvironment())) ?? []
         return PlanPreview(
             resolved: draft.resolved,
             estimate: try estimate(

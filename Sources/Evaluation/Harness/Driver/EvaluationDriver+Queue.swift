@@ -91,7 +91,7 @@ extension EvaluationDriver {
 
         let selectedIDs = Set(selected.variants.map(\.id))
         let wholeRun = try entry.whole.request(RunEnvironment())
-        let started = Set(try store.units(of: wholeRun).filter { $0.status != .planned }.map(\.variantIndex))
+        let started = Set(try store.videos(of: wholeRun).filter { $0.status != .planned }.map(\.variantIndex))
         let kept = variants.indices.filter { started.contains($0) || selectedIDs.contains(variants[$0].id) }
         guard kept.count < variants.count, try store.run(of: wholeRun) == nil else { return entry.whole }
         guard kept.count > selectedIDs.count else { return nil }

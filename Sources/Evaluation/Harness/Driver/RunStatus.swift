@@ -46,24 +46,24 @@ package struct RunStatus: Sendable {
         address: (_ video: Int64, _ path: String) -> String = { $1 }
     ) throws {
         let builder = try StoredRun(store: store, run: run, status: nil)
-        let units = builder.units
+        let videos = builder.runVideos
         record = builder.record
         report = try Report(try builder.content(withPeople: withPeople))
         let generated = Set(
             builder.plan.variants.indices.filter { builder.plan.variants[$0].kind == .generated })
-        func stage(_ name: String, _ timing: String, _ all: [RunUnit], done: Int) throws -> Stage {
+        func stage(_ name: String, _ timing: String, _ all: [RunVideo], done: Int) throws -> Stage {
             let times = try store.seconds(ofStage: timing)
-            let mean = Summary(all.compactMap { times[$0.video] })?.mean
+            let mean = Summary(all.compactMap { times[$0.id] })?.mean
             let left = all.count - done
             return Stage(
                 name: name, done: done, failed: all.count { $0.status == .failed }, total: all.count,
                 secondsLeft: left == 0 ? 0 : mean.map { $0 * Double(left) })
         }
-        let made = units.filter { generated.contains($0.variantIndex) }
-        let scored = units.filter { unit in
-            builder.scores[unit.video]?.isEmpty == false
-                || unit.file != nil
-                    && builder.plan.metrics.allSatisfy { builder.lack(of: $0, on: unit) != nil }
+        let made = videos.filter { generated.contains($0.variantIndex) }
+        let scored = videos.filter { video in
+            builder.scores[video.id]?.isEmpty == false
+                || video.file != nil
+                    && builder.plan.metrics.allSatisfy { builder.lack(of: $0, on: video) != nil }
         }
         stages =
             (made.isEmpty
@@ -72,39 +72,39 @@ package struct RunStatus: Sendable {
                 ? []
                 : [
                     try stage(
-                        "Score", "score", units,
+                        "Score", "score", videos,
                         done: scored.count
-                            + units.count { $0.status == .failed && builder.scores[$0.video] == nil })
+                            + videos.count { $0.status == .failed && builder.scores[$0.id] == nil })
                 ])
 
-        func path(_ unit: RunUnit) -> String { store.absolute(unit.file?.path ?? "") }
+        func path(_ video: RunVideo) -> String { store.absolute(video.file?.path ?? "") }
         // Generated files tell their own age; others come in the order in which they were scored.
         let candidates =
             made.isEmpty
             ? scored.filter { $0.file != nil }.reversed() : Self.newest(made.filter { $0.file != nil }, path)
         let content = report.content
         let values = Dictionary(grouping: content.scores.filter { $0.value != nil }, by: \.video)
-        newest = candidates.prefix(Self.shown).map { unit in
-            let key = builder.key(unit)
+        newest = candidates.prefix(Self.shown).map { video in
+            let key = builder.key(video)
             let scores = content.metrics.compactMap { metric in
                 values[key]?.first { $0.metric == metric.id }
                     .map { (metric.title, NumberFormat.cell($0.value, of: metric)) }
             }
-            return Video(id: unit.video, key: key, path: path(unit), scores: scores)
+            return Video(id: video.id, key: key, path: path(video), scores: scores)
         }
         gallery = builder.gallery { _ in
             nil
-        } path: { unit in
-            address(unit.video, path(unit))
+        } path: { video in
+            address(video.id, path(video))
         }
     }
 
-    private static func newest(_ units: [RunUnit], _ path: (RunUnit) -> String) -> [RunUnit] {
-        units.map { unit in
-            let file = URL(fileURLWithPath: path(unit))
+    private static func newest(_ videos: [RunVideo], _ path: (RunVideo) -> String) -> [RunVideo] {
+        videos.map { video in
+            let file = URL(fileURLWithPath: path(video))
             let date = try? file.resourceValues(forKeys: [.contentModificationDateKey])
                 .contentModificationDate
-            return (unit, date ?? .distantPast)
+            return (video, date ?? .distantPast)
         }.sorted { $0.1 > $1.1 }.map(\.0)
     }
 }

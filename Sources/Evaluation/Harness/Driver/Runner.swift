@@ -135,11 +135,11 @@ package final class Runner {
     private func videosOfGenerators() throws -> Set<Int64> {
         let resolved = recorded.resolved
         guard resolved.makesVideos else { return [] }
-        let units = try recorded.units().filter { unit in
-            unit.status == .finished && resolved.plan.variants[unit.variantIndex].kind == .generated
-                && recorded.assignment.selects(variantIndex: unit.variantIndex)
+        let videos = try recorded.videos().filter { video in
+            video.status == .finished && resolved.plan.variants[video.variantIndex].kind == .generated
+                && recorded.assignment.selects(variantIndex: video.variantIndex)
         }
-        return Set(units.map(\.video))
+        return Set(videos.map(\.id))
     }
 
     private func record(_ comparison: DeviceComparison) throws {
@@ -252,24 +252,24 @@ package final class Runner {
             for message in messages where recordsEnd { share.observer.report(message) }
         }
         guard recordsEnd else { return }
-        try recorded.store.remove(recorded.units().filter { !progress.includes($0) }, from: recorded.id)
+        try recorded.store.remove(recorded.videos().filter { !progress.includes($0) }, from: recorded.id)
     }
 
     /// Generates the missing ones of some videos and scores them.
-    private func work(on isWanted: (RunUnit) -> Bool) throws {
+    private func work(on isWanted: (RunVideo) -> Bool) throws {
         _ = try intake.discardMisreadVideos()
         try completeVideos(isWanted)
         if try intake.discardMisreadVideos() { try completeVideos(isWanted) }
     }
 
-    private func completeVideos(_ isWanted: (RunUnit) -> Bool) throws {
+    private func completeVideos(_ isWanted: (RunVideo) -> Bool) throws {
         let missing = try recorded.resolved.makesVideos ? intake.missing().filter(isWanted) : []
         guard !missing.isEmpty else {
             if !recorded.wasFinished { try scorer.scoreMissing(where: isWanted) }
             return
         }
         let addresses = Set(missing.map(VideoAddress.init))
-        let existing = try recorded.units().filter { isWanted($0) && !addresses.contains(VideoAddress($0)) }
+        let existing = try recorded.videos().filter { isWanted($0) && !addresses.contains(VideoAddress($0)) }
         if !hasTriedReferences, let warning = try references.warningBeforeGenerating() {
             share.observer.report(.warning(warning))
         }

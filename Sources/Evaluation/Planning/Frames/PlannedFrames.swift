@@ -57,19 +57,21 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
 }
 
 extension PlannedFrames.Address {
-    init(_ unit: RunUnit) { self.init(variantIndex: unit.variantIndex, sample: unit.sample, seed: unit.seed) }
+    init(_ video: RunVideo) {
+        self.init(variantIndex: video.variantIndex, sample: video.sample, seed: video.seed)
+    }
 }
 
 extension RunPlan {
-    package func frameSelection(of unit: RunUnit) -> FrameSelection {
-        hashed.frames?.selection(of: .init(unit)) ?? FrameSelection()
+    package func frameSelection(of video: RunVideo) -> FrameSelection {
+        hashed.frames?.selection(of: .init(video)) ?? FrameSelection()
     }
 
     /// What the scores of a metric depend on.
-    package func frameSelection(of unit: RunUnit, for metric: MetricInfo) -> FrameSelection {
-        hashed.frames?.selection(of: .init(unit)).restricted(to: metric, reading: metric.readInputs)
+    package func frameSelection(of video: RunVideo, for metric: MetricInfo) -> FrameSelection {
+        hashed.frames?.selection(of: .init(video)).restricted(to: metric, reading: metric.readInputs)
             ?? FrameSelection()
     }
 
-    package func view(of unit: RunUnit) -> FrameView { FrameView(ofVideo: frameSelection(of: unit)) }
+    package func view(of video: RunVideo) -> FrameView { FrameView(ofVideo: frameSelection(of: video)) }
 }

@@ -104,8 +104,8 @@ package struct PlannedRatings: Sendable {
     }
 
     /// One for each judge and metric.
-    package func entries(of unit: RunUnit) -> [ScoreTable.Entry] {
-        entries[Key(variantIndex: unit.variantIndex, sample: unit.sample, seed: unit.seed)] ?? []
+    package func entries(of video: RunVideo) -> [ScoreTable.Entry] {
+        entries[Key(variantIndex: video.variantIndex, sample: video.sample, seed: video.seed)] ?? []
     }
 }
 

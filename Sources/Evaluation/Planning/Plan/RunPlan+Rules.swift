@@ -35,8 +35,8 @@ extension RunPlan {
         inputs.movementsInPaths?[sample.id] ?? sample.requestedMovement
     }
 
-    func place(of unit: RunUnit) -> VideoPlace {
-        VideoPlace(sample: unit.sample, variantID: folderName(of: unit.variantIndex), seed: unit.seed)
+    func place(of video: RunVideo) -> VideoPlace {
+        VideoPlace(sample: video.sample, variantID: folderName(of: video.variantIndex), seed: video.seed)
     }
 
     /// The name under which a variant's videos were found. A report of several runs may have given it another id.
@@ -46,17 +46,17 @@ extension RunPlan {
 
     /// What a sample lacks for a metric; nil where it has everything, as far as that can be told without its files.
     ///
-    /// - Parameter unit: one of its videos, which may have inputs of its own.
-    package func lack(of metric: MetricInfo, on sample: SampleRecord, unit: RunUnit? = nil) -> Reason? {
+    /// - Parameter video: one of its videos, which may have inputs of its own.
+    package func lack(of metric: MetricInfo, on sample: SampleRecord, video: RunVideo? = nil) -> Reason? {
         if testSet.omits?[sample.category]?.contains(metric.id) == true {
             return .otherSamples(testSet: testSet.title)
         }
-        if let reason = lackOfCounterpart(for: metric, unit: unit) { return reason }
-        let given = unit?.inputs?.values ?? VideoInputs(sample)
+        if let reason = lackOfCounterpart(for: metric, video: video) { return reason }
+        let given = video?.inputs?.values ?? VideoInputs(sample)
         let missing = metric.neededInputs.first { input in
             switch input {
             case .realClip, .referenceSet: false
-            case .cameraMovement where unit?.inputs == nil: movement(of: sample.sample) == nil
+            case .cameraMovement where video?.inputs == nil: movement(of: sample.sample) == nil
             default: !given.has(input)
             }
         }
@@ -65,14 +65,14 @@ extension RunPlan {
         guard let gaps = inputs.clipGaps?[sample.id], metric.neededInputs.contains(.realClip) else {
             return nil
         }
-        return (gaps[""] ?? unit.flatMap { gaps[place(of: $0).video] }).flatMap { Reason(parts: $0) }
+        return (gaps[""] ?? video.flatMap { gaps[place(of: $0).video] }).flatMap { Reason(parts: $0) }
     }
 
     /// A video with a generated first frame has nothing to do with its sample's input image or reference video.
     ///
-    /// - Parameter unit: nil asks about the videos of all variants.
-    private func lackOfCounterpart(for metric: MetricInfo, unit: RunUnit?) -> Reason? {
-        let concerned = unit.map { [variants[$0.variantIndex]] } ?? variants
+    /// - Parameter video: nil asks about the videos of all variants.
+    private func lackOfCounterpart(for metric: MetricInfo, video: RunVideo?) -> Reason? {
+        let concerned = video.map { [variants[$0.variantIndex]] } ?? variants
         guard !concerned.isEmpty, concerned.allSatisfy({ $0.generator?.generatesFirstFrame == true }) else {
             return nil
         }

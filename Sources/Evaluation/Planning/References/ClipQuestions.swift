@@ -110,8 +110,8 @@ package struct ClipQuestions: Sendable, Equatable {
         return true
     }
 
-    package func withholds(_ metric: MetricInfo, of unit: RunUnit) -> Bool {
-        isOpen(for: .init(unit)) && affects(metric, ofVariant: unit.variantIndex)
+    package func withholds(_ metric: MetricInfo, of video: RunVideo) -> Bool {
+        isOpen(for: .init(video)) && affects(metric, ofVariant: video.variantIndex)
     }
 
     /// Why a variant's withheld scores have no value; nil without a question.
@@ -169,12 +169,12 @@ extension ResolvedPlan {
     ///
     /// Cost: decodes a few videos of each custom model, once.
     package func clipQuestions(
-        with units: [RunUnit], decoder: GuardedDecoder, path: (RunUnit) throws -> String
+        with runVideos: [RunVideo], decoder: GuardedDecoder, path: (RunVideo) throws -> String
     ) throws
         -> ClipQuestions
     {
         guard let pairs = checkedPairs else { return ClipQuestions() }
-        let generated = units.filter { sources[$0.variantIndex].custom != nil && $0.file != nil }
+        let generated = runVideos.filter { sources[$0.variantIndex].custom != nil && $0.file != nil }
         guard !generated.isEmpty else { return pairs.questions }
 
         let inputs = PlannedInputs(self)

@@ -20,26 +20,28 @@ package struct ClipTable {
     ///
     /// - Parameter findings: of a finished video: its full path, what metrics have seen of it, and how it fits its real video.
     package init?(
-        _ plan: RunPlan, units: [RunUnit],
-        findings: (RunUnit, VideoFile) throws -> (path: String, view: FrameView, fits: [ReferenceWindow.Fit]?)
+        _ plan: RunPlan, runVideos: [RunVideo],
+        findings: (RunVideo, VideoFile) throws -> (
+            path: String, view: FrameView, fits: [ReferenceWindow.Fit]?
+        )
     ) rethrows {
         guard let cuts = plan.hashed.usedCuts else { return nil }
         var videos: [Int: [ClipTable.VariantClips.Video]] = [:]
-        for unit in units {
-            guard let file = unit.file else { continue }
-            let found = try findings(unit, file)
+        for video in runVideos {
+            guard let file = video.file else { continue }
+            let found = try findings(video, file)
             let seen = found.view.metadata(of: VideoMetadata(file))
             var format = VideoHeader(
                 width: seen.width, height: seen.height, frames: seen.frames, rate: seen.framesPerSecond)
             // The store has a default rate for arrays and folders of frames, which is no evidence of a stride.
-            if cuts.rules[unit.variantIndex].strideOrigin == .videos,
-                plan.variants[unit.variantIndex].kind == .imported,
+            if cuts.rules[video.variantIndex].strideOrigin == .videos,
+                plan.variants[video.variantIndex].kind == .imported,
                 !MediaPath(found.path).canStateFrameRate
             {
-                format.rate = plan.frameSelection(of: unit).rate
+                format.rate = plan.frameSelection(of: video).rate
             }
-            videos[unit.variantIndex, default: []].append(
-                .init(sample: unit.sample, format: format, fits: found.fits))
+            videos[video.variantIndex, default: []].append(
+                .init(sample: video.sample, format: format, fits: found.fits))
         }
         self.init(plan, cuts, videos)
     }

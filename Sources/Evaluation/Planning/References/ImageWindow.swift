@@ -115,5 +115,5 @@ extension MetricInfo {
 }
 
 extension RunPlan {
-    package func imageWindow(of unit: RunUnit) -> ImageWindow? { hashed.imageWindows?[unit.variantIndex] }
+    package func imageWindow(of video: RunVideo) -> ImageWindow? { hashed.imageWindows?[video.variantIndex] }
 }

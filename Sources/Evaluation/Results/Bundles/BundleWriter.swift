@@ -139,7 +139,7 @@ package struct BundleWriter {
             let home = home(of: run)
             let root = place == "." ? "" : "../../"
             let start = root + (home == folder ? "" : home.lastPathComponent + "/")
-            for file in stored.units.compactMap(\.file) {
+            for file in stored.runVideos.compactMap(\.file) {
                 sent.videoPaths[file.sha256] = GalleryFiles.copy(of: file, in: home).map { start + $0 }
             }
         }
@@ -161,8 +161,8 @@ package struct BundleWriter {
         }
 
         // The command need not name these, as with `sweep .`, or with a table that lists clips.
-        let finished = stored.units.filter { stored.plan.variants[$0.variantIndex].kind == .imported }
-        let files = stored.units.compactMap(\.inputs?.sourcePath) + finished.compactMap(\.file?.path)
+        let finished = stored.runVideos.filter { stored.plan.variants[$0.variantIndex].kind == .imported }
+        let files = stored.runVideos.compactMap(\.inputs?.sourcePath) + finished.compactMap(\.file?.path)
         let unnamed = files.map(paths.path).filter { file in !inputs.contains { file.hasPrefix($0 + "/") } }
         return inputs + unnamed.map { String($0.prefix { $0 != "/" }) }.filter { !["", ".."].contains($0) }
     }
@@ -172,10 +172,10 @@ extension StoredRun {
     /// What the findings in its videos, input images and reference videos are stored under.
     fileprivate var seenContents: [String] {
         get throws {
-            let videos = units.flatMap { unit in
-                unit.file.map { [$0.sha256, plan.view(of: unit).content($0.sha256)] } ?? []
+            let videos = runVideos.flatMap { video in
+                video.file.map { [$0.sha256, plan.view(of: video).content($0.sha256)] } ?? []
             }
-            let images = samples.compactMap(\.imageHash) + units.compactMap(\.inputs?.values.image)
+            let images = samples.compactMap(\.imageHash) + runVideos.compactMap(\.inputs?.values.image)
             let references = try store.references(run: record.id).compactMap(\.sha256)
             return videos + images + references + sets.flatMap { $0.details.reference ?? [] }.map(\.content)
         }

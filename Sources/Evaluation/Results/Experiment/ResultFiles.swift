@@ -177,7 +177,7 @@ package final class ResultFiles {
 
     /// A hash of what decides the files of a report, beside what its `report.json` has.
     private static func source(of run: StoredRun) -> String {
-        let paths = run.units.map { $0.file?.path ?? "" }
+        let paths = run.runVideos.map { $0.file?.path ?? "" }
         return SHA256.hex(of: ([I2VBenchVersion.text] + paths).joined(separator: "\n").utf8)
     }
 

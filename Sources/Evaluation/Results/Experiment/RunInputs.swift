@@ -40,10 +40,12 @@ package struct RunInputs {
     mutating func readSamplesAndVideos(of run: Int64, in store: Store) throws {
         samples = try store.samples(run: run)
         guard plan.variants.contains(where: { $0.kind == .imported }) else { return }
-        for unit in try store.units(run: run) where plan.variants[unit.variantIndex].kind == .imported {
+        for video in try store.videos(run: run) where plan.variants[video.variantIndex].kind == .imported {
             videos[
-                Video(variantID: plan.variants[unit.variantIndex].id, sample: unit.sample, number: unit.seed)] =
-                unit.file?.sha256
+                Video(
+                    variantID: plan.variants[video.variantIndex].id, sample: video.sample, number: video.seed)
+            ] =
+                video.file?.sha256
         }
     }
 

@@ -24,7 +24,7 @@ struct ContactSheets {
         if !samples.isEmpty {
             let label = report.plan.variants[0].id
             let title = report.plan.variants.count > 1 ? "Samples (\(label))" : "Samples"
-            pictures.append(try sheet("samples", title: title, units: samples) { named($0.sample, $0) })
+            pictures.append(try sheet("samples", title: title, videos: samples) { named($0.sample, $0) })
         }
         let grids = try zip(samplesOfGrid, 1...).compactMap(gridSheet)
         pictures += grids
@@ -33,7 +33,7 @@ struct ContactSheets {
         if !variants.isEmpty, grids.isEmpty {
             pictures.append(
                 try sheet(
-                    "systems", title: "The same samples by model", units: variants,
+                    "systems", title: "The same samples by model", videos: variants,
                     naming: { named("\($0.sample): \(titles[$0.variantIndex])", $0) }))
         }
         return pictures
@@ -43,13 +43,13 @@ struct ContactSheets {
     var shownSamples: [String] { (bySample() + byVariant()).map(\.sample) + samplesOfGrid }
 
     /// A video may be gone by the time of a later command. The sheet then needs another name than the complete one.
-    private func canBeShown(_ unit: RunUnit) -> Bool {
-        guard let video = video(unit) else { return false }
+    private func canBeShown(_ runVideo: RunVideo) -> Bool {
+        guard let video = video(runVideo) else { return false }
         return !isLate || video.isUnchanged
     }
 
-    private func video(_ unit: RunUnit) -> ShownVideo? { source.video(report.key(unit)) }
-    private func input(_ unit: RunUnit) -> ShownInput? { video(unit).flatMap(source.input) }
+    private func video(_ video: RunVideo) -> ShownVideo? { source.video(report.key(video)) }
+    private func input(_ runVideo: RunVideo) -> ShownInput? { video(runVideo).flatMap(source.input) }
 
     /// “demo weights” or the like, if that holds for all models. The image says it, since it may be seen without the report.
     private var commonWeights: String? {
@@ -58,34 +58,34 @@ struct ContactSheets {
     }
 
     /// A row's label. It names the weights only if the models differ in them.
-    private func named(_ name: String, _ unit: RunUnit) -> String {
-        guard commonWeights == nil, let weights = report.plan.variants[unit.variantIndex].labelOfNamedWeights
+    private func named(_ name: String, _ video: RunVideo) -> String {
+        guard commonWeights == nil, let weights = report.plan.variants[video.variantIndex].labelOfNamedWeights
         else {
             return name
         }
         return "\(name) (\(weights))"
     }
 
-    var finished: [RunUnit] {
-        report.units.filter { $0.status == .finished && $0.seed == report.seed(of: $0.variantIndex) }
+    var finished: [RunVideo] {
+        report.runVideos.filter { $0.status == .finished && $0.seed == report.seed(of: $0.variantIndex) }
     }
 
     /// The first samples of every category, as the first variant made them.
-    private func bySample() -> [RunUnit] {
-        let units = finished.filter { $0.variantIndex == 0 }
-        let groups = Dictionary(grouping: units) { report.key($0).category }
+    private func bySample() -> [RunVideo] {
+        let videos = finished.filter { $0.variantIndex == 0 }
+        let groups = Dictionary(grouping: videos) { report.key($0).category }
         let each = max(1, min(ShownFrames.categoryLimit, ShownFrames.rowLimit / max(1, groups.count)))
         var taken: [String: Int] = [:]
         return Array(
-            units.filter { unit in
-                let category = report.key(unit).category
+            videos.filter { video in
+                let category = report.key(video).category
                 taken[category, default: 0] += 1
                 return taken[category, default: 0] <= each
             }.prefix(ShownFrames.rowLimit))
     }
 
     /// A few samples, each as every variant made it.
-    private func byVariant() -> [RunUnit] {
+    private func byVariant() -> [RunVideo] {
         let count = report.plan.variants.count
         guard count > 1 else { return [] }
         // Models that stop early share only the first samples of their order.
@@ -96,14 +96,14 @@ struct ContactSheets {
     }
 
     private func sheet(
-        _ name: String, title: String, units: [RunUnit], naming: (RunUnit) -> String
+        _ name: String, title: String, videos: [RunVideo], naming: (RunVideo) -> String
     ) throws -> ReportContent.Picture {
-        let lengths = Set(units.compactMap(\.file?.frames))
+        let lengths = Set(videos.compactMap(\.file?.frames))
         let titles = Self.titles(lengths)
-        let withInput = units.contains { input($0) != nil }
-        let path = try draw(name, units, naming) {
+        let withInput = videos.contains { input($0) != nil }
+        let path = try draw(name, videos, naming) {
             ContactSheet(
-                rows: units.compactMap { row($0, label: naming($0), withInput: withInput) },
+                rows: videos.compactMap { row($0, label: naming($0), withInput: withInput) },
                 columnTitles: (withInput ? ["input"] : []) + titles)
         }
         let columns = (withInput ? "the input image, then " : "") + titles.joined(separator: ", ")
@@ -112,9 +112,11 @@ struct ContactSheets {
 
     /// Returns the sheet's path below the folder.
     private func draw(
-        _ name: String, _ units: [RunUnit], _ naming: (RunUnit) -> String, _ sheet: () -> ContactSheet
+        _ name: String, _ videos: [RunVideo], _ naming: (RunVideo) -> String, _ sheet: () -> ContactSheet
     ) throws -> String {
-        let rows = units.map { unit in "\(naming(unit)) \(video(unit)?.id ?? "") \(input(unit)?.name ?? "")" }
+        let rows = videos.map { runVideo in
+            "\(naming(runVideo)) \(video(runVideo)?.id ?? "") \(input(runVideo)?.name ?? "")"
+        }
         let path =
             "assets/\(name)-\(PictureSource.digest(["\(Self.style) \(commonWeights ?? "")"] + rows)).png"
         try source.provide(path) { file in
@@ -126,14 +128,14 @@ struct ContactSheets {
     }
 
     /// nil when the video's file cannot be read any more.
-    private func frames(of unit: RunUnit?, at numbers: (_ length: Int) -> [Int]) -> [RGBImage]? {
-        guard let video = unit.flatMap(video) else { return nil }
+    private func frames(of runVideo: RunVideo?, at numbers: (_ length: Int) -> [Int]) -> [RGBImage]? {
+        guard let video = runVideo.flatMap(video) else { return nil }
         return try? video.frames(at: numbers(video.file.frames))
     }
 
-    private func row(_ unit: RunUnit, label: String, withInput: Bool) -> ContactSheet.Row? {
-        guard var images = frames(of: unit, at: ShownFrames.places) else { return nil }
-        if withInput { images.insert((try? input(unit)?.image()) ?? Self.blank, at: 0) }
+    private func row(_ video: RunVideo, label: String, withInput: Bool) -> ContactSheet.Row? {
+        guard var images = frames(of: video, at: ShownFrames.places) else { return nil }
+        if withInput { images.insert((try? input(video)?.image()) ?? Self.blank, at: 0) }
         return ContactSheet.Row(label: label, images: images)
     }
 
@@ -182,15 +184,15 @@ extension ContactSheets {
     /// A row for every number of noise steps, a column for every stop frequency, the middle and the last frame in each cell.
     private func gridSheet(_ sample: String, number: Int) throws -> ReportContent.Picture? {
         let variants = variantsOfGrid
-        let units = finished.filter { $0.sample == sample && variants.contains($0.variantIndex) }.filter(
+        let videos = finished.filter { $0.sample == sample && variants.contains($0.variantIndex) }.filter(
             canBeShown)
-        guard let first = units.first, let length = first.file?.frames else { return nil }
-        func level(of name: String, _ unit: RunUnit) -> String? {
-            self.level(of: name, report.plan.variants[unit.variantIndex])
+        guard let first = videos.first, let length = first.file?.frames else { return nil }
+        func level(of name: String, _ video: RunVideo) -> String? {
+            self.level(of: name, report.plan.variants[video.variantIndex])
         }
-        let steps = units.map { level(of: VariantSetting.noiseStep, $0) }.uniqued()
-        let stops = units.compactMap { level(of: VariantSetting.stopFrequency, $0) }.uniqued()
-        let path = try draw("grid\(number)", units, { "\($0.variantIndex)" }) {
+        let steps = videos.map { level(of: VariantSetting.noiseStep, $0) }.uniqued()
+        let stops = videos.compactMap { level(of: VariantSetting.stopFrequency, $0) }.uniqued()
+        let path = try draw("grid\(number)", videos, { "\($0.variantIndex)" }) {
             var rows: [ContactSheet.Row] = []
             if let input = try? input(first)?.image() {
                 rows.append(.init(label: "\(sample): input image", images: [input]))
@@ -198,11 +200,11 @@ extension ContactSheets {
             rows += steps.map { step -> ContactSheet.Row in
                 let columns = step == nil ? [nil] : stops.map(Optional.some)
                 let images = columns.flatMap { stop in
-                    let unit = units.first {
+                    let video = videos.first {
                         level(of: VariantSetting.noiseStep, $0) == step
                             && level(of: VariantSetting.stopFrequency, $0) == stop
                     }
-                    return frames(of: unit, at: Self.gridFrames) ?? [Self.blank, Self.blank]
+                    return frames(of: video, at: Self.gridFrames) ?? [Self.blank, Self.blank]
                 }
                 return ContactSheet.Row(
                     label: named(step.map { "τ = \($0)" } ?? "no FrameInit", first), images: images)

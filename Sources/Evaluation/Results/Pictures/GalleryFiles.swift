@@ -29,7 +29,7 @@ struct GalleryFiles {
 
     /// Says which videos a bundle lacks because their files are gone or have changed; nil if it has all.
     func missingVideos(beside previews: PreviewFiles) -> String? {
-        let missing = report.units.map(report.key).compactMap(source.video).filter { video in
+        let missing = report.runVideos.map(report.key).compactMap(source.video).filter { video in
             let copy = folder.appendingPathComponent(Self.copyName(of: video.file))
             return !video.isUnchanged && !previews.has(video) && !exists(copy)
         }.map(\.path).uniqued()
@@ -75,8 +75,8 @@ struct GalleryFiles {
         return name
     }
 
-    private func path(_ unit: RunUnit, _ previews: PreviewFiles) throws -> String {
-        guard let video = source.video(report.key(unit)), let file = unit.file else { return "" }
+    private func path(_ runVideo: RunVideo, _ previews: PreviewFiles) throws -> String {
+        guard let video = source.video(report.key(runVideo)), let file = runVideo.file else { return "" }
         // A bundle keeps the scored file beside its preview.
         let copy = try location(of: file)
         if previews.has(video) { return PreviewFiles.name(of: video) }
@@ -103,7 +103,7 @@ struct GalleryFiles {
     /// Makes the content name the bundle's copies of the videos, instead of files that its recipient lacks.
     func nameCopies(in content: inout ReportContent) throws {
         var copies: [String: String] = [:]
-        for file in report.units.compactMap(\.file) {
+        for file in report.runVideos.compactMap(\.file) {
             copies[report.inProject(file.path)] = try location(of: file)
         }
 
@@ -164,15 +164,15 @@ extension StoredRun {
     ///   - input: where a page finds the input image of a sample.
     ///   - path: where it finds a video.
     package func gallery(
-        input: (SampleRecord) throws -> String?, path: (RunUnit) throws -> String
+        input: (SampleRecord) throws -> String?, path: (RunVideo) throws -> String
     ) rethrows -> Gallery {
-        let units = Dictionary(grouping: units.filter { $0.file != nil }, by: \.sample)
+        let videos = Dictionary(grouping: runVideos.filter { $0.file != nil }, by: \.sample)
         return Gallery(
             items: try samples.map { sample in
                 Gallery.Item(
                     sample: sample.id, category: sample.category, prompt: sample.prompt,
                     input: try input(sample),
-                    clips: try (units[sample.id] ?? []).map {
+                    clips: try (videos[sample.id] ?? []).map {
                         let key = key($0)
                         return .init(variantID: key.variantID, seed: key.seed, path: try path($0))
                     })

@@ -26,8 +26,8 @@ struct PictureSource {
         self.folder = folder
         for run in runs.map(\.report) {
             let decoder = try GuardedDecoder(run.store)
-            for unit in run.units where videos[run.key(unit)] == nil {
-                videos[run.key(unit)] = ShownVideo(unit, of: run, decoder, inputs)
+            for video in run.runVideos where videos[run.key(video)] == nil {
+                videos[run.key(video)] = ShownVideo(video, of: run, decoder, inputs)
             }
         }
         videosBySample = Dictionary(grouping: videos.values, by: \.key.sample)

@@ -30,7 +30,7 @@ package struct PreviewFiles {
     init(of run: StoredRun, from source: PictureSource, budget: PreviewBudget, preferred: [String]) {
         self.source = source
         // An earlier preview also stands for a file that is gone, whose codec is unknown by now.
-        let needed = run.units.map(run.key).compactMap(source.video).filter { video in
+        let needed = run.runVideos.map(run.key).compactMap(source.video).filter { video in
             video.crop != nil || source.find(Self.name(of: video)) != nil || !video.isPlayable
         }
         let bySample = Dictionary(grouping: needed, by: \.key.sample)
@@ -53,8 +53,8 @@ package struct PreviewFiles {
     private static func name(id: String) -> String { "\(subfolder)/\(id.prefix(16)).mp4" }
 
     /// Removes the previews that were made from the wrong files of overwritten videos.
-    package static func remove(of units: [RunUnit], in folder: URL) {
-        for file in units.compactMap(\.file) {
+    package static func remove(of videos: [RunVideo], in folder: URL) {
+        for file in videos.compactMap(\.file) {
             unlink(folder.appendingPathComponent(name(id: file.sha256)).path)
         }
     }

@@ -22,22 +22,22 @@ struct ShownVideo: Sendable {
     private let decoder: GuardedDecoder
     private let decoded: ShownFrames?
 
-    init?(_ unit: RunUnit, of run: StoredRun, _ decoder: GuardedDecoder, _ inputs: ReportWriter.Inputs?) {
-        guard let file = unit.file else { return nil }
+    init?(_ video: RunVideo, of run: StoredRun, _ decoder: GuardedDecoder, _ inputs: ReportWriter.Inputs?) {
+        guard let file = video.file else { return nil }
         self.file = file
         self.decoder = decoder
         decoded = inputs?.decoded
-        key = run.key(unit)
+        key = run.key(video)
         // A file may have been renamed since it was scored.
-        path = (try? inputs?.plan.path(of: unit, in: run.store)) ?? run.store.absolute(file.path)
-        crop = run.appliedCrop(of: unit)
+        path = (try? inputs?.plan.path(of: video, in: run.store)) ?? run.store.absolute(file.path)
+        crop = run.appliedCrop(of: video)
         let window = crop?.window(width: file.width, height: file.height)
         size = .init(width: window?.width ?? file.width, height: window?.height ?? file.height)
 
-        let given = run.inputs(of: unit).values
+        let given = run.inputs(of: video).values
         prompt = given.prompt
         inputHash = given.image
-        inputWindow = ShownInput.Window(of: unit, in: run, size: size)
+        inputWindow = ShownInput.Window(of: video, in: run, size: size)
     }
 
     /// Identifies its frames.
@@ -111,11 +111,11 @@ struct ShownInput: Sendable {
         var size: ReferenceWindow.Size
 
         /// nil without a real video, and if neither the model nor its first frames have told what it was shown.
-        init?(of unit: RunUnit, in run: StoredRun, size: ReferenceWindow.Size) {
+        init?(of video: RunVideo, in run: StoredRun, size: ReferenceWindow.Size) {
             guard let cuts = run.plan.hashed.cuts,
-                let real = cuts.sources[run.ownNames[unit.sample] ?? unit.sample]?.header,
-                let fit = run.referenceClips?.models[unit.variantIndex].fit
-                    ?? cuts.rules[unit.variantIndex].fit
+                let real = cuts.sources[run.ownNames[video.sample] ?? video.sample]?.header,
+                let fit = run.referenceClips?.models[video.variantIndex].fit
+                    ?? cuts.rules[video.variantIndex].fit
             else { return nil }
             reference = ReferenceWindow(crop: cuts.crop, fit: fit)
             realSize = real.size

@@ -75,8 +75,8 @@ public struct CellExplainer {
             let timeline = report.content.timelines.first {
                 $0.video.variantID == variantID && $0.video.sample == sample && $0.video.seed == seed
             }
-            if let timeline, let unit = run.units.first(where: { run.key($0) == timeline.video }) {
-                result.perFrame = try run.frameSeries(of: metric, unit)
+            if let timeline, let video = run.runVideos.first(where: { run.key($0) == timeline.video }) {
+                result.perFrame = try run.frameSeries(of: metric, video)
                 result.framesPerSecond = timeline.framesPerSecond
                 result.events = timeline.events
             }
@@ -175,20 +175,20 @@ extension CellExplainer {
         let scores = Dictionary(
             report.content.scores.filter { $0.metric == metric && $0.video.variantID == variantID }
                 .map { ($0.video, $0) }, uniquingKeysWith: { first, _ in first })
-        return run.units.compactMap { unit in
-            let key = run.key(unit)
+        return run.runVideos.compactMap { video in
+            let key = run.key(video)
             guard key.variantID == variantID, takesPart(key) else { return nil }
             let score = scores[key]
             return CellExplanation.Video(
                 sample: key.sample, category: key.category, seed: key.seed, value: score?.value,
-                reason: score?.value == nil ? score?.cause?.description ?? unit.reason : nil,
-                path: unit.file.map { run.store.absolute($0.path) }, sha256: unit.file?.sha256,
-                file: checksFiles ? Self.state(unit, run.store) : .unchecked)
+                reason: score?.value == nil ? score?.cause?.description ?? video.reason : nil,
+                path: video.file.map { run.store.absolute($0.path) }, sha256: video.file?.sha256,
+                file: checksFiles ? Self.state(video, run.store) : .unchecked)
         }
     }
 
-    private static func state(_ unit: RunUnit, _ store: Store) -> CellExplanation.Video.File {
-        guard let file = unit.file else { return .missing }
+    private static func state(_ video: RunVideo, _ store: Store) -> CellExplanation.Video.File {
+        guard let file = video.file else { return .missing }
         let path = store.absolute(file.path)
         guard let hash = try? FileHash.of(path) else { return .missing }
         return hash == file.sha256 ? .unchanged : .changed
@@ -237,8 +237,8 @@ extension CellExplainer {
 
     private func makers(of videos: [CellExplanation.Video]) throws -> String {
         let (makers, files) = (try run.store.makers(run: run.record.id), Set(videos.map(\.sha256)))
-        return run.units.filter { $0.file.map { files.contains($0.sha256) } == true }
-            .compactMap { makers[$0.video] }.codes(orElse: run.record.codeVersion)
+        return run.runVideos.filter { $0.file.map { files.contains($0.sha256) } == true }
+            .compactMap { makers[$0.id] }.codes(orElse: run.record.codeVersion)
     }
 
     private static func weights(_ network: String, _ weights: WeightIdentity, version: Int? = nil)
@@ -261,8 +261,8 @@ extension CellExplainer {
         let place = run.plan.variants.firstIndex { $0.id == variantID }
         let sets = run.sets.map(\.score).filter { $0.variantIndex == place && $0.metric == metric }.map(
             \.engine)
-        let videos = run.units.filter { $0.variantIndex == place }.flatMap { unit in
-            (run.scores[unit.video] ?? []).filter { $0.metric == metric }.map(\.engine)
+        let videos = run.runVideos.filter { $0.variantIndex == place }.flatMap { video in
+            (run.scores[video.id] ?? []).filter { $0.metric == metric }.map(\.engine)
         }
         let engines = (sets.isEmpty ? videos : sets).compactMap(\.self)
         return CellExplanation.Code(

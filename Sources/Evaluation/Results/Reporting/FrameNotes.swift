@@ -10,7 +10,7 @@ import StoredWork
 struct FrameNotes {
     /// A scored video.
     private struct Video {
-        var unit: RunUnit
+        var video: RunVideo
         var file: VideoFile
         var selection: FrameSelection
         var name: String
@@ -33,14 +33,15 @@ struct FrameNotes {
     init(_ report: StoredRun) {
         self.report = report
         let plan = report.plan
-        videos = report.units.compactMap { unit in
-            let variant = plan.variants[unit.variantIndex]
-            guard let file = unit.file, variant.kind != .reference, !file.traits.contains(.setOfImages) else {
+        videos = report.runVideos.compactMap { video in
+            let variant = plan.variants[video.variantIndex]
+            guard let file = video.file, variant.kind != .reference, !file.traits.contains(.setOfImages)
+            else {
                 return nil
             }
-            let name = variant.kind == .imported ? (file.path as NSString).lastPathComponent : unit.sample
+            let name = variant.kind == .imported ? (file.path as NSString).lastPathComponent : video.sample
             return Video(
-                unit: unit, file: file, selection: report.frameSelection(of: unit),
+                video: video, file: file, selection: report.frameSelection(of: video),
                 name: (plan.variants.count > 1 ? "\(variant.id)/" : "") + name)
         }
         let scored = Set(report.scores.values.joined().lazy.filter { $0.status == .finished }.map(\.metric))
@@ -63,7 +64,7 @@ struct FrameNotes {
     private func fact(_ kind: ScoreFact.Kind, of videos: [Video], in metrics: [String]? = nil, _ text: String)
         -> ScoreFact
     {
-        let variants = videos.map { plan.variants[$0.unit.variantIndex].id }.uniqued()
+        let variants = videos.map { plan.variants[$0.video.variantIndex].id }.uniqued()
         return ScoreFact(kind, variants: variants, metrics: metrics, note: "\(Self.subject(videos)): \(text)")
     }
 
@@ -74,7 +75,7 @@ struct FrameNotes {
 extension FrameNotes {
     /// nil if it is only assumed.
     private func rate(of video: Video) -> Double? {
-        let isKnown = !report.videosWithAssumedRate.contains(video.unit.video)
+        let isKnown = !report.videosWithAssumedRate.contains(video.video.id)
         return video.selection.rate ?? (isKnown ? video.file.framesPerSecond : nil)
     }
 
@@ -91,9 +92,9 @@ extension FrameNotes {
 
     /// The median of the known rates of each model.
     private var modelRates: [ModelRate] {
-        videos.grouped(by: \.unit.variantIndex).compactMap { group in
+        videos.grouped(by: \.video.variantIndex).compactMap { group in
             Self.median(group.compactMap(rate(of:))).map {
-                ModelRate(model: plan.variants[group[0].unit.variantIndex].id, rate: $0)
+                ModelRate(model: plan.variants[group[0].video.variantIndex].id, rate: $0)
             }
         }
     }
@@ -165,7 +166,7 @@ extension FrameNotes {
 
     /// An option with the value that was found, for each model: `--crop wide=64x48+24+0`.
     private func advice<Value: Hashable>(_ option: FrameOptions.Option, _ found: [Found<Value>]) -> String {
-        let commonest = found.grouped(by: \.video.unit.variantIndex).compactMap {
+        let commonest = found.grouped(by: \.video.video.variantIndex).compactMap {
             $0.grouped(by: \.value).max { $0.count < $1.count }?.first
         }
         let isShared =
@@ -173,7 +174,7 @@ extension FrameNotes {
         let values =
             isShared
             ? ["\(commonest[0].value)"]
-            : commonest.map { "\(plan.variants[$0.video.unit.variantIndex].id)=\($0.value)" }
+            : commonest.map { "\(plan.variants[$0.video.video.variantIndex].id)=\($0.value)" }
         return ShellWords([option.flag, values.joined(separator: ",")]).text
     }
 
@@ -186,9 +187,9 @@ extension FrameNotes {
 
     /// Whether one crop for each model fits all its videos.
     private func isUniform(_ found: [Found<FrameCrop.Window>]) -> Bool {
-        found.grouped(by: \.video.unit.variantIndex).allSatisfy { group in
+        found.grouped(by: \.video.video.variantIndex).allSatisfy { group in
             Set(group.map(\.value)).count == 1
-                && group.count == videos.count { $0.unit.variantIndex == group[0].video.unit.variantIndex }
+                && group.count == videos.count { $0.video.variantIndex == group[0].video.video.variantIndex }
         }
     }
 
@@ -208,8 +209,8 @@ extension FrameNotes {
         // The note on panels has the better crop.
         let found = having { $0.panel == nil ? $0.insideBars : nil }.filter { found in
             let video = found.video
-            let image = report.inputs(of: video.unit).values.image
-            let area = report.appliedCrop(of: video.unit)?.window(
+            let image = report.inputs(of: video.video).values.image
+            let area = report.appliedCrop(of: video.video)?.window(
                 width: video.file.width, height: video.file.height)
             let pixels = (area?.width ?? video.file.width) * (area?.height ?? video.file.height)
             return found.value.percentOfBars(amongPixels: pixels) >= FrameCrop.notableBars
@@ -229,7 +230,9 @@ extension FrameNotes {
     private var pictures: [ScoreFact] {
         var facts = having(\.blank).grouped(by: \.value).map { found in
             let colour = found[0].value == .black ? "black" : "one plain colour"
-            let areFinished = found.allSatisfy { plan.variants[$0.video.unit.variantIndex].kind == .imported }
+            let areFinished = found.allSatisfy {
+                plan.variants[$0.video.video.variantIndex].kind == .imported
+            }
             let remedy = areFinished ? "; skip such files with --exclude PATTERN" : ""
             let text =
                 "all or most frames are \(colour), as after a failed generation. "

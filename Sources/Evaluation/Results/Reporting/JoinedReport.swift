@@ -104,9 +104,9 @@ package struct JoinedReport {
     /// All finished videos under the names of the report.
     package var videos: [Video] {
         runs.flatMap { report, _ in
-            report.units.compactMap { unit in
-                guard unit.status == .finished, let file = unit.file else { return nil }
-                return Video(video: report.key(unit), path: report.store.absolute(file.path), file: file)
+            report.runVideos.compactMap { video in
+                guard video.status == .finished, let file = video.file else { return nil }
+                return Video(video: report.key(video), path: report.store.absolute(file.path), file: file)
             }
         }
     }
@@ -150,7 +150,7 @@ extension JoinedReport {
         }
         let lists = runs.map { run in
             let videos = Dictionary(
-                run.units.compactMap { unit in unit.file.map { (unit.sample, $0.sha256) } },
+                run.runVideos.compactMap { video in video.file.map { (video.sample, $0.sha256) } },
                 uniquingKeysWith: { first, _ in first })
             return run.samples.map {
                 SampleMatching.Name($0.id, prompt: $0.prompt, content: videos[$0.id])

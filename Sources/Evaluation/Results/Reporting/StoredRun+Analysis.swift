@@ -18,7 +18,7 @@ extension StoredRun {
     /// Gives the SQL views the values of distribution metrics that reports show.
     package func keepComparedSets() throws {
         // Sets that have all videos of the run's largest variant are compared as they are.
-        let most = units.grouped(by: \.variantIndex).map(\.count).max()
+        let most = runVideos.grouped(by: \.variantIndex).map(\.count).max()
         let shown = try sets.contains { $0.score.count != most } ? content().setValues : []
         for (score, _) in sets {
             let value = shown.first {

@@ -7,44 +7,44 @@ import StoredWork
 // The bars that were found in the videos of a run, and those that `--crop auto` has removed.
 extension StoredRun {
     /// The frame options of a video. The plan has them under the run's own name of the sample.
-    func frameSelection(of unit: RunUnit) -> FrameSelection {
-        var own = unit
-        own.sample = ownNames[unit.sample] ?? unit.sample
+    func frameSelection(of video: RunVideo) -> FrameSelection {
+        var own = video
+        own.sample = ownNames[video.sample] ?? video.sample
         return plan.frameSelection(of: own)
     }
 
     /// What the frames of a video show; nil if they were never read, as for imported scores.
-    func findings(of unit: RunUnit) -> PictureFindings? {
-        guard let file = unit.file else { return nil }
-        let content = FrameView(ofVideo: frameSelection(of: unit)).content(file.sha256)
+    func findings(of video: RunVideo) -> PictureFindings? {
+        guard let file = video.file else { return nil }
+        let content = FrameView(ofVideo: frameSelection(of: video)).content(file.sha256)
         return pictureFindings[content] ?? (inspectedFiles.contains(file.sha256) ? PictureFindings() : nil)
     }
 
     /// The crop of a video, with the area that was found in place of `auto`.
-    func appliedCrop(of unit: RunUnit) -> FrameCrop? {
-        let crop = frameSelection(of: unit).crop
-        return crop == .auto ? findings(of: unit)?.croppedTo.map(FrameCrop.window) : crop
+    func appliedCrop(of video: RunVideo) -> FrameCrop? {
+        let crop = frameSelection(of: video).crop
+        return crop == .auto ? findings(of: video)?.croppedTo.map(FrameCrop.window) : crop
     }
 
     /// How much of the scored pixels of a video is bars; nil if that is unknown, or if the video is blank.
-    func percentOfBars(in unit: RunUnit, amongPixels pixels: Int) -> Int? {
-        guard let found = findings(of: unit), found.blank == nil else { return nil }
+    func percentOfBars(in video: RunVideo, amongPixels pixels: Int) -> Int? {
+        guard let found = findings(of: video), found.blank == nil else { return nil }
         // A custom metric reads the whole file, with the bars that were removed for the others.
         if let picture = found.insideBars ?? found.croppedTo {
             return picture.percentOfBars(amongPixels: pixels)
         }
         // The bars of an input image are in all its videos, but a model's noise can hide them from the detector.
-        let ofImage = inputs(of: unit).values.image.flatMap { pictureFindings[$0]?.insideBars }
+        let ofImage = inputs(of: video).values.image.flatMap { pictureFindings[$0]?.insideBars }
         return ofImage == nil ? 0 : nil
     }
 
     /// The videos from which `--crop auto` has removed bars; nil for none.
     var automaticCrops: [ReportContent.Crop]? {
         guard plan.hashed.frames?.removesBars == true else { return nil }
-        let crops = units.compactMap { unit -> ReportContent.Crop? in
-            guard let file = unit.file, let area = findings(of: unit)?.croppedTo else { return nil }
+        let crops = runVideos.compactMap { video -> ReportContent.Crop? in
+            guard let file = video.file, let area = findings(of: video)?.croppedTo else { return nil }
             return ReportContent.Crop(
-                video: key(unit), area: "\(area)", width: file.width, height: file.height)
+                video: key(video), area: "\(area)", width: file.width, height: file.height)
         }
         return crops.isEmpty ? nil : crops
     }

@@ -8,31 +8,31 @@ import StoredWork
 // What the scores of a run were computed from, and how its samples were taken.
 extension StoredRun {
     /// What metrics have read beside a video. Earlier formats stored that for samples alone.
-    func inputs(of unit: RunUnit) -> RecordedInputs {
-        if let inputs = unit.inputs { return inputs }
-        guard let sample = samplesByID[unit.sample] else { return RecordedInputs(VideoInputs()) }
+    func inputs(of video: RunVideo) -> RecordedInputs {
+        if let inputs = video.inputs { return inputs }
+        guard let sample = samplesByID[video.sample] else { return RecordedInputs(VideoInputs()) }
         var values = VideoInputs(sample)
         values.movement =
-            plan.movement(of: sample.sample) ?? CameraMovement(requestedBy: unit.file?.path ?? "")
+            plan.movement(of: sample.sample) ?? CameraMovement(requestedBy: video.file?.path ?? "")
         values.clip = plan.realClips?[sample.id]
         return RecordedInputs(values)
     }
 
-    func basis(of metric: MetricInfo, _ unit: RunUnit) -> ScoreBasis {
-        let variant = plan.variants[unit.variantIndex]
-        let ownSample = ownNames[unit.sample]
-        var inputs = inputs(of: unit).values
-        if let borrowed = plan.inputs.earlierColumns?[metric.id]?.inputs[ownSample ?? unit.sample] {
+    func basis(of metric: MetricInfo, _ video: RunVideo) -> ScoreBasis {
+        let variant = plan.variants[video.variantIndex]
+        let ownSample = ownNames[video.sample]
+        var inputs = inputs(of: video).values
+        if let borrowed = plan.inputs.earlierColumns?[metric.id]?.inputs[ownSample ?? video.sample] {
             for input in metric.readInputs where borrowed.has(input) { inputs.take(input, from: borrowed) }
         }
         // Whatever a metric reads, a generated video depends on its prompt and its image.
         let read = inputs.restricted(
             to: metric.readInputs + (variant.kind == .generated ? [.prompt, .firstFrame] : []))
-        var own = unit
-        own.sample = ownSample ?? unit.sample
+        var own = video
+        own.sample = ownSample ?? video.sample
         let selection = plan.frameSelection(of: own, for: metric)
-        var basis = format(of: unit, crop: selection.crop)
-        basis.cut = cut(of: metric, variantIndex: unit.variantIndex)
+        var basis = format(of: video, crop: selection.crop)
+        basis.cut = cut(of: metric, variantIndex: video.variantIndex)
         // The cut says at which pace the reference was read, whether an option has stated it or not.
         var timing = selection
         if basis.cut != nil {
@@ -72,7 +72,7 @@ extension StoredRun {
     /// Videos may have been scored before rate factors were recorded. A model writes all its videos alike, so one file tells.
     func readRateFactors() -> [Int: Double] {
         var factors: [Int: Double] = [:]
-        for videos in units.filter({ $0.file != nil }).grouped(by: \.variantIndex) {
+        for videos in runVideos.filter({ $0.file != nil }).grouped(by: \.variantIndex) {
             let first = videos[0]
             guard let file = first.file, findings(of: first)?.rateFactor == nil,
                 plan.compression(ofVariant: first.variantIndex, file: file.path, rateFactor: nil)
@@ -85,18 +85,18 @@ extension StoredRun {
     }
 
     /// The number, size, bars, rate and compression of the frames that metrics read.
-    private func format(of unit: RunUnit, crop: FrameCrop?) -> ScoreBasis {
-        guard let file = unit.file else { return ScoreBasis() }
-        let window = (crop == .auto ? appliedCrop(of: unit) : crop)?.window(
+    private func format(of video: RunVideo, crop: FrameCrop?) -> ScoreBasis {
+        guard let file = video.file else { return ScoreBasis() }
+        let window = (crop == .auto ? appliedCrop(of: video) : crop)?.window(
             width: file.width, height: file.height)
         let width = window?.width ?? file.width
         let height = window?.height ?? file.height
         var basis = ScoreBasis([.size: "\(width)×\(height)", .length: "\(file.frames)"])
         basis.values[.compression] = plan.compression(
-            ofVariant: unit.variantIndex, file: file.path,
-            rateFactor: findings(of: unit)?.rateFactor ?? rateFactors[unit.variantIndex])
-        basis.values[.bars] = percentOfBars(in: unit, amongPixels: width * height).map(String.init)
-        if !videosWithAssumedRate.contains(unit.video) {
+            ofVariant: video.variantIndex, file: file.path,
+            rateFactor: findings(of: video)?.rateFactor ?? rateFactors[video.variantIndex])
+        basis.values[.bars] = percentOfBars(in: video, amongPixels: width * height).map(String.init)
+        if !videosWithAssumedRate.contains(video.id) {
             basis.values[.rate] = ScoreBasis.text(ofRate: file.framesPerSecond)
         }
         return basis
@@ -108,38 +108,38 @@ extension StoredRun {
 
     /// By the id of their variant.
     var storedVideos: [String: [ReportContent.StoredVideo]] {
-        units.reduce(into: [:]) { videos, unit in
-            guard let file = unit.file else { return }
-            let selection = frameSelection(of: unit)
+        runVideos.reduce(into: [:]) { videos, runVideo in
+            guard let file = runVideo.file else { return }
+            let selection = frameSelection(of: runVideo)
             // Two models may be the panels of one file.
             var video = ReportContent.StoredVideo(
-                sample: unit.sample, seed: seed(unit),
+                sample: runVideo.sample, seed: seed(runVideo),
                 contents: "\(file.sha256) \(selection.timeText ?? "") \(selection.cropText ?? "")",
-                format: format(of: unit, crop: selection.crop))
-            let inputs = inputs(of: unit)
+                format: format(of: runVideo, crop: selection.crop))
+            let inputs = inputs(of: runVideo)
             video.path = inProject(file.path)
             video.source = inputs.sourcePath.map(inProject)
             video.prompt = inputs.values.prompt
-            video.flaws = flaws(of: unit)
-            video.panel = findings(of: unit)?.panel?.description
-            videos[plan.variants[unit.variantIndex].id, default: []].append(video)
+            video.flaws = flaws(of: runVideo)
+            video.panel = findings(of: runVideo)?.panel?.description
+            videos[plan.variants[runVideo.variantIndex].id, default: []].append(video)
         }
     }
 
     /// Those that concern all frames of a video.
-    private func flaws(of unit: RunUnit) -> Set<BasisDifference.Kind> {
+    private func flaws(of video: RunVideo) -> Set<BasisDifference.Kind> {
         var flaws: Set<BasisDifference.Kind> = []
-        let found = findings(of: unit)
+        let found = findings(of: video)
         if found?.panel != nil { flaws.insert(.panels) }
         if found?.repeatsFrames == true { flaws.insert(.repeats) }
-        let misnamed = plan.findings.misnamedSamples?[unit.variantIndex] ?? []
-        if misnamed.contains(ownNames[unit.sample] ?? unit.sample) { flaws.insert(.names) }
+        let misnamed = plan.findings.misnamedSamples?[video.variantIndex] ?? []
+        if misnamed.contains(ownNames[video.sample] ?? video.sample) { flaws.insert(.names) }
         return flaws
     }
 
     /// For a distribution metric: the options and the references of a variant's whole set. Its videos have their own formats.
     func basis(ofSet metric: MetricInfo, variantIndex: Int) -> ScoreBasis {
-        let all = units.filter { $0.variantIndex == variantIndex && $0.file != nil }.map {
+        let all = runVideos.filter { $0.variantIndex == variantIndex && $0.file != nil }.map {
             self.basis(of: metric, $0)
         }
         var basis = ScoreBasis()
@@ -156,18 +156,20 @@ extension StoredRun {
     /// Whether the metrics that two runs both have for the same videos were computed from the same frames and inputs.
     func hasSameBases(_ variantIndex: Int, as otherVariantIndex: Int, of other: StoredRun) -> Bool {
         let theirs = Dictionary(
-            grouping: other.units.filter { $0.variantIndex == otherVariantIndex }, by: \.sample)
+            grouping: other.runVideos.filter { $0.variantIndex == otherVariantIndex }, by: \.sample)
         let common = plan.metrics.filter { metric in other.plan.metrics.contains { $0.id == metric.id } }
-        return units.filter { $0.variantIndex == variantIndex }.allSatisfy { unit in
-            guard let twin = theirs[unit.sample]?.first(where: { $0.seed == unit.seed }) else { return true }
-            return common.filter { hasValue($0, unit) && other.hasValue($0, twin) }.allSatisfy { metric in
-                basis(of: metric, unit).agrees(with: other.basis(of: metric, twin))
+        return runVideos.filter { $0.variantIndex == variantIndex }.allSatisfy { video in
+            guard let twin = theirs[video.sample]?.first(where: { $0.seed == video.seed }) else {
+                return true
+            }
+            return common.filter { hasValue($0, video) && other.hasValue($0, twin) }.allSatisfy { metric in
+                basis(of: metric, video).agrees(with: other.basis(of: metric, twin))
             }
         }
     }
 
-    private func hasValue(_ metric: MetricInfo, _ unit: RunUnit) -> Bool {
-        scores[unit.video]?.contains { $0.metric == metric.id && $0.status == .finished } == true
+    private func hasValue(_ metric: MetricInfo, _ video: RunVideo) -> Bool {
+        scores[video.id]?.contains { $0.metric == metric.id && $0.status == .finished } == true
     }
 
     /// The columns whose number of samples depended on their scores.

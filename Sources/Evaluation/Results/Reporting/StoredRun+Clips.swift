@@ -8,12 +8,12 @@ extension StoredRun {
     /// Says where other metrics would suit the videos better.
     var metricAdvice: [String] {
         MetricRegistry.advice(
-            on: plan.metrics.map(\.id), for: units.compactMap(\.file).map(VideoMetadata.init))
+            on: plan.metrics.map(\.id), for: runVideos.compactMap(\.file).map(VideoMetadata.init))
     }
 
     /// Gives scores that are means over clips the values of those clips.
     func addClipValues(to content: inout ReportContent) throws {
-        lazy var videos = Dictionary(units.map { (key($0), $0.video) }) { first, _ in first }
+        lazy var videos = Dictionary(runVideos.map { (key($0), $0.id) }) { first, _ in first }
         for metric in plan.metrics where LongVariant.isLong(metric.id) {
             let clips = try store.part(LongVariant.clipsPart, of: metric.id, run: record.id)
             for index in content.scores.indices {

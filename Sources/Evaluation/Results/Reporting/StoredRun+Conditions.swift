@@ -34,27 +34,27 @@ extension StoredRun {
 
     /// Videos with the same frames have the same values, to the last bit. Among thousands, others do by chance, but not in the
     /// numbers that the values are made of. So only files that are nearly certain to be equal are opened.
-    private func groupsOfEqualVideos() throws -> [[RunUnit]] {
+    private func groupsOfEqualVideos() throws -> [[RunVideo]] {
         let metrics = plan.metrics.filter {
             (try? MetricRegistry.metric($0.id).descriptor.inputs.isEmpty) == true
         }
         let ids = Set(metrics.map(\.id))
-        func values(_ unit: RunUnit) -> [Double] {
-            (scores[unit.video] ?? []).filter { $0.status == .finished && ids.contains($0.metric) }
+        func values(_ video: RunVideo) -> [Double] {
+            (scores[video.id] ?? []).filter { $0.status == .finished && ids.contains($0.metric) }
                 .sorted { $0.metric < $1.metric }.compactMap(\.value)
         }
-        let candidates = units.filter { $0.file != nil }.grouped { unit -> AnyHashable in
+        let candidates = runVideos.filter { $0.file != nil }.grouped { video -> AnyHashable in
             // Whole numbers, such as those of clips that stand still, tell nothing.
-            let values = values(unit)
+            let values = values(video)
             return values.contains { $0 != $0.rounded() }
-                ? AnyHashable(values) : AnyHashable(unit.file?.sha256)
+                ? AnyHashable(values) : AnyHashable(video.file?.sha256)
         }
-        var groups: [[RunUnit]] = []
+        var groups: [[RunVideo]] = []
         for alike in candidates where alike.count > 1 {
             // Of copies, one stands for all: other runs may have scored the rest.
             var parts: [String?: String] = [:]
-            for unit in alike.uniqued(by: \.file?.sha256) {
-                parts[unit.file?.sha256] = try store.parts(of: metrics, video: unit.video, run: record.id)
+            for video in alike.uniqued(by: \.file?.sha256) {
+                parts[video.file?.sha256] = try store.parts(of: metrics, video: video.id, run: record.id)
             }
             for likely in alike.grouped(by: { parts[$0.file?.sha256] }) {
                 groups.append([likely[0]] + likely.dropFirst().filter { haveSameFrames(likely[0], $0) })
@@ -66,11 +66,11 @@ extension StoredRun {
     private static let toldGroups = 3
 
     /// A video as a person finds it: `asis/01` where there are several variants.
-    private func named(_ unit: RunUnit) -> String {
-        plan.variants.count > 1 ? "\(plan.variants[unit.variantIndex].id)/\(unit.sample)" : unit.sample
+    private func named(_ video: RunVideo) -> String {
+        plan.variants.count > 1 ? "\(plan.variants[video.variantIndex].id)/\(video.sample)" : video.sample
     }
 
-    private func haveSameFrames(_ one: RunUnit, _ other: RunUnit) -> Bool {
+    private func haveSameFrames(_ one: RunVideo, _ other: RunVideo) -> Bool {
         guard let one = one.file, let other = other.file else { return false }
         // Files that are gone by now are told apart by their bytes alone.
         return one.sha256 == other.sha256
@@ -194,7 +194,7 @@ extension StoredRun {
             var times = WarmTimes(store)
             return try plan.variants.enumerated().compactMap { index, variant in
                 guard variant.kind == .generated else { return nil }
-                let own = units.filter { $0.variantIndex == index }.map(\.video)
+                let own = runVideos.filter { $0.variantIndex == index }.map(\.id)
                 let stages = try store.stages(run: record.id, variantIndex: index).map {
                     try times.withoutWarmUp($0, of: own)
                 }

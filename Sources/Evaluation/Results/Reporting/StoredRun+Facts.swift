@@ -17,18 +17,18 @@ extension StoredRun {
         let found = [
             plan.files.map { counts in
                 var counts = counts
-                if plan.hashed.stopping != nil, areFinished, units.count < plan.videoCount {
+                if plan.hashed.stopping != nil, areFinished, runVideos.count < plan.videoCount {
                     counts.note(
                         .routine(
-                            "the experiment stopped early and needed only \(units.count { !$0.isAbsent }) of them"
+                            "the experiment stopped early and needed only \(runVideos.count { !$0.isAbsent }) of them"
                         ))
                 }
                 guard areFinished else {
-                    let made = Set(units.filter { $0.status != .failed }.map(\.sample))
+                    let made = Set(runVideos.filter { $0.status != .failed }.map(\.sample))
                     counts.fail(samples.map(\.id).filter { !made.contains($0) }, as: .unmade)
                     return ReportContent.Files(counts, subject: "samples")
                 }
-                counts.fail(units.filter { $0.status == .failed && !$0.isAbsent }.map(\.sample))
+                counts.fail(runVideos.filter { $0.status == .failed && !$0.isAbsent }.map(\.sample))
                 var files = ReportContent.Files(counts, subject: "scored videos")
                 files.notes += furtherNotes
                 return files
@@ -84,7 +84,9 @@ extension StoredRun {
 
     /// Length, size and frame rate of the videos of the first generator that has any.
     private var storedForm: [ReportContent.Setting] {
-        let generated = units.filter { $0.file != nil && plan.variants[$0.variantIndex].kind == .generated }
+        let generated = runVideos.filter {
+            $0.file != nil && plan.variants[$0.variantIndex].kind == .generated
+        }
         guard let variantIndex = generated.first?.variantIndex else { return [] }
         let forms = generated.filter { $0.variantIndex == variantIndex }.compactMap(\.file).map {
             TestSetProtocol($0)
@@ -102,7 +104,7 @@ extension StoredRun {
 
     var videoForms: [String] {
         guard isGenerating else { return [] }
-        let files = units.filter { plan.variants[$0.variantIndex].kind != .reference }.compactMap(\.file)
+        let files = runVideos.filter { plan.variants[$0.variantIndex].kind != .reference }.compactMap(\.file)
         return files.uniqued { [$0.frames, $0.width, $0.height] }.map {
             "\(CountText.text($0.frames, "frame")) of \($0.width)×\($0.height)"
         }
@@ -117,19 +119,19 @@ extension StoredRun {
 
     /// The variants as reports list them.
     var rows: [Variant] {
-        let byVariant = Dictionary(grouping: units, by: \.variantIndex)
-        return plan.variants.enumerated().map { row($1, units: byVariant[$0] ?? []) }
+        let byVariant = Dictionary(grouping: runVideos, by: \.variantIndex)
+        return plan.variants.enumerated().map { row($1, videos: byVariant[$0] ?? []) }
     }
 
     /// What its videos are made with stands under the provenance.
-    private func row(_ variant: Variant, units: [RunUnit]) -> Variant {
+    private func row(_ variant: Variant, videos: [RunVideo]) -> Variant {
         var row = variant
-        let found = units.compactMap { unit in unit.file.map { (unit, $0) } }
+        let found = videos.compactMap { video in video.file.map { (video, $0) } }
         (row.generator, row.protocols) = (
             nil, variant.comparisonProtocols(found.first.map { TestSetProtocol($1) })
         )
-        let files = found.map { unit, file in
-            (name: "\(unit.sample) \(unit.seed) \(file.sha256)", path: store.absolute(file.path))
+        let files = found.map { video, file in
+            (name: "\(video.sample) \(video.seed) \(file.sha256)", path: store.absolute(file.path))
         }
         guard !files.isEmpty else { return row }
         row.contents = SHA256.hex(of: files.map(\.name).sorted().joined(separator: "\n").utf8)

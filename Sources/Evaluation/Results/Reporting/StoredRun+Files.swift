@@ -13,7 +13,7 @@ extension StoredRun {
     package var replacedVideos: String? {
         let digests = FileDigests(known: Store.digests(at: store.path))
         let replaced = FileDigests.$current.withValue(digests) {
-            units.compactMap(\.file).filter {
+            runVideos.compactMap(\.file).filter {
                 WatchedFile(path: $0.path, sha256: $0.sha256).hasChanged(asSeenFrom: store)
             }
         }
@@ -33,11 +33,11 @@ extension StoredRun {
         location: (VideoFile) throws -> String?
     ) throws {
         let videos = Dictionary(
-            try units.compactMap { unit in try unit.file.flatMap(location).map { (key(unit), $0) } },
+            try runVideos.compactMap { video in try video.file.flatMap(location).map { (key(video), $0) } },
             uniquingKeysWith: { first, _ in first })
         let samples = Dictionary(
             samples.map { ($0.id, $0.sample) }, uniquingKeysWith: { first, _ in first })
-        let inputs = Dictionary(units.map { ($0.sample, $0.inputs?.values.labels) }) { $0 ?? $1 }
+        let inputs = Dictionary(runVideos.map { ($0.sample, $0.inputs?.values.labels) }) { $0 ?? $1 }
         func export(of videos: [ReportContent.VideoKey: String]) -> VBenchFiles {
             VBenchFiles(report, videos: videos, samples: samples, labels: inputs.compactMapValues(\.self))
         }
@@ -74,7 +74,7 @@ extension StoredRun {
     /// What people said of just these runs' videos, which may have been scored again since; nil where nobody was asked.
     static func people(_ runs: [StoredRun], in content: ReportContent) throws -> ReportContent.People? {
         func files(_ runs: [StoredRun]) -> Set<String> {
-            Set(runs.flatMap { $0.units.compactMap(\.file?.sha256) })
+            Set(runs.flatMap { $0.runVideos.compactMap(\.file?.sha256) })
         }
         for folder in try runs.flatMap({ try studies(store: $0.store, run: $0.record.id) }) {
             let folder = folder.resolvingSymlinksInPath()

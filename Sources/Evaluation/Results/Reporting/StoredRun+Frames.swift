@@ -9,8 +9,10 @@ import StoredWork
 // Per-frame values and events.
 extension StoredRun {
     /// The finished videos, without sets of images.
-    private var videoUnits: [RunUnit] {
-        units.expected.filter { $0.status == .finished && $0.file?.traits.contains(.setOfImages) == false }
+    private var finishedVideos: [RunVideo] {
+        runVideos.expected.filter {
+            $0.status == .finished && $0.file?.traits.contains(.setOfImages) == false
+        }
     }
 
     func timelines() throws -> [ReportContent.Timeline] {
@@ -19,38 +21,38 @@ extension StoredRun {
         for metric in plan.metrics { curves[metric.id] = metric.declaredCurve }
         let parts = curves.values.map(\.part)
         let stored = Dictionary(grouping: try store.frameSeries(run: record.id, parts: parts), by: \.video)
-        return videoUnits.compactMap { unit in
-            guard let file = unit.file, file.framesPerSecond > 0 else { return nil }
+        return finishedVideos.compactMap { video in
+            guard let file = video.file, file.framesPerSecond > 0 else { return nil }
             var series: [String: FrameSeries] = [:]
-            for found in stored[RunVideo(unit)] ?? [] {
+            for found in stored[VariantVideo(video)] ?? [] {
                 guard let curve = curves[found.metric], curve.part == found.series.part,
-                    shows(found.metric, of: unit)
+                    shows(found.metric, of: video)
                 else { continue }
                 series[found.metric] =
                     curve.skipsConditioningFrames
-                    ? found.series.restricted(to: predictedFrames(of: unit, file)) : found.series
+                    ? found.series.restricted(to: predictedFrames(of: video, file)) : found.series
             }
             return ReportContent.Timeline(
-                video: key(unit), frames: file.frames, framesPerSecond: file.framesPerSecond,
-                events: events[RunVideo(unit)], series: series)
+                video: key(video), frames: file.frames, framesPerSecond: file.framesPerSecond,
+                events: events[VariantVideo(video)], series: series)
         }
     }
 
-    private func shows(_ metric: String, of unit: RunUnit) -> Bool {
-        metric == FrameSeries.motionMetric || scores[unit.video]?.contains { $0.metric == metric } == true
+    private func shows(_ metric: String, of video: RunVideo) -> Bool {
+        metric == FrameSeries.motionMetric || scores[video.id]?.contains { $0.metric == metric } == true
     }
 
     /// The frames that the model was not given.
-    private func predictedFrames(of unit: RunUnit, _ file: VideoFile) -> Range<Int> {
-        let selection = plan.frameSelection(of: unit)
+    private func predictedFrames(of video: RunVideo, _ file: VideoFile) -> Range<Int> {
+        let selection = plan.frameSelection(of: video)
         let start = FramePairing(selection).skippedFrames
         return start..<max(start, file.frames - (selection.lastConditioningFrames ?? 0))
     }
 
     /// All series of one metric for one video.
-    func frameSeries(of metric: String, _ unit: RunUnit) throws -> [FrameSeries] {
-        try store.frameSeries(run: record.id, video: unit.video)
-            .filter { $0.video == RunVideo(unit) && $0.metric == metric }.map(\.series).sorted {
+    func frameSeries(of metric: String, _ video: RunVideo) throws -> [FrameSeries] {
+        try store.frameSeries(run: record.id, video: video.id)
+            .filter { $0.video == VariantVideo(video) && $0.metric == metric }.map(\.series).sorted {
                 $0.part < $1.part
             }
     }
@@ -65,17 +67,17 @@ extension StoredRun {
         to write: (String) -> Void
     ) throws {
         let stored = Dictionary(grouping: try store.frameSeries(run: record.id), by: \.video)
-        for unit in videoUnits {
-            let video = key(unit)
-            let all = (stored[RunVideo(unit)] ?? []).sorted {
+        for runVideo in finishedVideos {
+            let video = key(runVideo)
+            let all = (stored[VariantVideo(runVideo)] ?? []).sorted {
                 ($0.metric, $0.series.part) < ($1.metric, $1.series.part)
             }
             for parts in all.grouped(by: \.metric)
-            where shows(parts[0].metric, of: unit) && isNew(video, parts[0].metric) {
+            where shows(parts[0].metric, of: runVideo) && isNew(video, parts[0].metric) {
                 for found in parts {
                     write(
                         FramesCSV.lines(
-                            found.series, of: found.metric, in: video, rate: unit.file?.framesPerSecond,
+                            found.series, of: found.metric, in: video, rate: runVideo.file?.framesPerSecond,
                             testSet: testSet))
                 }
             }

@@ -41,7 +41,7 @@ extension StoredRun {
     }
 
     /// Ids of the variants that some videos belong to.
-    func variants(of videos: [RunUnit]) -> [String] {
+    func variants(of videos: [RunVideo]) -> [String] {
         videos.map { plan.variants[$0.variantIndex].id }.uniqued()
     }
 
@@ -73,13 +73,13 @@ extension StoredRun {
         return ofModels + ofMetrics
     }
 
-    private func videos(with trait: FileTrait) -> [RunUnit] {
-        units.filter { $0.file?.traits.contains(trait) == true }
+    private func videos(with trait: FileTrait) -> [RunVideo] {
+        runVideos.filter { $0.file?.traits.contains(trait) == true }
     }
 
     /// How the videos were read, each trait with the number of files that have it.
     private var fileTraits: [Note] {
-        let files = units.compactMap(\.file).uniqued(by: \.sha256)
+        let files = runVideos.compactMap(\.file).uniqued(by: \.sha256)
         let timed = timedMetrics
         return files.flatMap(\.traits).counted(areThinned: !timed.isEmpty).map { trait, count in
             let text = "\(count) of \(CountText.text(files.count, "video")): \(trait)"
@@ -116,9 +116,9 @@ extension StoredRun {
 
     private var unevenSeeds: [Note] {
         // Samples may have seeds of their own, and still equally many.
-        let seeds = units.filter { !$0.isAbsent }.grouped(by: \.sample).map { Set($0.map(\.seed)).count }
+        let seeds = runVideos.filter { !$0.isAbsent }.grouped(by: \.sample).map { Set($0.map(\.seed)).count }
         let most = seeds.max() ?? 0
-        let few = units.samplesWithFewerSeeds.filter { $0.value.count < most }
+        let few = runVideos.samplesWithFewerSeeds.filter { $0.value.count < most }
         guard let example = few.min(by: { $0.key < $1.key }) else { return [] }
 
         let fact = "\(few.count) of \(samples.count) samples have fewer videos than others"

@@ -6,7 +6,7 @@ import StoredWork
 extension StoredRun {
     /// Names the models that have given different samples the very same video, as a script does that returns a stale file.
     var repeatedVideos: [Note] {
-        let custom = units.filter {
+        let custom = runVideos.filter {
             $0.file != nil && plan.variants[$0.variantIndex].generator?.id == GeneratorIdentity.customID
         }
         let repeats = custom.grouped(by: \.variantIndex).compactMap {

@@ -131,7 +131,7 @@ extension StoredRun {
         -> [String?]
     {
         guard plan.hashed.cuts == nil else { return real.map(\.sample) }
-        let planned = plan.inOrderOfSets(units.filter { $0.variantIndex == variantIndex }).map(\.sample)
+        let planned = plan.inOrderOfSets(runVideos.filter { $0.variantIndex == variantIndex }).map(\.sample)
             .uniqued()
         let finished = videos.compactMap(\.sample).uniqued()
         // A set has matched the files with its finished samples only, so their paths are matched again.

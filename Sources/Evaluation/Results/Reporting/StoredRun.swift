@@ -27,7 +27,7 @@ package struct StoredRun {
     private(set) var referenceOfScores = ""
     /// With the prompts, images and labels of the rows that other runs have computed.
     var samples: [SampleRecord]
-    package private(set) var units: [RunUnit]
+    package private(set) var runVideos: [RunVideo]
     package var scores: [Int64: [ScoreRecord]]
     /// What all of that was computed with.
     var engines: [EngineRecord]
@@ -76,7 +76,7 @@ package struct StoredRun {
         plannedIDs = plan.variants.map(\.id)
         samples = try store.samples(run: run)
         samplesByID = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
-        units = try store.units(run: run)
+        runVideos = try store.videos(run: run)
         scores = try store.scores(
             run: run, terms: plan.metrics.reduce(into: [:]) { $0[$1.id] = $1.terms }, part: Self.loadedPart)
         engines = try store.engines(run: run)
@@ -88,15 +88,15 @@ package struct StoredRun {
         inspectedFiles = try store.inspectedFiles()
         referenceOfScores = reference
         // Previews and studies play a video at the rate that it was scored with.
-        for index in units.indices {
-            if let rate = plan.frameSelection(of: units[index]).rate {
-                units[index].file?.framesPerSecond = rate
-            } else if units[index].file?.framesPerSecond == 0 {
+        for index in runVideos.indices {
+            if let rate = plan.frameSelection(of: runVideos[index]).rate {
+                runVideos[index].file?.framesPerSecond = rate
+            } else if runVideos[index].file?.framesPerSecond == 0 {
                 // Earlier versions of `import-scores` stored no rate for arrays and folders of frames.
-                units[index].file?.framesPerSecond = plan.testSet.settings.framesPerSecond
+                runVideos[index].file?.framesPerSecond = plan.testSet.settings.framesPerSecond
             }
         }
-        videosWithAssumedRate = Set(units.filter(hasAssumedRate).map(\.video))
+        videosWithAssumedRate = Set(runVideos.filter(hasAssumedRate).map(\.id))
         rateFactors = readRateFactors()
         try findReferenceClips()
         showInputsOfEarlierColumns()
@@ -115,7 +115,7 @@ package struct StoredRun {
     }
 
     private mutating func findReferenceClips() throws {
-        guard let clips = try ClipTable(plan, units: units, store: store) else { return }
+        guard let clips = try ClipTable(plan, videos: runVideos, store: store) else { return }
         referenceClips = clips
         plan.reference?.title = clips.title
         for (variantIndex, model) in clips.models.enumerated() where !model.isUncut {
@@ -123,9 +123,9 @@ package struct StoredRun {
         }
     }
 
-    private func hasAssumedRate(_ unit: RunUnit) -> Bool {
-        guard let file = unit.file, plan.variants[unit.variantIndex].kind == .imported,
-            plan.frameSelection(of: unit).rate == nil
+    private func hasAssumedRate(_ video: RunVideo) -> Bool {
+        guard let file = video.file, plan.variants[video.variantIndex].kind == .imported,
+            plan.frameSelection(of: video).rate == nil
         else { return false }
         return !MediaPath(store.absolute(file.path)).canStateFrameRate
     }
@@ -141,12 +141,14 @@ package struct StoredRun {
             Dictionary(zip(samples.map(\.id), names)) { first, _ in first }
         )
         ownNames = own.filter { $0 != $1.id }.mapValues(\.id)
-        for place in units.indices { units[place].sample = shown[units[place].sample] ?? units[place].sample }
+        for place in runVideos.indices {
+            runVideos[place].sample = shown[runVideos[place].sample] ?? runVideos[place].sample
+        }
         // Like the samples that one of several folders lacks.
-        units += all.filter { own[$0.id] == nil }.flatMap { sample in
+        runVideos += all.filter { own[$0.id] == nil }.flatMap { sample in
             plan.variants.enumerated().flatMap { place, variant in
                 (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
-                    RunUnit(
+                    RunVideo(
                         absent: sample.id, variantIndex: place, seed: seed.stored,
                         cause: .noVideo(variantID: variant.id, number: seed.stored))
                 }
@@ -168,8 +170,8 @@ package struct StoredRun {
         let rows = FactorGuess(self.rows).variants.inOrderOfTables
         let ids = names.compactMap { rows.called($0)?.id }
         guard ids.count == names.count else { return }
-        units.removeAll { !ids.contains(plan.variants[$0.variantIndex].id) }
-        let videos = Set(units.map(\.video))
+        runVideos.removeAll { !ids.contains(plan.variants[$0.variantIndex].id) }
+        let videos = Set(runVideos.map(\.id))
         scores = scores.filter { videos.contains($0.key) }
     }
 
@@ -177,9 +179,11 @@ package struct StoredRun {
     ///
     /// - Returns: what to tell the user; nil if there are none.
     mutating func forgetOverwrittenFiles() throws -> String? {
-        let overwritten = try OverwrittenVideos(among: units, of: plan, in: store)
-        let videos = Set(overwritten.units.map(\.video))
-        for index in units.indices where videos.contains(units[index].video) { units[index].file = nil }
+        let overwritten = try OverwrittenVideos(among: runVideos, of: plan, in: store)
+        let videos = Set(overwritten.videos.map(\.id))
+        for index in runVideos.indices where videos.contains(runVideos[index].id) {
+            runVideos[index].file = nil
+        }
         if !videos.isEmpty, try store.isSuperseded(run: record.id) {
             return
                 "\(CountText.text(videos.count, "video")) of \(experimentName) cannot be shown: they were deleted, and a later "
@@ -202,7 +206,7 @@ package struct StoredRun {
     package func report(of variantIndices: Set<Int>, withPublished: Bool) throws -> Report {
         let ids = Set(variantIndices.map { plan.variants[$0].id })
         var part = self
-        part.units.removeAll { !variantIndices.contains($0.variantIndex) }
+        part.runVideos.removeAll { !variantIndices.contains($0.variantIndex) }
         part.sets.removeAll { !variantIndices.contains($0.score.variantIndex) }
         part.setFailures.removeAll { !variantIndices.contains($0.variantIndex) }
 
@@ -213,7 +217,7 @@ package struct StoredRun {
     }
 
     /// The sets behind its metrics of sets.
-    var videoSets: VideoSets { VideoSets(store, plan, samples, units, scores) }
+    var videoSets: VideoSets { VideoSets(store, plan, samples, runVideos, scores) }
 
     /// - Parameters:
     ///   - pictures: image files that lie beside the report.
@@ -235,7 +239,7 @@ package struct StoredRun {
         let twins = areFinished && plan.files != nil ? try equalVideos : []
         var content = ReportContent(
             title: testSet.title, testSet: testSet, variants: rows,
-            metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
+            metrics: plan.metrics.map(column), scores: runVideos.expected.flatMap(scores(of:)),
             setValues: setValues, setGaps: setGaps, reference: plan.hashed.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
@@ -273,21 +277,21 @@ package struct StoredRun {
 
 extension StoredRun {
     /// The values of a video, or why it has none. A metric of sets has none of single videos.
-    private func scores(of unit: RunUnit) -> [ReportContent.Score] {
-        let key = key(unit)
+    private func scores(of video: RunVideo) -> [ReportContent.Score] {
+        let key = key(video)
         return plan.metrics.compactMap { metric in
-            let found = scores[unit.video]?.first { $0.metric == metric.id }
+            let found = scores[video.id]?.first { $0.metric == metric.id }
             guard metric.unavailable == nil, let score = found, score.status == .finished else {
-                return gap(in: metric, of: unit, found)
+                return gap(in: metric, of: video, found)
             }
             guard metric.describesSets != true else { return nil }
             // A rate without parts has one trial.
             let terms = metric.terms == nil ? metric.isRate == true ? 1 : nil : score.terms
             var result = ReportContent.Score(
                 video: key, metric: metric.id, value: score.value, terms: terms)
-            result.basis = basis(of: metric, unit)
+            result.basis = basis(of: metric, video)
             // A custom metric may have a part of the same name with another meaning.
-            if metric.program == nil, let file = unit.file {
+            if metric.program == nil, let file = video.file {
                 result.movements = CameraMotionMetric.movements(
                     score.parts, height: file.height, width: file.width)
             }
@@ -295,27 +299,28 @@ extension StoredRun {
         }
     }
 
-    private func gap(in metric: MetricInfo, of unit: RunUnit, _ score: ScoreRecord?) -> ReportContent.Score {
+    private func gap(in metric: MetricInfo, of video: RunVideo, _ score: ScoreRecord?) -> ReportContent.Score
+    {
         let (status, reason): (ReportContent.Status, Reason?) =
             if let unavailable = metric.unavailable {
                 (.unavailable, .other(unavailable.reason))
             } else if let score {
                 (score.status == .failed ? .failed : .skipped, score.cause)
-            } else if unit.isAbsent {
-                (.skipped, .noVideo(variantID: plan.variants[unit.variantIndex].id, number: unit.seed))
-            } else if let lack = lack(of: metric, on: unit) {
+            } else if video.isAbsent {
+                (.skipped, .noVideo(variantID: plan.variants[video.variantIndex].id, number: video.seed))
+            } else if let lack = lack(of: metric, on: video) {
                 (.skipped, lack)
             } else if metric.carriedFrom != nil {
                 (.skipped, .unscored(metric: metric.id))
-            } else if [.running, .interrupted].contains(record.state), unit.status != .failed {
+            } else if [.running, .interrupted].contains(record.state), video.status != .failed {
                 (.skipped, .plain(.pending))
-            } else if record.state == .partial, unit.status == .planned {
+            } else if record.state == .partial, video.status == .planned {
                 // Another shard makes this video.
                 (.skipped, .plain(.pending))
             } else {
-                (.failed, unit.cause ?? .plain(.unfinished))
+                (.failed, video.cause ?? .plain(.unfinished))
             }
-        return .init(video: key(unit), metric: metric.id, status: status, cause: reason)
+        return .init(video: key(video), metric: metric.id, status: status, cause: reason)
     }
 
     private var setValues: [ReportContent.SetValue] {
@@ -344,38 +349,39 @@ extension StoredRun {
     }
 
     private var failures: [ReportContent.Failure] {
-        units.flatMap { unit -> [ReportContent.Failure] in
-            let key = key(unit)
-            if unit.isAbsent { return [] }
-            if unit.status == .failed {
-                let stage = plan.variants[unit.variantIndex].kind == .imported ? "decode" : "generate"
-                return [.init(video: key, stage: stage, cause: unit.cause ?? "")]
+        runVideos.flatMap { video -> [ReportContent.Failure] in
+            let key = key(video)
+            if video.isAbsent { return [] }
+            if video.status == .failed {
+                let stage = plan.variants[video.variantIndex].kind == .imported ? "decode" : "generate"
+                return [.init(video: key, stage: stage, cause: video.cause ?? "")]
             }
-            return (scores[unit.video] ?? []).filter { $0.status == .failed }
+            return (scores[video.id] ?? []).filter { $0.status == .failed }
                 .map { .init(video: key, stage: $0.metric, cause: $0.cause ?? "") }
         }
     }
 
     /// The SHA-256 of each finished video.
     package var videoHashes: [ReportContent.VideoKey: String] {
-        Dictionary(units.compactMap { unit in unit.file.map { (key(unit), $0.sha256) } }) { first, _ in first
+        Dictionary(runVideos.compactMap { video in video.file.map { (key(video), $0.sha256) } }) { first, _ in
+            first
         }
     }
 
     /// The first seed of a variant's videos.
     func seed(of variantIndex: Int) -> Int { plan.variants[variantIndex].seeds.first?.stored ?? 0 }
 
-    package func key(_ unit: RunUnit) -> ReportContent.VideoKey {
-        plan.key(of: unit, category: samplesByID[unit.sample]?.category ?? "")
+    package func key(_ video: RunVideo) -> ReportContent.VideoKey {
+        plan.key(of: video, category: samplesByID[video.sample]?.category ?? "")
     }
 
     /// The seed or number of a video; nil for one that came finished and alone.
-    func seed(_ unit: RunUnit) -> UInt64? {
-        plan.variants[unit.variantIndex].seeds.isEmpty ? nil : unit.planSeed
+    func seed(_ video: RunVideo) -> UInt64? {
+        plan.variants[video.variantIndex].seeds.isEmpty ? nil : video.planSeed
     }
 
     /// Why a video has no value of a metric, as far as its sample tells.
-    package func lack(of metric: MetricInfo, on unit: RunUnit) -> Reason? {
-        samplesByID[unit.sample].flatMap { plan.lack(of: metric, on: $0, unit: unit) }
+    package func lack(of metric: MetricInfo, on video: RunVideo) -> Reason? {
+        samplesByID[video.sample].flatMap { plan.lack(of: metric, on: $0, video: video) }
     }
 }

@@ -78,7 +78,8 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         memory = Self.programBytes
         let request = try resolved.request(RunEnvironment())
         let finishedRun = try store?.hasFinished(request) == true ? store?.run(of: request) : nil
-        var stored = try finishedRun.flatMap { try store?.units(run: $0) } ?? store?.units(of: request) ?? []
+        var stored =
+            try finishedRun.flatMap { try store?.videos(run: $0) } ?? store?.videos(of: request) ?? []
         let lost = try stored.indices.filter {
             try resolved.hasLost(stored[$0], in: store, spareFolders: spareFolders)
         }
@@ -89,7 +90,7 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         for index in lost { stored[index].status = .planned }
         let finished = stored.filter { $0.status == .finished }
         let reusable = try store.map { try Self.reusable(resolved, $0, besides: finished) } ?? []
-        let known = (finished + reusable + shared.units + stored).uniqued(by: VideoAddress.init)
+        let known = (finished + reusable + shared.videos + stored).uniqued(by: VideoAddress.init)
         // A finished run that has stopped early needs only its own videos again, and has their scores.
         let lacking = known.filter { $0.status != .finished && !$0.isAbsent }
         missingVideos = finishedRun == nil ? videos - known.count { $0.status == .finished } : lacking.count
@@ -107,7 +108,7 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         let machine = MachineSpeed()
         let timings = try known.isEmpty ? [:] : store?.seconds(ofStage: "generate") ?? [:]
         let seconds = try unmade.map { index, count in
-            let measured = known.filter { $0.variantIndex == index }.compactMap { timings[$0.video] }
+            let measured = known.filter { $0.variantIndex == index }.compactMap { timings[$0.id] }
             return try Self.generationSeconds(of: count, variantIndex: index, resolved, measured, machine)
         }
         generationSeconds = seconds.compactMap(\.self).reduce(Self.loadingSeconds(resolved, unmade), +)
@@ -136,36 +137,37 @@ extension PlanEstimate {
     }
 
     /// Videos that the store has under the same keys, for samples that differ only in what generators do not read.
-    private static func reusable(_ resolved: ResolvedPlan, _ store: Store, besides finished: [RunUnit]) throws
-        -> [RunUnit]
+    private static func reusable(_ resolved: ResolvedPlan, _ store: Store, besides finished: [RunVideo])
+        throws
+        -> [RunVideo]
     {
         let known = Set(finished.map(VideoAddress.init))
-        var units: [RunUnit] = []
+        var videos: [RunVideo] = []
         for (index, variant) in resolved.plan.variants.enumerated() where variant.kind != .imported {
             let stored = try StoredVideos(store, resolved, variantIndex: index)
             guard !stored.isEmpty else { continue }
             for member in resolved.members {
                 for seed in variant.seeds.isEmpty ? [0] : variant.seeds.map(\.stored) {
-                    var unit = RunUnit(expected: member.id, variantIndex: index, seed: seed, video: -1)
-                    guard !known.contains(VideoAddress(unit)),
+                    var video = RunVideo(expected: member.id, variantIndex: index, seed: seed, id: -1)
+                    guard !known.contains(VideoAddress(video)),
                         let found = stored.video(of: member, seed: seed)
                     else {
                         continue
                     }
-                    unit.video = found.video
-                    unit.file = found.file
-                    units.append(unit)
+                    video.id = found.video
+                    video.file = found.file
+                    videos.append(video)
                 }
             }
         }
-        return units
+        return videos
     }
 
     /// How many videos lack a value that they can have, by metric.
     ///
     /// - Parameter known: the videos that the store has.
     private static func unscored(
-        _ resolved: ResolvedPlan, _ known: [RunUnit], _ store: Store?, _ relatedStores: [String],
+        _ resolved: ResolvedPlan, _ known: [RunVideo], _ store: Store?, _ relatedStores: [String],
         _ shared: PlannedVideos.Shared
     ) throws -> [String: Int] {
         let missing = MissingScores(resolved)
@@ -173,22 +175,22 @@ extension PlanEstimate {
         let stored = store.map {
             StoredScores($0, relatedStores: relatedStores)
         }
-        func isStored(_ metric: MetricInfo, _ unit: RunUnit, _ video: ScoredFile?) throws -> Bool {
-            if shared.scores[unit.video]?.contains(metric.column) == true { return true }
+        func isStored(_ metric: MetricInfo, _ runVideo: RunVideo, _ video: ScoredFile?) throws -> Bool {
+            if shared.scores[runVideo.id]?.contains(metric.column) == true { return true }
             return try video.flatMap { try stored?.find(metric, of: $0) } != nil
         }
-        let units = Dictionary(grouping: known, by: \.sample)
+        let videos = Dictionary(grouping: known, by: \.sample)
         let each = resolved.plan.videoCount / max(1, resolved.members.count)
         var open: [String: Int] = [:]
         for member in resolved.members {
-            let own = units[member.id] ?? []
-            for var unit in own {
-                unit.inputs = inputs.inputs(of: unit)
-                let video = unit.file.map {
-                    inputs.scored(unit, at: store?.absolute($0.path) ?? $0.path, content: $0.sha256)
+            let own = videos[member.id] ?? []
+            for var runVideo in own {
+                runVideo.inputs = inputs.inputs(of: runVideo)
+                let video = runVideo.file.map {
+                    inputs.scored(runVideo, at: store?.absolute($0.path) ?? $0.path, content: $0.sha256)
                 }
-                for metric in missing.metrics(for: member, unit, nil).map(resolved.planned)
-                where try !isStored(metric, unit, video) {
+                for metric in missing.metrics(for: member, runVideo, nil).map(resolved.planned)
+                where try !isStored(metric, runVideo, video) {
                     open[metric.id, default: 0] += 1
                 }
             }
@@ -216,7 +218,7 @@ extension PlanEstimate {
     /// How many videos each variant has yet to make; those that have none to make are left out.
     private typealias Unmade = [(variantIndex: Int, count: Int)]
 
-    private static func unmade(_ plan: RunPlan, _ known: [RunUnit]) -> Unmade {
+    private static func unmade(_ plan: RunPlan, _ known: [RunVideo]) -> Unmade {
         plan.variants.enumerated().compactMap { index, variant in
             let finished = known.count { $0.variantIndex == index && $0.status == .finished }
             let count = plan.selection.count * max(1, variant.seeds.count) - finished

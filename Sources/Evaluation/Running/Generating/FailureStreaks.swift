@@ -33,11 +33,11 @@ final class FailureStreaks {
     private let neededSamples: Int
     private let state = Mutex(State())
 
-    /// - Parameter units: the videos of this process, as the store has them.
-    init(_ plan: RunPlan, units: [RunUnit]) {
+    /// - Parameter videos: the videos of this process, as the store has them.
+    init(_ plan: RunPlan, videos: [RunVideo]) {
         models = plan.variants.map { $0.model ?? $0.id }
-        neededSamples = min(Self.leastSamples, Set(units.map(\.sample)).count)
-        for unit in units where unit.status == .finished { recordSuccess(of: unit) }
+        neededSamples = min(Self.leastSamples, Set(videos.map(\.sample)).count)
+        for video in videos where video.status == .finished { recordSuccess(of: video) }
     }
 
     func hasStopped(_ variantIndex: Int) -> Bool {
@@ -47,36 +47,36 @@ final class FailureStreaks {
     /// Stops a variant whose script or checkpoint is no longer the planned one.
     func recordChange(of variantIndex: Int) { state.withLock { _ = $0.changed.insert(variantIndex) } }
 
-    func recordSuccess(of unit: RunUnit) {
+    func recordSuccess(of video: RunVideo) {
         state.withLock { state in
-            state.ofVariants[unit.variantIndex] = Streak(hasSucceeded: true)
-            state.ofModels[models[unit.variantIndex]] = Streak(hasSucceeded: true)
+            state.ofVariants[video.variantIndex] = Streak(hasSucceeded: true)
+            state.ofModels[models[video.variantIndex]] = Streak(hasSucceeded: true)
             // The rest of a batch may succeed after its first videos have failed.
-            state.stopped.remove(unit.variantIndex)
+            state.stopped.remove(video.variantIndex)
         }
     }
 
     /// Returns the length of the streak if this failure stops the variant, or all variants of its model.
-    func recordFailure(of unit: RunUnit) -> Int? {
+    func recordFailure(of video: RunVideo) -> Int? {
         state.withLock { state in
-            guard unit.status != .failed, !state.stopped.contains(unit.variantIndex) else { return nil }
-            let model = models[unit.variantIndex]
-            let own = extend(&state.ofVariants[unit.variantIndex, default: Streak()], by: unit)
-            let shared = extend(&state.ofModels[model, default: Streak()], by: unit)
+            guard video.status != .failed, !state.stopped.contains(video.variantIndex) else { return nil }
+            let model = models[video.variantIndex]
+            let own = extend(&state.ofVariants[video.variantIndex, default: Streak()], by: video)
+            let shared = extend(&state.ofModels[model, default: Streak()], by: video)
             if !shared.hasSucceeded, shared.variantIndices.count > 1, isLong(shared) {
                 state.stopped.formUnion(models.indices.filter { models[$0] == model })
                 return shared.videos
             }
             guard isLong(own) else { return nil }
-            state.stopped.insert(unit.variantIndex)
+            state.stopped.insert(video.variantIndex)
             return own.videos
         }
     }
 
-    private func extend(_ streak: inout Streak, by unit: RunUnit) -> Streak {
+    private func extend(_ streak: inout Streak, by video: RunVideo) -> Streak {
         streak.videos += 1
-        streak.samples.insert(unit.sample)
-        streak.variantIndices.insert(unit.variantIndex)
+        streak.samples.insert(video.sample)
+        streak.variantIndices.insert(video.variantIndex)
         return streak
     }
 

@@ -28,7 +28,7 @@ package final class GenerationPipeline {
     /// Videos that exist and may lack scores.
     private var unscored: Set<VideoAddress> = []
     /// Videos that other processes hold are left for the end, so that nobody waits while there is other work.
-    private var held: [RunUnit] = []
+    private var held: [RunVideo] = []
     private var sets: PreliminarySets?
 
     private var run: RecordedRun { intake.run }
@@ -47,48 +47,48 @@ package final class GenerationPipeline {
     package func rest() { maker.rest() }
 
     /// Generates and scores `missing`, and scores `existing`. Whatever ends it, the generated videos are stored first.
-    package func complete(_ missing: [RunUnit], existing: [RunUnit], references: ReferenceReader) throws {
-        addresses = Dictionary(grouping: missing, by: \.video).mapValues { $0.map(VideoAddress.init) }
+    package func complete(_ missing: [RunVideo], existing: [RunVideo], references: ReferenceReader) throws {
+        addresses = Dictionary(grouping: missing, by: \.id).mapValues { $0.map(VideoAddress.init) }
         unscored = Set(existing.map(VideoAddress.init))
         held = []
         sets = PreliminarySets(run, against: references, share)
         intake.background.attempt {
-            try generateAndScore(missing.uniqued(by: \.video))
+            try generateAndScore(missing.uniqued(by: \.id))
             try finishHeldVideos()
         }
         intake.queue.waitForEarlierJobs()
         try intake.background.finish()
     }
 
-    private func generateAndScore(_ units: [RunUnit]) throws {
-        let feeder = feeder(for: units)
-        let hasBundledModel = units.contains { resolved.sources[$0.variantIndex].isBundledModel }
+    private func generateAndScore(_ videos: [RunVideo]) throws {
+        let feeder = feeder(for: videos)
+        let hasBundledModel = videos.contains { resolved.sources[$0.variantIndex].isBundledModel }
         if let feeder, !hasBundledModel, !freesGPUForScoring {
-            _ = feeder.beginTurn(through: units, endsWorkers: false)
+            _ = feeder.beginTurn(through: videos, endsWorkers: false)
             makeRoom(forBundledModel: false)
-            try whileGenerating(feeder.work) { try takeTurns(units.filter { !isCustom($0) }, feeder: nil) }
+            try whileGenerating(feeder.work) { try takeTurns(videos.filter { !isCustom($0) }, feeder: nil) }
         } else if feeder == nil, usesGPU, !resolved.scoringMayNeedGPU {
             if hasBundledModel { makeRoom(forBundledModel: true) }
-            var heldByOthers: [RunUnit] = []
+            var heldByOthers: [RunVideo] = []
             try whileGenerating { [self] in
-                try forEachRound(of: units) { round, _ in
+                try forEachRound(of: videos) { round, _ in
                     heldByOthers += try maker.make(Array(round.joined()), waits: false)
                 }
             }
             held += heldByOthers
         } else {
-            try takeTurns(units, feeder: feeder)
+            try takeTurns(videos, feeder: feeder)
         }
         held += feeder?.heldByOthers ?? []
         try scoreStored()
     }
 
-    private func feeder(for units: [RunUnit]) -> WorkerFeeder? {
+    private func feeder(for videos: [RunVideo]) -> WorkerFeeder? {
         WorkerFeeder(
-            GenerationRounds.order(of: units, category: category), intake, images: images, logs: logs)
+            GenerationRounds.order(of: videos, category: category), intake, images: images, logs: logs)
     }
 
-    private func isCustom(_ unit: RunUnit) -> Bool { resolved.sources[unit.variantIndex].custom != nil }
+    private func isCustom(_ video: RunVideo) -> Bool { resolved.sources[video.variantIndex].custom != nil }
 
     private func category(of sample: String) -> String { run.inputs.member(sample).category }
 }
@@ -147,8 +147,8 @@ extension GenerationPipeline {
     private func whileGenerating(
         scores: Bool = true, _ generate: @escaping () throws -> Void, meanwhile: () throws -> Void = {}
     ) throws {
-        let units = try run.units().filter { !run.isImported($0) }
-        share.pin(.generate, total: units.count, done: units.count { $0.status == .finished })
+        let videos = try run.videos().filter { !run.isImported($0) }
+        share.pin(.generate, total: videos.count, done: videos.count { $0.status == .finished })
         let generating = DispatchGroup()
         intake.background.start(in: generating) { [intake] in
             intake.background.attempt(generate)
@@ -158,7 +158,7 @@ extension GenerationPipeline {
         intake.background.attempt {
             try meanwhile()
             // Each pass reads the state of the whole run. The pause keeps that at a few percent of one core.
-            let pause = DispatchTimeInterval.milliseconds(max(250, 2 * units.count))
+            let pause = DispatchTimeInterval.milliseconds(max(250, 2 * videos.count))
             var nextPass = DispatchTime.now()
             while generating.wait(timeout: .now() + 0.1) == .timedOut {
                 try intake.check()
@@ -188,10 +188,10 @@ extension GenerationPipeline {
 
 extension GenerationPipeline {
     /// - Parameter body: gets the videos of each variant, and whether the round is the last.
-    private func forEachRound(of units: [RunUnit], _ body: ([[RunUnit]], _ isLast: Bool) throws -> Void)
+    private func forEachRound(of videos: [RunVideo], _ body: ([[RunVideo]], _ isLast: Bool) throws -> Void)
         throws
     {
-        guard let first = units.first else { return }
+        guard let first = videos.first else { return }
         var rounds =
             try self.rounds
             ?? GenerationRounds(
@@ -199,7 +199,7 @@ extension GenerationPipeline {
                 referenceVariantIndex: resolved.plan.variants.firstIndex { $0.kind == .reference },
                 batch: maker.batchSize(of: first.variantIndex))
         defer { self.rounds = rounds }
-        rounds.restart(with: units, category: category)
+        rounds.restart(with: videos, category: category)
         while let round = rounds.next() {
             let begin = share.uptime()
             try body(round, rounds.isFinished)
@@ -208,10 +208,10 @@ extension GenerationPipeline {
     }
 
     /// Generates round by round, and scores each variant's share of a round right away.
-    private func takeTurns(_ units: [RunUnit], feeder: WorkerFeeder?) throws {
-        guard !units.isEmpty else { return }
+    private func takeTurns(_ runVideos: [RunVideo], feeder: WorkerFeeder?) throws {
+        guard !runVideos.isEmpty else { return }
         try scoreStored()
-        try forEachRound(of: units) { round, isLast in
+        try forEachRound(of: runVideos) { round, isLast in
             let custom = round.joined().filter(isCustom)
             let parts = GenerationRounds.parts(of: round.filter { !isCustom($0[0]) })
             for (index, videos) in parts.enumerated() {
@@ -228,17 +228,17 @@ extension GenerationPipeline {
         }
     }
 
-    private func makeInThisProcess(_ units: [RunUnit], waits: Bool) throws {
-        if units.contains(where: { resolved.sources[$0.variantIndex].isBundledModel }) {
+    private func makeInThisProcess(_ videos: [RunVideo], waits: Bool) throws {
+        if videos.contains(where: { resolved.sources[$0.variantIndex].isBundledModel }) {
             makeRoom(forBundledModel: true)
         }
-        held += try maker.make(units, waits: waits)
+        held += try maker.make(videos, waits: waits)
     }
 
-    /// Has the workers generate at least `units`. Returns false if they have done so before.
-    private func giveTurn(to feeder: WorkerFeeder, through units: [RunUnit]) throws -> Bool {
+    /// Has the workers generate at least `videos`. Returns false if they have done so before.
+    private func giveTurn(to feeder: WorkerFeeder, through videos: [RunVideo]) throws -> Bool {
         let sharesGPU = usesGPU && resolved.sources.contains(where: \.isBundledModel)
-        guard feeder.beginTurn(through: units, endsWorkers: freesGPUForScoring || sharesGPU) else {
+        guard feeder.beginTurn(through: videos, endsWorkers: freesGPUForScoring || sharesGPU) else {
             return false
         }
         makeRoom(forBundledModel: false)
@@ -261,9 +261,9 @@ extension GenerationPipeline {
                 together: { $0.count }, remaining: { [intake] in try intake.needs($0) ? () : nil },
                 attempt: { [self] claimed in
                     // The feeder's claims are granted, because this process has them already.
-                    let units = claimed.map(\.unit)
-                    guard let feeder = feeder(for: units),
-                        feeder.beginTurn(through: units, endsWorkers: false)
+                    let videos = claimed.map(\.video)
+                    guard let feeder = feeder(for: videos),
+                        feeder.beginTurn(through: videos, endsWorkers: false)
                     else { return }
                     makeRoom(forBundledModel: false)
                     feeder.work()

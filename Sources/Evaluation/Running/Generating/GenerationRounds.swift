@@ -7,7 +7,7 @@ import Store
 /// doubling saves no more time. Results do not depend on the rounds.
 package struct GenerationRounds {
     /// The videos of one sample and seed, in the order in which they are made.
-    private var remaining: ArraySlice<[RunUnit]> = []
+    private var remaining: ArraySlice<[RunVideo]> = []
     /// The test set's own clips come first in a round, because the others are compared with them.
     private let referenceVariantIndex: Int?
     /// How many samples and seeds the next round has.
@@ -23,7 +23,7 @@ package struct GenerationRounds {
     /// - Parameters:
     ///   - category: of a sample, by its id. Categories take turns, so that early numbers speak of all of them.
     ///   - batch: videos that the generator makes together.
-    package init(_ missing: [RunUnit], category: (String) -> String, referenceVariantIndex: Int?, batch: Int)
+    package init(_ missing: [RunVideo], category: (String) -> String, referenceVariantIndex: Int?, batch: Int)
     {
         self.referenceVariantIndex = referenceVariantIndex
         size = max(1, batch)
@@ -31,17 +31,17 @@ package struct GenerationRounds {
     }
 
     /// Goes on with other videos, in rounds of the size that was reached.
-    package mutating func restart(with missing: [RunUnit], category: (String) -> String) {
+    package mutating func restart(with missing: [RunVideo], category: (String) -> String) {
         remaining = Self.order(of: missing, category: category)[...]
     }
 
     /// The videos of each sample and seed, with the categories in turn. Those that have failed before come last.
-    package static func order(of missing: [RunUnit], category: (String) -> String) -> [[RunUnit]] {
+    package static func order(of missing: [RunVideo], category: (String) -> String) -> [[RunVideo]] {
         inTurns(missing.filter { $0.status != .failed }, category: category)
             + inTurns(missing.filter { $0.status == .failed }, category: category)
     }
 
-    private static func inTurns(_ missing: [RunUnit], category: (String) -> String) -> [[RunUnit]] {
+    private static func inTurns(_ missing: [RunVideo], category: (String) -> String) -> [[RunVideo]] {
         struct Request: Hashable {
             var sample: String
             var seed: Int
@@ -55,25 +55,25 @@ package struct GenerationRounds {
     package var isFinished: Bool { remaining.isEmpty }
 
     /// The videos of the next round, one list for each variant.
-    package mutating func next() -> [[RunUnit]]? {
+    package mutating func next() -> [[RunVideo]]? {
         guard !remaining.isEmpty else { return nil }
-        let units = remaining.prefix(size).joined()
+        let videos = remaining.prefix(size).joined()
         remaining = remaining.dropFirst(size)
-        func rank(_ block: [RunUnit]) -> Int {
+        func rank(_ block: [RunVideo]) -> Int {
             block[0].variantIndex == referenceVariantIndex ? -1 : block[0].variantIndex
         }
-        return Array(units).grouped(by: \.variantIndex).sorted { rank($0) < rank($1) }
+        return Array(videos).grouped(by: \.variantIndex).sorted { rank($0) < rank($1) }
     }
 
     /// The videos that are generated and then scored together: those of one variant, or of several if there are very many.
     /// Each part reads the state of the whole run, so their number must not grow with it.
-    static func parts(of round: [[RunUnit]]) -> [[RunUnit]] {
+    static func parts(of round: [[RunVideo]]) -> [[RunVideo]] {
         let size = max(1, (round.count + mostParts - 1) / mostParts)
         return stride(from: 0, to: round.count, by: size).map { Array(round[$0...].prefix(size).joined()) }
     }
 
     /// Sets the size of the next round by the time that this one took.
-    package mutating func finish(_ round: [[RunUnit]], seconds: Double) {
+    package mutating func finish(_ round: [[RunVideo]], seconds: Double) {
         let secondsPerVariant = seconds / Double(round.count)
         let secondsPerVideo = seconds / Double(round.joined().count)
         let hasSavedTime = previousSecondsPerVideo.map { secondsPerVideo < 0.9 * $0 } ?? true
@@ -91,9 +91,9 @@ package struct VideoAddress: Hashable {
     var sample: String
     var seed: Int
 
-    package init(_ unit: RunUnit) {
-        variantIndex = unit.variantIndex
-        sample = unit.sample
-        seed = unit.seed
+    package init(_ video: RunVideo) {
+        variantIndex = video.variantIndex
+        sample = video.sample
+        seed = video.seed
     }
 }

@@ -30,36 +30,36 @@ final class InputImages {
         self.decoder = decoder
     }
 
-    func png(of unit: RunUnit) throws -> [UInt8] {
+    func png(of video: RunVideo) throws -> [UInt8] {
         let entry = state.withLock { state in
-            let entry = state.entries[unit.sample] ?? Entry()
-            state.entries[unit.sample] = entry
+            let entry = state.entries[video.sample] ?? Entry()
+            state.entries[video.sample] = entry
             return entry
         }
         return try entry.bytes.withLock { bytes in
             if let bytes { return bytes }
-            let member = run.member(unit)
+            let member = run.member(video)
             let png = PNGWriter.encode(
                 try decoder.firstFrame(of: member.sample, in: run.resolved.testSet, hash: member.imageHash))
             bytes = png
-            keep(unit.sample, size: png.count)
+            keep(video.sample, size: png.count)
             return png
         }
     }
 
     /// Prepares the images of some videos in the background.
-    func prepare(_ units: [RunUnit], in background: BackgroundWork) {
+    func prepare(_ videos: [RunVideo], in background: BackgroundWork) {
         let new = state.withLock { state in
-            units.filter { unit in
-                guard state.entries[unit.sample] == nil else { return false }
-                state.entries[unit.sample] = Entry()
+            videos.filter { video in
+                guard state.entries[video.sample] == nil else { return false }
+                state.entries[video.sample] = Entry()
                 return true
             }
         }
         guard !new.isEmpty else { return }
         background.start { [self] in
             // An image that cannot be read is tried again for its video, which then records the failure.
-            for unit in new { _ = try? png(of: unit) }
+            for video in new { _ = try? png(of: video) }
         }
     }
 

@@ -24,15 +24,15 @@ package struct VideoFiles {
     package func removeAbandoned() { PartialFile.removeAbandoned(in: videoRoot, isDeep: true) }
 
     /// The path follows from the video's key, never from what a store already holds, so shards agree on it.
-    func path(of unit: RunUnit) throws -> String {
+    func path(of video: RunVideo) throws -> String {
         let plan = resolved.plan
-        let variant = plan.variants[unit.variantIndex]
+        let variant = plan.variants[video.variantIndex]
         let hash = try variant.generatorHash(arithmetic: plan.arithmetic)
         let name = VideoFolder.name(of: run.assignment.folderNames[hash] ?? variant.id)
         let folder = try VideoFolder(
             "\(videoRoot)/\(name)-\(hash.prefix(8))", fileExtension: resolved.encoding.fileExtension)
-        let sample = run.member(unit)
-        let key = GenerationKey(generator: hash, sample: sample, seed: unit.seed, encoding: plan.encoding)
+        let sample = run.member(video)
+        let key = GenerationKey(generator: hash, sample: sample, seed: video.seed, encoding: plan.encoding)
         return folder.path(of: key)
     }
 
@@ -42,8 +42,8 @@ package struct VideoFiles {
         return "\(videoRoot)/\(Self.deliveryPrefix)\(SHA256.hex(of: name.utf8).prefix(32))"
     }
 
-    private func comment(_ unit: RunUnit) -> String? {
-        resolved.plan.variants[unit.variantIndex].weightsLabel.map { "Made with \($0)." }
+    private func comment(_ video: RunVideo) -> String? {
+        resolved.plan.variants[video.variantIndex].weightsLabel.map { "Made with \($0)." }
     }
 
     /// Where a video is written: at its path, or beside it where a file lies that the store does not know. That may be the
@@ -62,7 +62,8 @@ package struct VideoFiles {
     ///
     /// - Parameter peakMemory: of this process while it generated; nil for a custom model, which has memory of its own.
     func keep(
-        _ video: GeneratedVideo, of unit: RunUnit, at path: String, times: GenerationTimes, peakMemory: Int?
+        _ video: GeneratedVideo, of runVideo: RunVideo, at path: String, times: GenerationTimes,
+        peakMemory: Int?
     ) throws {
         let begin = share.uptime()
         var file: VideoFile
@@ -72,18 +73,18 @@ package struct VideoFiles {
             let place = Self.freePlace(for: path)
             try VideoWriter.write(
                 video.frames, to: place, frameRate: FrameRate(video.framesPerSecond),
-                encoding: resolved.encoding, comment: comment(unit), keepsOther: true)
+                encoding: resolved.encoding, comment: comment(runVideo), keepsOther: true)
             file = try recorded(
                 place, for: path, video.frames.count, video.frames[0].width, video.frames[0].height,
                 video.framesPerSecond)
         }
         file.traits = video.assumptions.map(\.trait)
-        try finish(unit, video, file, times, writing: share.uptime() - begin, peakMemory: peakMemory)
+        try finish(runVideo, video, file, times, writing: share.uptime() - begin, peakMemory: peakMemory)
     }
 
     /// Makes a long video straight into its file; what an interrupted run has left of it is taken up.
     func stream(
-        _ unit: RunUnit, _ request: GenerationRequest, with generator: any StreamingGenerator,
+        _ runVideo: RunVideo, _ request: GenerationRequest, with generator: any StreamingGenerator,
         to path: String,
         waiting: Double
     ) throws {
@@ -95,7 +96,7 @@ package struct VideoFiles {
             request, output: path,
             progress: { step, steps in
                 var progress = StepProgress(
-                    label: run.describe(unit), step: step, steps: steps, seconds: share.uptime() - begin)
+                    label: run.describe(runVideo), step: step, steps: steps, seconds: share.uptime() - begin)
                 progress.isResumable = true
                 share.tell { $0.report(progress) }
                 // Finished chunks are kept, so a long video need not be waited for.
@@ -107,7 +108,7 @@ package struct VideoFiles {
                     ?? VideoWriter(
                         path: place, width: frame.width, height: frame.height,
                         frameRate: FrameRate(generator.framesPerSecond), encoding: resolved.encoding,
-                        comment: comment(unit), keepsOther: true)
+                        comment: comment(runVideo), keepsOther: true)
                 writer = open
                 try open.append(frame)
                 frames += 1
@@ -118,7 +119,7 @@ package struct VideoFiles {
             place, for: path, frames, writer.width, writer.height, generator.framesPerSecond)
         video.duration = share.uptime() - begin
         try finish(
-            unit, video, file, GenerationTimes(of: video, waiting: waiting), writing: 0,
+            runVideo, video, file, GenerationTimes(of: video, waiting: waiting), writing: 0,
             peakMemory: ProcessMemory.peak)
         // Only now, so that hours of work survive a kill before. Parts that stay take room and do no harm.
         try? generator.discardParts(of: path)
@@ -151,11 +152,11 @@ package struct VideoFiles {
     }
 
     private func finish(
-        _ unit: RunUnit, _ video: GeneratedVideo, _ file: VideoFile, _ times: GenerationTimes,
+        _ runVideo: RunVideo, _ video: GeneratedVideo, _ file: VideoFile, _ times: GenerationTimes,
         writing: Double,
         peakMemory: Int?
     ) throws {
-        let cost = resolved.sources[unit.variantIndex].cost
+        let cost = resolved.sources[runVideo.variantIndex].cost
         let ownStages = video.seconds.filter { $0.key != GenerationTimes.loadingStage }
         var timings = ownStages.sorted { $0.key < $1.key }.map { name, seconds in
             let stage = cost?.stages[name]
@@ -177,8 +178,8 @@ package struct VideoFiles {
             Timing(stage: "generate.wait", seconds: times.waiting),
             Timing(stage: "generate.write", seconds: writing),
         ]
-        try store.finish(video: unit.video, file: file, timings: timings, origin: run.origin)
-        let isReal = resolved.plan.variants[unit.variantIndex].kind == .reference
+        try store.finish(video: runVideo.id, file: file, timings: timings, origin: run.origin)
+        let isReal = resolved.plan.variants[runVideo.variantIndex].kind == .reference
         share.count { work in
             work.generated += 1
             if isReal { work.realClips += 1 }
@@ -189,19 +190,19 @@ package struct VideoFiles {
     /// because an earlier one may have been killed after its last video.
     package func completeCustomVideos() throws {
         guard !resolved.customModels.isEmpty else { return }
-        let units = try run.units().filter { resolved.sources[$0.variantIndex].custom != nil }
-        try separateLoadingFromFirstVideos(among: units)
-        try removeStoredDeliveries(of: units)
+        let videos = try run.videos().filter { resolved.sources[$0.variantIndex].custom != nil }
+        try separateLoadingFromFirstVideos(among: videos)
+        try removeStoredDeliveries(of: videos)
     }
 
     /// A process that is killed right after storing a video leaves its delivery behind.
-    private func removeStoredDeliveries(of units: [RunUnit]) throws {
+    private func removeStoredDeliveries(of videos: [RunVideo]) throws {
         guard PathKind(at: videoRoot) == .folder else { return }
         let names = try FileManager.default.contentsOfDirectory(atPath: videoRoot)
         guard names.contains(where: { $0.hasPrefix(Self.deliveryPrefix) }) else { return }
-        for unit in units where unit.status == .finished {
-            let folder = deliveryFolder(for: try path(of: unit))
-            guard PathKind(at: folder) != nil, try !store.lacksFile(of: unit) else { continue }
+        for video in videos where video.status == .finished {
+            let folder = deliveryFolder(for: try path(of: video))
+            guard PathKind(at: folder) != nil, try !store.lacksFile(of: video) else { continue }
             // Another process may be removing it too.
             try? FileManager.default.removeItem(atPath: folder)
         }
@@ -211,22 +212,22 @@ package struct VideoFiles {
     ///
     /// Such a video is taken to have cost as much as the variant's others on average, and the rest to be loading. It keeps
     /// its whole time as loading while there are no others.
-    private func separateLoadingFromFirstVideos(among units: [RunUnit]) throws {
+    private func separateLoadingFromFirstVideos(among videos: [RunVideo]) throws {
         let generating = try store.seconds(ofStage: "generate")
         let loading = try store.seconds(ofStage: "generate.load")
-        for variant in units.grouped(by: \.variantIndex) {
-            let measured = variant.compactMap { generating[$0.video] }
+        for variant in videos.grouped(by: \.variantIndex) {
+            let measured = variant.compactMap { generating[$0.id] }
             guard !measured.isEmpty else { continue }
             let mean = measured.reduce(0, +) / Double(measured.count)
-            for unit in variant where generating[unit.video] == nil {
-                guard let whole = loading[unit.video] else { continue }
+            for video in variant where generating[video.id] == nil {
+                guard let whole = loading[video.id] else { continue }
                 let own = min(mean, whole)
                 let timings = [
                     Timing(stage: "generate", seconds: own),
                     Timing(stage: "generate.\(ExternalGenerator.id)", seconds: own),
                     Timing(stage: "generate.load", seconds: whole - own),
                 ]
-                try store.revise(timings, video: unit.video, origin: run.origin)
+                try store.revise(timings, video: video.id, origin: run.origin)
             }
         }
     }

@@ -22,12 +22,12 @@ package final class VideoIntake {
         self.share = share
         files = VideoFiles(run: run, share: share, videoRoot: videoRoot)
         queue = StoringQueue(background)
-        streaks = FailureStreaks(run.resolved.plan, units: try run.resolved.makesVideos ? run.units() : [])
+        streaks = FailureStreaks(run.resolved.plan, videos: try run.resolved.makesVideos ? run.videos() : [])
     }
 
     /// The videos that the store lacks.
-    package func missing() throws -> [RunUnit] {
-        try run.units().filter { try !run.isImported($0) && run.store.lacksFile(of: $0) }
+    package func missing() throws -> [RunVideo] {
+        try run.videos().filter { try !run.isImported($0) && run.store.lacksFile(of: $0) }
     }
 
     /// Marks as failed the videos whose floats were read in a range that a later video of their model has disproved.
@@ -38,14 +38,14 @@ package final class VideoIntake {
         guard !run.wasFinished, sources.contains(where: { $0.custom?.code.floatRange == .signed }) else {
             return false
         }
-        let misread = try run.units().uniqued(by: \.video).filter { unit in
-            sources[unit.variantIndex].custom?.floats.hasMisread(unit.file?.traits ?? []) == true
+        let misread = try run.videos().uniqued(by: \.id).filter { video in
+            sources[video.variantIndex].custom?.floats.hasMisread(video.file?.traits ?? []) == true
         }
         let reason = "its floats were read as 0…1, but other videos of the model have values in −1…1"
-        for unit in misread {
+        for video in misread {
             try run.store.fail(
-                video: unit.video, cause: .other("\(reason); repeat the sweep"), origin: run.origin)
-            share.tell { $0.detail("\(run.describe(unit)) has to be generated again: \(reason)") }
+                video: video.id, cause: .other("\(reason); repeat the sweep"), origin: run.origin)
+            share.tell { $0.detail("\(run.describe(video)) has to be generated again: \(reason)") }
         }
         return !misread.isEmpty
     }
@@ -53,9 +53,9 @@ package final class VideoIntake {
     func hasStopped(_ variantIndex: Int) -> Bool { streaks.hasStopped(variantIndex) }
 
     /// Whether a video that this process has claimed is still to be generated. If not, it counts as settled.
-    func needs(_ unit: RunUnit) throws -> Bool {
-        let isNeeded = try !hasStopped(unit.variantIndex) && run.store.lacksFile(of: unit)
-        if !isNeeded { settle(unit) }
+    func needs(_ video: RunVideo) throws -> Bool {
+        let isNeeded = try !hasStopped(video.variantIndex) && run.store.lacksFile(of: video)
+        if !isNeeded { settle(video) }
         return isNeeded
     }
 
@@ -72,70 +72,71 @@ package final class VideoIntake {
         }
     }
 
-    private func settle(_ unit: RunUnit) {
-        settled.withLock { $0.append(unit.video) }
+    private func settle(_ video: RunVideo) {
+        settled.withLock { $0.append(video.id) }
         share.advancePinnedStage()
     }
 
     /// Runs `body`, which stores a video, in the background. The claim on the video ends with it.
     ///
     /// - Parameter cleanUp: called once the video or its failure is in the store.
-    func storeLater(_ unit: RunUnit, _ body: @escaping () throws -> Void, cleanUp: @escaping () -> Void = {})
-    {
+    func storeLater(
+        _ video: RunVideo, _ body: @escaping () throws -> Void, cleanUp: @escaping () -> Void = {}
+    ) {
         queue.add { [self] in
             do {
-                try store(unit, body)
+                try store(video, body)
                 cleanUp()
             } catch {
-                run.store.release(video: unit.video)
+                run.store.release(video: video.id)
                 throw error
             }
         }
     }
 
     /// Runs `body`, which stores a video, on the calling thread.
-    func store(_ unit: RunUnit, _ body: () throws -> Void) throws {
+    func store(_ video: RunVideo, _ body: () throws -> Void) throws {
         do {
             try body()
         } catch {
-            try fail(unit, error)
-            return try countFailure(of: unit)
+            try fail(video, error)
+            return try countFailure(of: video)
         }
-        streaks.recordSuccess(of: unit)
-        settle(unit)
+        streaks.recordSuccess(of: video)
+        settle(video)
     }
 
     /// Records that a generator has given no video. One that fails again and again is not given further videos.
-    func generatorFailed(on unit: RunUnit, _ error: any Error) throws {
+    func generatorFailed(on video: RunVideo, _ error: any Error) throws {
         if let error = error as? WorkerError, error.endsWorker {
-            streaks.recordChange(of: unit.variantIndex)
-            if let code = run.resolved.sources[unit.variantIndex].custom?.code, code.hasResults {
+            streaks.recordChange(of: video.variantIndex)
+            if let code = run.resolved.sources[video.variantIndex].custom?.code, code.hasResults {
                 try run.store.save(code)
             }
             share.tellOnce(Note("stopped: \(error)"))
-            return settle(unit)
+            return settle(video)
         }
-        try fail(unit, error)
+        try fail(video, error)
         // Earlier videos that turn out well end a streak, so they have to be counted first.
         queue.waitForEarlierJobs()
-        try countFailure(of: unit)
+        try countFailure(of: video)
     }
 
     /// Records the failure of a sample; other errors end the run.
-    func fail(_ unit: RunUnit, _ error: any Error) throws {
+    func fail(_ video: RunVideo, _ error: any Error) throws {
         if error.endsRun { throw error }
         // Slurm sends its signal to a custom model's process as well. That is no failure of the video.
         try share.interruption.check()
-        try run.store.fail(video: unit.video, cause: Reason(error), origin: run.origin)
-        share.tell { $0.report(.failure(of: run.describe(unit), Reason(error))) }
-        settle(unit)
+        try run.store.fail(video: video.id, cause: Reason(error), origin: run.origin)
+        share.tell { $0.report(.failure(of: run.describe(video), Reason(error))) }
+        settle(video)
     }
 
-    private func countFailure(of unit: RunUnit) throws {
-        guard let count = streaks.recordFailure(of: unit),
+    private func countFailure(of video: RunVideo) throws {
+        guard let count = streaks.recordFailure(of: video),
             try missing().contains(where: { $0.status == .planned && hasStopped($0.variantIndex) })
         else { return }
-        let title = run.resolved.plan.variants[unit.variantIndex].withShownTitle.title
+        let title = run.resolved.plan.variants[video.variantIndex].withShownTitle.title
         share.tell {
             $0.note(
                 "stopped: \(count) videos of \(title) failed in a row, so its other videos are not tried. "

@@ -37,13 +37,14 @@ final class VideoMaker {
     }
 
     /// Makes those of `wanted` that are still missing. Returns the ones that other processes hold, unless it waits for them.
-    func make(_ wanted: [RunUnit], waits: Bool) throws -> [RunUnit] {
+    func make(_ wanted: [RunVideo], waits: Bool) throws -> [RunVideo] {
         guard !wanted.isEmpty else { return [] }
-        let units = try run.units().filter { !run.isImported($0) }
+        let videos = try run.videos().filter { !run.isImported($0) }
         let addresses = Set(wanted.map(VideoAddress.init))
-        let done = units.count { $0.status == .finished && !addresses.contains(VideoAddress($0)) }
+        let done = videos.count { $0.status == .finished && !addresses.contains(VideoAddress($0)) }
         return try share.work(
-            .generate, units.filter { addresses.contains(VideoAddress($0)) }, done: done, total: units.count,
+            .generate, videos.filter { addresses.contains(VideoAddress($0)) }, done: done,
+            total: videos.count,
             waits: waits,
             together: { [self] left in
                 try intake.check()
@@ -56,7 +57,7 @@ final class VideoMaker {
             remaining: { [intake] in try intake.needs($0) ? () : nil },
             attempt: { [self] open in
                 do {
-                    try make(open.map(\.unit), with: loaded.generator(of: open[0].unit.variantIndex))
+                    try make(open.map(\.video), with: loaded.generator(of: open[0].video.variantIndex))
                 } catch {
                     // The claims are about to end, and those videos that exist have to be in the store by then.
                     intake.queue.waitForEarlierJobs()
@@ -71,21 +72,21 @@ final class VideoMaker {
     /// Makes videos of one variant.
     ///
     /// - Parameter generator: nil for the test set's own real clips.
-    private func make(_ units: [RunUnit], with generator: (any VideoGenerator)?) throws {
-        let isModel = resolved.sources[units[0].variantIndex].isBundledModel
-        intake.queue.waitForRoom(backlog: units.count)
+    private func make(_ videos: [RunVideo], with generator: (any VideoGenerator)?) throws {
+        let isModel = resolved.sources[videos[0].variantIndex].isBundledModel
+        intake.queue.waitForRoom(backlog: videos.count)
         ProcessMemory.resetPeak()
-        var wanted: [(unit: RunUnit, path: String, request: GenerationRequest)] = []
-        for unit in units {
+        var wanted: [(video: RunVideo, path: String, request: GenerationRequest)] = []
+        for video in videos {
             do {
-                let path = try intake.files.path(of: unit)
+                let path = try intake.files.path(of: video)
                 if generator != nil {
-                    wanted.append((unit, path, try request(unit)))
+                    wanted.append((video, path, try request(video)))
                 } else {
-                    keep(try realClip(of: unit), of: unit, at: path, waiting: 0)
+                    keep(try realClip(of: video), of: video, at: path, waiting: 0)
                 }
             } catch {
-                try intake.fail(unit, error)
+                try intake.fail(video, error)
             }
         }
         guard let generator, let first = wanted.first else { return }
@@ -93,34 +94,34 @@ final class VideoMaker {
         let idle = isModel ? idleSince.map { share.uptime() - $0 } : nil
         let waiting = (idle ?? 0) / Double(wanted.count)
         defer { if isModel { idleSince = share.uptime() } }
-        if units.count == 1, let stream = generator.abilities.stream, stream.streams {
-            return try intake.store(first.unit) {
+        if videos.count == 1, let stream = generator.abilities.stream, stream.streams {
+            return try intake.store(first.video) {
                 try intake.files.stream(
-                    first.unit, first.request, with: stream, to: first.path, waiting: waiting)
+                    first.video, first.request, with: stream, to: first.path, waiting: waiting)
             }
         }
-        try generator.generate(wanted.map(\.request), in: begin(wanted.map(\.unit), with: generator)) {
+        try generator.generate(wanted.map(\.request), in: begin(wanted.map(\.video), with: generator)) {
             place, result in
-            let (unit, path, _) = wanted[place]
+            let (runVideo, path, _) = wanted[place]
             switch result {
-            case .success(let video): keep(video, of: unit, at: path, waiting: waiting)
-            case .failure(let error): try intake.generatorFailed(on: unit, error)
+            case .success(let video): keep(video, of: runVideo, at: path, waiting: waiting)
+            case .failure(let error): try intake.generatorFailed(on: runVideo, error)
             }
         }
     }
 
     /// Announces that the videos are begun, and returns what their generator reports to.
-    private func begin(_ units: [RunUnit], with generator: any VideoGenerator) -> GenerationContext {
-        let label = units.count == 1 ? run.describe(units[0]) : "\(units.count) videos"
+    private func begin(_ videos: [RunVideo], with generator: any VideoGenerator) -> GenerationContext {
+        let label = videos.count == 1 ? run.describe(videos[0]) : "\(videos.count) videos"
         let start = share.uptime()
         let report = { [share] (step: Int, steps: Int) in
             let progress = StepProgress(
-                label: label, videos: units.count, step: step, steps: steps, seconds: share.uptime() - start)
+                label: label, videos: videos.count, step: step, steps: steps, seconds: share.uptime() - start)
             share.tell { $0.report(progress) }
         }
         // The first step of a large model takes a minute on a CPU, and Ctrl-C may come before its end.
         if let model = generator as? any BundledGenerator,
-            resolved.sources[units[0].variantIndex].isBundledModel
+            resolved.sources[videos[0].variantIndex].isBundledModel
         {
             report(0, model.progressSteps)
         }
@@ -132,30 +133,30 @@ final class VideoMaker {
         context.batchFailed = { [loaded] error in
             // The next batch of this size would not fit either, and each attempt prepares the network twice.
             if error.isOutOfDeviceMemory {
-                loaded.largestBatches[units[0].variantIndex] = max(1, units.count / 2)
+                loaded.largestBatches[videos[0].variantIndex] = max(1, videos.count / 2)
             }
         }
         return context
     }
 
-    private func keep(_ video: GeneratedVideo, of unit: RunUnit, at path: String, waiting: Double) {
+    private func keep(_ video: GeneratedVideo, of runVideo: RunVideo, at path: String, waiting: Double) {
         let times = GenerationTimes(of: video, waiting: waiting)
         let peakMemory = ProcessMemory.peak
-        intake.storeLater(unit) { [files = intake.files] in
-            try files.keep(video, of: unit, at: path, times: times, peakMemory: peakMemory)
+        intake.storeLater(runVideo) { [files = intake.files] in
+            try files.keep(video, of: runVideo, at: path, times: times, peakMemory: peakMemory)
         }
     }
 
-    private func realClip(of unit: RunUnit) throws -> GeneratedVideo {
+    private func realClip(of runVideo: RunVideo) throws -> GeneratedVideo {
         let begin = share.uptime()
-        let source = resolved.sources[unit.variantIndex]
-        let sample = run.member(unit).sample
+        let source = resolved.sources[runVideo.variantIndex]
+        let sample = run.member(runVideo).sample
         let file = sample.reference ?? sample.video
         guard case .reference(let clip) = source.producer,
             let frames = try decoder.decode(
                 file ?? sample.id, content: file.map(FileHash.of), { try clip(sample) }),
             !frames.isEmpty
-        else { throw Reason.other("the test set has no real clip for the sample “\(unit.sample)”") }
+        else { throw Reason.other("the test set has no real clip for the sample “\(runVideo.sample)”") }
         var video = GeneratedVideo(
             frames: frames,
             framesPerSecond: source.realClipRate ?? resolved.plan.testSet.settings.framesPerSecond)
@@ -163,14 +164,14 @@ final class VideoMaker {
         return video
     }
 
-    private func request(_ unit: RunUnit) throws -> GenerationRequest {
-        let member = run.member(unit)
+    private func request(_ video: RunVideo) throws -> GenerationRequest {
+        let member = run.member(video)
         return GenerationRequest(
             firstFrame: try decoder.firstFrame(
                 of: member.sample, in: resolved.testSet, hash: member.imageHash),
             prompt: member.prompt ?? "",
-            negativePrompt: resolved.sources[unit.variantIndex].negativePrompt,
-            seed: SampleSeed.derive(planSeed: unit.planSeed, sampleID: unit.sample))
+            negativePrompt: resolved.sources[video.variantIndex].negativePrompt,
+            seed: SampleSeed.derive(planSeed: video.planSeed, sampleID: video.sample))
     }
 }
 

@@ -19,18 +19,18 @@ final class WorkerFeeder {
     private let pool: WorkerPool
     private let workers: Int
     private let schedule: Mutex<WorkerSchedule<Worker.Model>>
-    private let held = Mutex<[RunUnit]>([])
+    private let held = Mutex<[RunVideo]>([])
 
     private var run: RecordedRun { intake.run }
 
     /// nil if no video is of a custom model.
     ///
     /// - Parameter order: the videos of each sample and seed.
-    init?(_ order: [[RunUnit]], _ intake: VideoIntake, images: InputImages, logs: String) {
+    init?(_ order: [[RunVideo]], _ intake: VideoIntake, images: InputImages, logs: String) {
         let sources = intake.run.resolved.sources
         let order = order.map { $0.filter { sources[$0.variantIndex].custom != nil } }
         var generators: [Int: ExternalGenerator] = [:]
-        for unit in order.joined() { generators[unit.variantIndex] = sources[unit.variantIndex].custom }
+        for video in order.joined() { generators[video.variantIndex] = sources[video.variantIndex].custom }
         // All custom models of a run have the same processes.
         guard let any = generators.values.first else { return nil }
         self.intake = intake
@@ -47,13 +47,13 @@ final class WorkerFeeder {
     }
 
     /// The videos that other processes had claimed when their turn came.
-    var heldByOthers: [RunUnit] { held.withLock { $0 } }
+    var heldByOthers: [RunVideo] { held.withLock { $0 } }
 
-    /// Plans a turn that lasts at least until `units` are generated. Returns false if earlier turns have done them.
-    func beginTurn(through units: [RunUnit], endsWorkers: Bool) -> Bool {
+    /// Plans a turn that lasts at least until `videos` are generated. Returns false if earlier turns have done them.
+    func beginTurn(through videos: [RunVideo], endsWorkers: Bool) -> Bool {
         let loaded = (0..<workers).map(pool.model)
         return schedule.withLock { schedule in
-            schedule.beginTurn(through: units, endsWorkers: endsWorkers, loaded: loaded)
+            schedule.beginTurn(through: videos, endsWorkers: endsWorkers, loaded: loaded)
             return !schedule.isTurnOver
         }
     }
@@ -73,11 +73,11 @@ final class WorkerFeeder {
             intake.queue.waitForRoom(backlog: 2 * (generators.values.map(\.videosAtOnce).max() ?? 1))
             try intake.check()
             let usage = pool.usage(of: slot)
-            guard let units = schedule.withLock({ $0.next(for: slot, usage: usage) }),
-                let generator = generators[units[0].variantIndex]
+            guard let videos = schedule.withLock({ $0.next(for: slot, usage: usage) }),
+                let generator = generators[videos[0].variantIndex]
             else { return }
             let model = generator.model
-            try generate(units, with: generator, in: slot)
+            try generate(videos, with: generator, in: slot)
             if generator.model != model {
                 let models = generators.mapValues(\.model)
                 schedule.withLock { schedule in schedule.regroup { models[$0] ?? model } }
@@ -86,33 +86,33 @@ final class WorkerFeeder {
     }
 
     private struct Job {
-        var unit: RunUnit
+        var video: RunVideo
         var path: String
         var order: ExternalGenerator.Order
     }
 
-    private func generate(_ units: [RunUnit], with generator: ExternalGenerator, in slot: Int) throws {
+    private func generate(_ videos: [RunVideo], with generator: ExternalGenerator, in slot: Int) throws {
         // The claims that this thread still has to give up if it fails. The others have passed to the intake.
         var claimed: Set<Int64> = []
         defer { for video in claimed { run.store.release(video: video) } }
         var jobs: [Job] = []
-        for var unit in units {
-            guard run.store.claim(video: unit.video) == .granted else {
-                held.withLock { [unit] in $0.append(unit) }
+        for var video in videos {
+            guard run.store.claim(video: video.id) == .granted else {
+                held.withLock { [video] in $0.append(video) }
                 continue
             }
-            claimed.insert(unit.video)
+            claimed.insert(video.id)
             // Other processes may have worked on it since it was listed.
-            try unit.refresh(from: run.store)
-            guard try intake.needs(unit) else {
-                run.store.release(video: unit.video)
-                claimed.remove(unit.video)
+            try video.refresh(from: run.store)
+            guard try intake.needs(video) else {
+                run.store.release(video: video.id)
+                claimed.remove(video.id)
                 continue
             }
-            if let job = try job(for: unit, generator) {
+            if let job = try job(for: video, generator) {
                 jobs.append(job)
             } else {
-                claimed.remove(unit.video)
+                claimed.remove(video.id)
             }
         }
         guard !jobs.isEmpty else { return }
@@ -124,44 +124,45 @@ final class WorkerFeeder {
             log: VideoFolder.log(of: generator, in: logs), check: intake.check)
         // Videos come first, because a failure may end the run.
         for case (let job, .success(let delivered)) in zip(jobs, results) {
-            claimed.remove(job.unit.video)
-            store(delivered, of: job.unit, at: job.path, generator)
+            claimed.remove(job.video.id)
+            store(delivered, of: job.video, at: job.path, generator)
         }
         for case (let job, .failure(let error)) in zip(jobs, results) {
-            try intake.generatorFailed(on: job.unit, error)
+            try intake.generatorFailed(on: job.video, error)
         }
     }
 
     /// nil if the worker is not needed: an earlier command has left the video, or its input image cannot be read.
-    private func job(for unit: RunUnit, _ generator: ExternalGenerator) throws -> Job? {
+    private func job(for video: RunVideo, _ generator: ExternalGenerator) throws -> Job? {
         do {
-            let path = try intake.files.path(of: unit)
+            let path = try intake.files.path(of: video)
             let folder = intake.files.deliveryFolder(for: path)
             if let delivered = generator.delivery(leftIn: folder) {
-                store(delivered, of: unit, at: path, generator)
+                store(delivered, of: video, at: path, generator)
                 return nil
             }
             let order = ExternalGenerator.Order(
-                sample: unit.sample, image: try images.png(of: unit),
-                prompt: run.member(unit).sample.prompt ?? "",
-                negativePrompt: run.resolved.sources[unit.variantIndex].negativePrompt,
-                seed: SampleSeed.derive(planSeed: unit.planSeed, sampleID: unit.sample), destination: folder)
-            return Job(unit: unit, path: path, order: order)
+                sample: video.sample, image: try images.png(of: video),
+                prompt: run.member(video).sample.prompt ?? "",
+                negativePrompt: run.resolved.sources[video.variantIndex].negativePrompt,
+                seed: SampleSeed.derive(planSeed: video.planSeed, sampleID: video.sample), destination: folder
+            )
+            return Job(video: video, path: path, order: order)
         } catch {
-            try intake.fail(unit, error)
+            try intake.fail(video, error)
             return nil
         }
     }
 
     private func store(
-        _ delivered: DeliveredVideo, of unit: RunUnit, at path: String, _ generator: ExternalGenerator
+        _ delivered: DeliveredVideo, of runVideo: RunVideo, at path: String, _ generator: ExternalGenerator
     ) {
-        intake.storeLater(unit) { [files = intake.files] in
+        intake.storeLater(runVideo) { [files = intake.files] in
             var video = try generator.read(delivered)
             try files.run.store.save(generator.code)
             for assumption in video.assumptions { files.share.tellOnce(.warning(assumption.warning)) }
             video.seconds[ExternalGenerator.id] = delivered.times.generating
-            try files.keep(video, of: unit, at: path, times: delivered.times, peakMemory: nil)
+            try files.keep(video, of: runVideo, at: path, times: delivered.times, peakMemory: nil)
         } cleanUp: {
             delivered.remove()
         }

@@ -10,7 +10,7 @@ package struct WorkerSchedule<Model: Hashable> {
     private struct Video {
         /// The position of its sample and seed in the order.
         var position: Int
-        var unit: RunUnit
+        var video: RunVideo
     }
 
     private struct VariantQueue {
@@ -49,16 +49,16 @@ package struct WorkerSchedule<Model: Hashable> {
     /// - Parameters:
     ///   - order: the videos of each sample and seed.
     ///   - variant: of a variant, what its worker has loaded, and how many requests it takes together.
-    package init(_ order: [[RunUnit]], variant: (Int) -> (model: Model, batch: Int)) {
-        let videos = order.enumerated().flatMap { position, units in
-            units.map { Video(position: position, unit: $0) }
+    package init(_ order: [[RunVideo]], variant: (Int) -> (model: Model, batch: Int)) {
+        let videos = order.enumerated().flatMap { position, runVideos in
+            runVideos.map { Video(position: position, video: $0) }
         }
-        for video in videos { positions[video.unit.video] = video.position }
-        let allVariants = videos.grouped(by: \.unit.variantIndex).sorted {
-            $0[0].unit.variantIndex < $1[0].unit.variantIndex
+        for video in videos { positions[video.video.id] = video.position }
+        let allVariants = videos.grouped(by: \.video.variantIndex).sorted {
+            $0[0].video.variantIndex < $1[0].video.variantIndex
         }
         let variants = allVariants.map { videos in
-            let variantIndex = videos[0].unit.variantIndex
+            let variantIndex = videos[0].video.variantIndex
             return VariantQueue(
                 variantIndex: variantIndex, videos: videos[...], batch: variant(variantIndex).batch)
         }
@@ -85,11 +85,11 @@ package struct WorkerSchedule<Model: Hashable> {
     /// Begins a turn of the workers.
     ///
     /// - Parameters:
-    ///   - units: the turn lasts at least until these are handed out.
+    ///   - videos: the turn lasts at least until these are handed out.
     ///   - endsWorkers: whether the workers are ended afterwards. Then it also lasts until loading has paid off.
     ///   - loaded: what each worker has in memory.
-    package mutating func beginTurn(through units: [RunUnit], endsWorkers: Bool, loaded: [Model?]) {
-        end = units.compactMap { positions[$0.video] }.max().map { $0 + 1 } ?? 0
+    package mutating func beginTurn(through videos: [RunVideo], endsWorkers: Bool, loaded: [Model?]) {
+        end = videos.compactMap { positions[$0.id] }.max().map { $0 + 1 } ?? 0
         self.endsWorkers = endsWorkers
         for index in queues.indices {
             queues[index].workers = Set(loaded.indices.filter { loaded[$0] == queues[index].model })
@@ -101,7 +101,7 @@ package struct WorkerSchedule<Model: Hashable> {
     /// Videos of one variant for a worker; nil if it has nothing more to do in this turn.
     ///
     /// - Parameter usage: of the worker's present process.
-    package mutating func next(for worker: Int, usage: WorkerPool.Usage) -> [RunUnit]? {
+    package mutating func next(for worker: Int, usage: WorkerPool.Usage) -> [RunVideo]? {
         let current = queues.firstIndex { $0.workers.contains(worker) }
         if let current, usage.secondsPerVideo != nil { queues[current].usage = usage }
         let chosen = choose(after: current, usage)
@@ -118,15 +118,15 @@ package struct WorkerSchedule<Model: Hashable> {
         let batch = variant.videos.prefix(variant.batch)
         lastVariants[worker] = variant.variantIndex
         queues[chosen].variants[index].videos = variant.videos.dropFirst(batch.count)
-        return batch.map(\.unit)
+        return batch.map(\.video)
     }
 
     /// The videos that a worker and those with the same model will probably get next.
-    func upcoming(for worker: Int) -> [RunUnit] {
+    func upcoming(for worker: Int) -> [RunVideo] {
         guard let queue = queues.first(where: { $0.workers.contains(worker) }),
             let last = queue.variants.min(by: { $0.position < $1.position })
         else { return [] }
-        return last.videos.prefix(queue.workers.count * last.batch + 1).map(\.unit)
+        return last.videos.prefix(queue.workers.count * last.batch + 1).map(\.video)
     }
 
     private func choose(after current: Int?, _ usage: WorkerPool.Usage) -> Int? {

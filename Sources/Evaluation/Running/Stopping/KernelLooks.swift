@@ -25,7 +25,7 @@ struct KernelLooks {
 
     /// At every test up to the one at which the variant has stopped.
     func all(of variantIndex: Int, _ metric: UnpairedKernelMetric) throws -> [SequentialKernelTest.Look] {
-        let taken = Set(sets.units.filter { $0.variantIndex == variantIndex }.map(\.sample))
+        let taken = Set(sets.videos.filter { $0.variantIndex == variantIndex }.map(\.sample))
         let end = (rule.order.lastIndex(where: taken.contains) ?? -1) + 1
         return try rule.kernelSampleCounts.filter { $0 <= end }.compactMap {
             try look(of: variantIndex, metric, after: $0)

@@ -56,13 +56,13 @@ package struct StoppingProgress {
 
     /// Whether a video belongs to the run so far. Variants without comparisons, such as the reference videos, go on as long
     /// as any other.
-    package func includes(_ unit: RunUnit) -> Bool {
-        positions[unit.sample].map { $0 < ends[unit.variantIndex] ?? count } ?? false
+    package func includes(_ video: RunVideo) -> Bool {
+        positions[video.sample].map { $0 < ends[video.variantIndex] ?? count } ?? false
     }
 
     /// Whether the coming test is the first that needs a video. One that has failed is not asked for again.
-    package func isNew(_ unit: RunUnit) -> Bool {
-        includes(unit) && positions[unit.sample] ?? 0 >= previousCount
+    package func isNew(_ video: RunVideo) -> Bool {
+        includes(video) && positions[video.sample] ?? 0 >= previousCount
     }
 
     /// Tests the open comparisons. Returns a message for each variant that stops.

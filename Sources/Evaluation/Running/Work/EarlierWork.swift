@@ -10,12 +10,12 @@ import Tensor
 package struct EarlierWork {
     let resolved: ResolvedPlan
     private let part: RunPart
-    let wanted: [RunUnit]
+    let wanted: [RunVideo]
 
     package init(_ resolved: ResolvedPlan, _ testSet: ShardDivision.TestSet, part: RunPart) {
         self.resolved = resolved
         self.part = testSet.applied(to: part)
-        wanted = self.part.units(testSet.videos)
+        wanted = self.part.videos(testSet.videos)
     }
 
     /// Copies videos with their scores and features from the store at `path`.
@@ -49,7 +49,7 @@ package struct EarlierWork {
     }
 
     struct Video {
-        var unit: RunUnit
+        var video: RunVideo
         var row: Store.GeneratedFile
     }
 
@@ -57,23 +57,23 @@ package struct EarlierWork {
     private func finished(in store: Store) throws -> [VideoAddress: Video] {
         var found: [VideoAddress: Video] = [:]
         let addresses = Set(wanted.map(VideoAddress.init))
-        for unit in try store.units(of: resolved.request(RunEnvironment()))
-        where addresses.contains(VideoAddress(unit)) {
-            guard let file = unit.file, (try? FileHash.of(store.absolute(file.path))) == file.sha256 else {
+        for video in try store.videos(of: resolved.request(RunEnvironment()))
+        where addresses.contains(VideoAddress(video)) {
+            guard let file = video.file, (try? FileHash.of(store.absolute(file.path))) == file.sha256 else {
                 continue
             }
-            found[VideoAddress(unit)] = Video(unit: unit, row: .init(video: unit.video, file: file))
+            found[VideoAddress(video)] = Video(video: video, row: .init(video: video.id, file: file))
         }
         // Samples that differ only in what generators do not read have other rows, but the same videos.
         let inputs = PlannedInputs(resolved)
-        for units in wanted.filter({ found[VideoAddress($0)] == nil }).grouped(by: \.variantIndex)
-        where resolved.plan.variants[units[0].variantIndex].kind != .imported {
-            let stored = try StoredVideos(store, resolved, variantIndex: units[0].variantIndex)
-            for unit in units {
-                guard let row = stored.video(of: inputs.member(unit.sample), seed: unit.seed) else {
+        for videos in wanted.filter({ found[VideoAddress($0)] == nil }).grouped(by: \.variantIndex)
+        where resolved.plan.variants[videos[0].variantIndex].kind != .imported {
+            let stored = try StoredVideos(store, resolved, variantIndex: videos[0].variantIndex)
+            for video in videos {
+                guard let row = stored.video(of: inputs.member(video.sample), seed: video.seed) else {
                     continue
                 }
-                found[VideoAddress(unit)] = Video(unit: unit, row: row)
+                found[VideoAddress(video)] = Video(video: video, row: row)
             }
         }
         return found
@@ -84,9 +84,9 @@ package struct EarlierWork {
         let inputs = PlannedInputs(resolved)
         var contents = videos.flatMap { video -> [String] in
             let hash = video.row.file.sha256
-            let sample = inputs.member(video.unit.sample)
+            let sample = inputs.member(video.video.sample)
             let prompt = sample.prompt.map { SHA256.hex(of: $0.utf8) }
-            return [hash, resolved.plan.view(of: video.unit).content(hash), sample.imageHash, prompt]
+            return [hash, resolved.plan.view(of: video.video).content(hash), sample.imageHash, prompt]
                 .compactMap(\.self)
         }
         if case .videos(let references) = resolved.reference {

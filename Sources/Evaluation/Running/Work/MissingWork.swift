@@ -10,7 +10,7 @@ import Workers
 /// The videos and scores of a plan that its own database lacks, and that a neighbouring results folder may have.
 package struct MissingWork {
     private struct Need {
-        var unit: RunUnit
+        var video: RunVideo
         /// What the own database has recorded under the video's key.
         var stored: VideoFile?
         var lacksFile: Bool
@@ -43,23 +43,26 @@ package struct MissingWork {
         let inputs = PlannedInputs(resolved)
         let metrics = resolved.metrics.map(resolved.planned).filter { $0.describesSets != true }
         let columns = Set(metrics.map(\.column))
-        for units in work.wanted.grouped(by: \.variantIndex)
-        where plan.variants[units[0].variantIndex].kind == .generated {
-            let generator = try plan.variants[units[0].variantIndex].generatorHash(
+        for videos in work.wanted.grouped(by: \.variantIndex)
+        where plan.variants[videos[0].variantIndex].kind == .generated {
+            let generator = try plan.variants[videos[0].variantIndex].generatorHash(
                 arithmetic: plan.arithmetic)
             let recorded = try store?.videos(generatedBy: generator) ?? [:]
-            let intact = try store.map { try StoredVideos($0, resolved, variantIndex: units[0].variantIndex) }
+            let intact = try store.map {
+                try StoredVideos($0, resolved, variantIndex: videos[0].variantIndex)
+            }
             let settled = try store?.settledMetrics(videos: recorded.values.joined().map(\.video)) ?? [:]
-            for unit in units {
-                let sample = inputs.member(unit.sample)
+            for video in videos {
+                let sample = inputs.member(video.sample)
                 let key = GenerationKey(
-                    generator: generator, sample: sample, seed: unit.seed, encoding: plan.encoding)
-                let present = intact?.video(of: sample, seed: unit.seed)
+                    generator: generator, sample: sample, seed: video.seed, encoding: plan.encoding)
+                let present = intact?.video(of: sample, seed: video.seed)
                 let stored = present ?? recorded[key]?.first
                 let missingScores = columns.subtracting(stored.flatMap { settled[$0.video] } ?? [])
                 guard present == nil || !missingScores.isEmpty else { continue }
                 needs[key] = Need(
-                    unit: unit, stored: stored?.file, lacksFile: present == nil, missingScores: missingScores)
+                    video: video, stored: stored?.file, lacksFile: present == nil,
+                    missingScores: missingScores)
             }
         }
         generators = needs.keys.map(\.generator).uniqued()
@@ -72,7 +75,7 @@ package struct MissingWork {
         guard let store, try store.hasFinished(request), let run = try store.run(of: request) else {
             return false
         }
-        return try !store.units(run: run).contains { try resolved.hasLost($0, in: store, spareFolders: []) }
+        return try !store.videos(run: run).contains { try resolved.hasLost($0, in: store, spareFolders: []) }
     }
 
     package var isEmpty: Bool { needs.isEmpty }
@@ -94,7 +97,7 @@ package struct MissingWork {
 
         let foreign = try programsWithOtherFiles(in: neighbour)
         candidates = candidates.filter { key, _ in
-            needs[key].map { !foreign.contains(resolved.plan.variants[$0.unit.variantIndex].id) } ?? false
+            needs[key].map { !foreign.contains(resolved.plan.variants[$0.video.variantIndex].id) } ?? false
         }
         let foreignScores = resolved.plan.metrics.filter { foreign.contains($0.id) }.map(\.column)
         let settled = try neighbour.settledMetrics(videos: candidates.values.map(\.video))
@@ -107,7 +110,7 @@ package struct MissingWork {
                 (try? FileHash.of(neighbour.absolute(video.file.path))) == video.file.sha256
             else { return nil }
             return Offer(
-                key: key, video: .init(unit: need.unit, row: video), scores: scores,
+                key: key, video: .init(video: need.video, row: video), scores: scores,
                 isNewVideo: need.lacksFile)
         }
         return offers.sorted { $0.video.row.video < $1.video.row.video }
@@ -167,13 +170,13 @@ package struct MissingWork {
 extension PlannedVideos.Shared {
     /// For an estimate, these videos cost as little as those that an earlier plan generates.
     package mutating func add(_ offers: [MissingWork.Offer]) {
-        let known = Set(units.map(VideoAddress.init))
-        for offer in offers where offer.isNewVideo && !known.contains(VideoAddress(offer.video.unit)) {
-            let unit = offer.video.unit
-            let number = Int64(-1 - units.count)
-            units.append(
-                RunUnit(
-                    expected: unit.sample, variantIndex: unit.variantIndex, seed: unit.seed, video: number))
+        let known = Set(videos.map(VideoAddress.init))
+        for offer in offers where offer.isNewVideo && !known.contains(VideoAddress(offer.video.video)) {
+            let video = offer.video.video
+            let number = Int64(-1 - videos.count)
+            videos.append(
+                RunVideo(
+                    expected: video.sample, variantIndex: video.variantIndex, seed: video.seed, id: number))
             scores[number] = offer.scores
         }
     }

@@ -63,15 +63,15 @@ package final class RecordedRun {
     }
 
     /// The videos of this process's part, as the store has them now.
-    package func units() throws -> [RunUnit] { part.units(try store.units(run: id)) }
+    package func videos() throws -> [RunVideo] { part.videos(try store.videos(run: id)) }
 
     /// Gives each finished video the values that tables have for it.
     package func saveRatings() throws {
         guard !resolved.ratings.columns.isEmpty else { return }
         try store.together {
-            for unit in try units() where unit.file != nil {
-                for score in resolved.ratings.scores(of: unit) {
-                    try store.show(score, video: unit.video, run: id)
+            for video in try videos() where video.file != nil {
+                for score in resolved.ratings.scores(of: video) {
+                    try store.show(score, video: video.id, run: id)
                 }
             }
         }
@@ -80,58 +80,61 @@ package final class RecordedRun {
     /// The sets as they are now.
     func videoSets(_ interruption: Interruption) throws -> VideoSets {
         VideoSets(
-            store, resolved.plan, resolved.members, try store.units(run: id), try store.scores(run: id),
+            store, resolved.plan, resolved.members, try store.videos(run: id), try store.scores(run: id),
             interruption: interruption)
     }
 
-    func member(_ unit: RunUnit) -> SampleRecord { inputs.member(unit.sample) }
+    func member(_ video: RunVideo) -> SampleRecord { inputs.member(video.sample) }
 
     /// Whether a video came finished.
-    func isImported(_ unit: RunUnit) -> Bool { resolved.plan.variants[unit.variantIndex].kind == .imported }
+    func isImported(_ video: RunVideo) -> Bool {
+        resolved.plan.variants[video.variantIndex].kind == .imported
+    }
 
-    func describe(_ unit: RunUnit) -> String {
-        let variant = resolved.plan.variants[unit.variantIndex]
-        let seed = variant.kind == .generated ? ", seed \(unit.planSeed)" : ""
-        return unit.sample
+    func describe(_ video: RunVideo) -> String {
+        let variant = resolved.plan.variants[video.variantIndex]
+        let seed = variant.kind == .generated ? ", seed \(video.planSeed)" : ""
+        return video.sample
             + (resolved.plan.variants.count > 1 ? " (\(variant.shown(variant.id))\(seed))" : "")
     }
 
     /// Whether there is another file where a made video should be. One that is gone has not changed; others' videos are told apart by
     /// their contents.
-    func hasChanged(_ unit: RunUnit) -> Bool {
-        guard !isImported(unit), let file = unit.file, let found = try? FileHash.of(store.absolute(file.path))
+    func hasChanged(_ video: RunVideo) -> Bool {
+        guard !isImported(video), let file = video.file,
+            let found = try? FileHash.of(store.absolute(file.path))
         else { return false }
         return found != file.sha256
     }
 
     package func changedFiles() throws -> [String] {
         guard resolved.makesVideos else { return [] }
-        return try units().filter(hasChanged).compactMap(\.file).map { store.absolute($0.path) }
+        return try videos().filter(hasChanged).compactMap(\.file).map { store.absolute($0.path) }
     }
 
     /// Counts what is there and what is not.
     ///
     /// - Parameter ofAllVariants: whether those count that the command has not selected.
     package func outcome(after work: RunOutcome.Work, ofAllVariants: Bool = false) throws -> RunOutcome {
-        let units = try units().expected.filter {
+        let videos = try videos().expected.filter {
             ofAllVariants || assignment.selects(variantIndex: $0.variantIndex)
         }
         var outcome = RunOutcome(run: id, planHash: try resolved.plan.hash)
-        outcome.videos = units.count
-        outcome.finishedVideos = units.count { $0.status == .finished }
-        outcome.failedVideos = units.count { $0.status == .failed }
+        outcome.videos = videos.count
+        outcome.finishedVideos = videos.count { $0.status == .finished }
+        outcome.failedVideos = videos.count { $0.status == .failed }
         if wasFinished, resolved.makesVideos {
             // The run keeps the row of a deleted video that could not be generated again.
-            let lost = try units.count { try !isImported($0) && store.lacksFile(of: $0) }
+            let lost = try videos.count { try !isImported($0) && store.lacksFile(of: $0) }
             outcome.finishedVideos -= lost
             outcome.failedVideos += lost
         }
-        let scores = try store.countScores(run: id, videos: units.map(\.video))
-        let settled = try store.completedMetrics(run: id, videos: units.map(\.video))
-        let lacking = units.map { missing.metrics(for: member($0), $0, settled[$0.video]) }
+        let scores = try store.countScores(run: id, videos: videos.map(\.id))
+        let settled = try store.completedMetrics(run: id, videos: videos.map(\.id))
+        let lacking = videos.map { missing.metrics(for: member($0), $0, settled[$0.id]) }
         let open = lacking.map(\.count)
-        outcome.scoredVideos = zip(units, open).count { $0.status == .finished && $1 == 0 }
-        outcome.scores = units.count * (resolved.metrics.count + resolved.ratings.columns.count)
+        outcome.scoredVideos = zip(videos, open).count { $0.status == .finished && $1 == 0 }
+        outcome.scores = videos.count * (resolved.metrics.count + resolved.ratings.columns.count)
         outcome.finishedScores = scores[.finished] ?? 0
         outcome.failedScores = scores[.failed] ?? 0
         outcome.skippedScores = outcome.scores - outcome.finishedScores - open.reduce(0, +)
@@ -165,15 +168,17 @@ struct MissingScores {
     }
 
     /// - Parameters:
-    ///   - unit: nil for a video that the store does not have yet.
+    ///   - video: nil for a video that the store does not have yet.
     ///   - settled: ids of the metrics with a value, or with a reason in the file to have none. A failure is tried again.
     ///   - isPruned: whether metrics of sets need the video's features again.
-    func metrics(for sample: SampleRecord, _ unit: RunUnit?, _ settled: Set<String>?, isPruned: Bool = false)
+    func metrics(
+        for sample: SampleRecord, _ video: RunVideo?, _ settled: Set<String>?, isPruned: Bool = false
+    )
         -> [any Metric]
     {
         columns.filter { metric, info in
             (settled?.contains(info.id) != true || isPruned && metric is any SetMetric)
-                && plan.lack(of: info, on: sample, unit: unit) == nil
+                && plan.lack(of: info, on: sample, video: video) == nil
         }.map(\.metric)
     }
 }

@@ -73,33 +73,33 @@ package final class ReferenceReader {
     private func clips(of planned: [ReferenceVideo], scoredOnly: Bool) throws -> [ReferenceVideo]? {
         let plan = run.resolved.plan
         guard let cuts = plan.hashed.usedCuts else { return nil }
-        let units = try run.units()
-        let samples = Set<String?>(units.filter { !scoredOnly || $0.file != nil }.map(\.sample))
+        let videos = try run.videos()
+        let samples = Set<String?>(videos.filter { !scoredOnly || $0.file != nil }.map(\.sample))
         let real = planned.uniqued(by: \.sample).filter { samples.contains($0.sample) }
 
-        try checkFirstFrames(of: units, against: real, cuts)
-        return try ClipTable(plan, units: units, store: run.store).map { real.flatMap($0.clips) }
+        try checkFirstFrames(of: videos, against: real, cuts)
+        return try ClipTable(plan, videos: videos, store: run.store).map { real.flatMap($0.clips) }
     }
 
     /// Stores which windows of its real video each first frame matches.
-    private func checkFirstFrames(of units: [RunUnit], against real: [ReferenceVideo], _ cuts: CutRules)
+    private func checkFirstFrames(of videos: [RunVideo], against real: [ReferenceVideo], _ cuts: CutRules)
         throws
     {
         let plan = run.resolved.plan
         let findings = StoredFindings(store: run.store)
         let paths = Dictionary(uniqueKeysWithValues: real.map { ($0.sample, $0.path) })
         // Only scoring finds the bars that `--crop auto` removes.
-        let scored = try run.store.completedMetrics(run: run.id, videos: units.map(\.video))
+        let scored = try run.store.completedMetrics(run: run.id, videos: videos.map(\.id))
         let decoder = pipeline.reader.decoder
-        for unit in units where scored[unit.video]?.isEmpty == false {
+        for video in videos where scored[video.id]?.isEmpty == false {
             try pipeline.share.interruption.check()
-            guard let file = unit.file, let real = paths[unit.sample], !run.hasChanged(unit),
-                let key = StoredFindings.key(ofFits: unit, in: plan), try findings.fits(key) == nil
+            guard let file = video.file, let real = paths[video.sample], !run.hasChanged(video),
+                let key = StoredFindings.key(ofFits: video, in: plan), try findings.fits(key) == nil
             else { continue }
 
-            let path = try run.resolved.path(of: unit, in: run.store)
-            let view = try findings.completed(plan.view(of: unit), sha256: file.sha256)
-            let first = cuts.firstFrame(of: unit.sample, variantIndex: unit.variantIndex)
+            let path = try run.resolved.path(of: video, in: run.store)
+            let view = try findings.completed(plan.view(of: video), sha256: file.sha256)
+            let first = cuts.firstFrame(of: video.sample, variantIndex: video.variantIndex)
             // A real video that cannot be read fails with its reason when its clip is cut.
             let fits = try? decoder.decode(real, content: FileHash.of(real)) {
                 try view.match(of: path, to: real, at: first, crop: cuts.crop)?.fits ?? []

@@ -61,12 +61,12 @@ package enum RunPart: Sendable, Hashable {
         return result
     }
 
-    /// The units that belong to the part, in the order of `units`.
-    package func units(_ units: [RunUnit]) -> [RunUnit] {
-        guard case .shard(let shard) = self else { return units }
+    /// The videos that belong to the part, in the order of `videos`.
+    package func videos(_ videos: [RunVideo]) -> [RunVideo] {
+        guard case .shard(let shard) = self else { return videos }
         var ranks = shard.ranks
-        return units.filter { unit in
-            let place = ShardDivision.Place(sample: unit.sample, seed: unit.seed)
+        return videos.filter { video in
+            let place = ShardDivision.Place(sample: video.sample, seed: video.seed)
             let rank = ranks[place] ?? ranks.count
             ranks[place] = rank
             return shard.contains(rank)
@@ -93,7 +93,7 @@ package struct ShardDivision {
     /// The videos of one test set.
     package struct TestSet: Sendable {
         /// All of them, as planned, in the order of a run.
-        package let videos: [RunUnit]
+        package let videos: [RunVideo]
         fileprivate let ranks: [Place: Int]
 
         /// The part, for the videos of this test set.
@@ -109,14 +109,14 @@ package struct ShardDivision {
     package init() {}
 
     package mutating func add(_ plan: RunPlan, samples: [SampleRecord]) -> TestSet {
-        var videos: [RunUnit] = []
+        var videos: [RunVideo] = []
         var ranks: [Place: Int] = [:]
         for (position, variant) in plan.variants.enumerated() {
             let seeds = (variant.seeds.isEmpty ? [0] : variant.seeds).map { Int(truncatingIfNeeded: $0) }
                 .sorted()
             for sample in samples {
                 for seed in seeds {
-                    var video = RunUnit(expected: sample.id, variantIndex: position, seed: seed, video: -1)
+                    var video = RunVideo(expected: sample.id, variantIndex: position, seed: seed, id: -1)
                     video.status = .planned
                     videos.append(video)
                     let place = Place(sample: sample.id, seed: seed)

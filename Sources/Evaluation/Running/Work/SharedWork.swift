@@ -12,11 +12,11 @@ protocol Claimable {
     mutating func refresh(from store: Store) throws
 }
 
-extension RunUnit: Claimable {
-    var claim: Int64 { video }
+extension RunVideo: Claimable {
+    var claim: Int64 { id }
 
     mutating func refresh(from store: Store) throws {
-        (status, cause, file) = try store.outcome(video: video)
+        (status, cause, file) = try store.outcome(video: id)
     }
 }
 
@@ -76,21 +76,21 @@ package final class SharedWork {
         }
     }
 
-    /// Works through `units`. Returns those that other processes hold, unless it waits for them.
+    /// Works through `videos`. Returns those that other processes hold, unless it waits for them.
     ///
     /// - Parameters:
-    ///   - waits: whether units that another process holds are retried when it releases them.
+    ///   - waits: whether videos that another process holds are retried when it releases them.
     ///   - lanes: how many groups are worked on at once; the threads are divided among them.
-    ///   - together: how many of the first of the units that are left go together.
-    ///   - remaining: what there is to do for a unit; nil for nothing. Called by one thread at a time.
-    ///   - attempt: is called with the claims held and must give them up; never without units.
-    func work<Unit: Claimable, Task>(
-        _ stage: RunStage, _ units: [Unit], done: Int, total: Int, lanes: Int = 1, waits: Bool,
-        together: @escaping (ArraySlice<Unit>) throws -> Int = { _ in 1 },
-        remaining: @escaping (Unit) throws -> Task?,
-        attempt: @escaping ([(unit: Unit, task: Task)]) throws -> Void
-    ) throws -> [Unit] {
-        var (pending, finished) = (units, done)
+    ///   - together: how many of the first of the videos that are left go together.
+    ///   - remaining: what there is to do for a video; nil for nothing. Called by one thread at a time.
+    ///   - attempt: is called with the claims held and must give them up; never without videos.
+    func work<Video: Claimable, Task>(
+        _ stage: RunStage, _ videos: [Video], done: Int, total: Int, lanes: Int = 1, waits: Bool,
+        together: @escaping (ArraySlice<Video>) throws -> Int = { _ in 1 },
+        remaining: @escaping (Video) throws -> Task?,
+        attempt: @escaping ([(video: Video, task: Task)]) throws -> Void
+    ) throws -> [Video] {
+        var (pending, finished) = (videos, done)
         var isShown = false
         func show() {
             guard !isShown, pinned == nil else { return }
@@ -101,42 +101,44 @@ package final class SharedWork {
         defer { if isShown { tell { $0.end(stage) } } }
         var waiting = Waiting(since: uptime())
         while !pending.isEmpty {
-            var (held, left): ([Unit], ArraySlice<Unit>) = ([], pending[...])
+            var (held, left): ([Video], ArraySlice<Video>) = ([], pending[...])
             func advance(_ count: Int) {
                 show()
                 finished += count
                 if isShown { observer.advance(stage, done: finished) }
             }
-            /// Claims the next units with something to do; nil after the last.
-            func next() throws -> [(unit: Unit, task: Task)]? {
+            /// Claims the next videos with something to do; nil after the last.
+            func next() throws -> [(video: Video, task: Task)]? {
                 while !left.isEmpty {
                     try interruption.check()
                     let group = left.prefix(max(try together(left), 1))
                     left = left.dropFirst(group.count)
-                    var granted: [Unit] = []
-                    for var unit in group {
-                        switch store.claim(video: unit.claim) {
+                    var granted: [Video] = []
+                    for var video in group {
+                        switch store.claim(video: video.claim) {
                         case .granted:
                             // Other processes may have worked on it since it was listed.
-                            try unit.refresh(from: store)
-                            granted.append(unit)
+                            try video.refresh(from: store)
+                            granted.append(video)
                         case .held(let process):
-                            held.append(unit)
-                            waiting.holders[unit.claim] = process
+                            held.append(video)
+                            waiting.holders[video.claim] = process
                         }
                     }
                     let open = try releasing(granted) {
-                        try granted.compactMap { unit in try remaining(unit).map { (unit, $0) } }
+                        try granted.compactMap { video in try remaining(video).map { (video, $0) } }
                     }
                     let ids = Set(open.map(\.0.claim))
-                    for unit in granted where !ids.contains(unit.claim) { store.release(video: unit.claim) }
+                    for video in granted where !ids.contains(video.claim) {
+                        store.release(video: video.claim)
+                    }
                     advance(granted.count - open.count)
                     if !open.isEmpty { return open }
                 }
                 return nil
             }
             try inLanes(lanes, next: next) { [self] open in
-                try releasing(open.map(\.unit)) { try attempt(open) }
+                try releasing(open.map(\.video)) { try attempt(open) }
                 turn.withLock { advance(open.count) }
             }
             guard waits else { return held }
@@ -151,12 +153,12 @@ package final class SharedWork {
         return []
     }
 
-    /// Gives up the claims on `units` if `body` fails.
-    private func releasing<Result>(_ units: [some Claimable], _ body: () throws -> Result) throws -> Result {
+    /// Gives up the claims on `videos` if `body` fails.
+    private func releasing<Result>(_ videos: [some Claimable], _ body: () throws -> Result) throws -> Result {
         do {
             return try body()
         } catch {
-            for unit in units { store.release(video: unit.claim) }
+            for video in videos { store.release(video: video.claim) }
             throw error
         }
     }

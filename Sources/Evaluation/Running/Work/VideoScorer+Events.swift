@@ -14,16 +14,16 @@ extension VideoScorer {
     package func inspectMissing() throws {
         let store = run.store
         let inspected = try store.inspectedVideos()
-        var missing: [RunUnit] = []
-        for unit in try run.units() {
-            guard let file = unit.file, !file.traits.contains(.setOfImages),
-                let key = inspectionKey(of: unit), !inspected.contains(key)
+        var missing: [RunVideo] = []
+        for video in try run.videos() {
+            guard let file = video.file, !file.traits.contains(.setOfImages),
+                let key = inspectionKey(of: video), !inspected.contains(key)
             else { continue }
-            if (try? FileHash.of(run.resolved.path(of: unit, in: store))) == file.sha256 {
-                missing.append(unit)
+            if (try? FileHash.of(run.resolved.path(of: video, in: store))) == file.sha256 {
+                missing.append(video)
             } else {
                 let plain = self.key(
-                    of: unit, sha256: file.sha256, fileRate: file.framesPerSecond, image: nil)
+                    of: video, sha256: file.sha256, fileRate: file.framesPerSecond, image: nil)
                 try store.keepFirstVersion(of: plain, for: key)
             }
         }
@@ -31,15 +31,16 @@ extension VideoScorer {
         guard !missing.isEmpty else { return }
         pipeline.share.observer.note(
             "looking for events in \(CountText.text(missing.count, "video")) whose scores are stored already")
-        let steps = VideoPipeline.Steps<RunUnit, InspectionKey>(
+        let steps = VideoPipeline.Steps<RunVideo, InspectionKey>(
             contents: { [$0.file?.sha256] },
-            remaining: { unit in try inspectionKey(of: unit).flatMap { try store.isInspected($0) ? nil : $0 }
+            remaining: { video in
+                try inspectionKey(of: video).flatMap { try store.isInspected($0) ? nil : $0 }
             },
             commit: inspect,
-            fail: { unit, _, reason in
-                store.release(video: unit.video)
+            fail: { video, _, reason in
+                store.release(video: video.id)
                 pipeline.share.tell {
-                    $0.report(.routine("no events were looked for in \(run.describe(unit)): \(reason)"))
+                    $0.report(.routine("no events were looked for in \(run.describe(video)): \(reason)"))
                 }
             })
         try pipeline.process(missing, as: .score, done: 0, total: missing.count, waits: true, steps)
@@ -47,63 +48,64 @@ extension VideoScorer {
 
     /// Stores what a pass has noticed in a video. Its events are stored both with and without the input image, so that a
     /// command without images need not decode it again.
-    func keepFindings(of pass: FeatureReader.Pass, _ unit: RunUnit, sha256: String, fileRate: Double) throws {
+    func keepFindings(of pass: FeatureReader.Pass, _ video: RunVideo, sha256: String, fileRate: Double) throws
+    {
         let store = run.store
         let stored = StoredFindings(store: store)
-        let plain = key(of: unit, sha256: sha256, fileRate: fileRate, image: nil)
-        let hash = imageHash(of: unit)
-        let withImage = key(of: unit, sha256: sha256, fileRate: fileRate, image: hash)
+        let plain = key(of: video, sha256: sha256, fileRate: fileRate, image: nil)
+        let hash = imageHash(of: video)
+        let withImage = key(of: video, sha256: sha256, fileRate: fileRate, image: hash)
         var pass = pass
         // Bars never change, so they would hide the events of the picture between them.
         if let picture = pass.findings.insideBars,
             try !store.isInspected(plain) || !store.isInspected(withImage)
         {
             pass.inspector = try pipeline.reader.inspect(
-                picture, of: run.resolved.path(of: unit, in: store), hash: sha256,
+                picture, of: run.resolved.path(of: video, in: store), hash: sha256,
                 framesPerSecond: pass.metadata.framesPerSecond)
         }
         try stored.keep(pass, for: plain)
         guard let inspector = pass.inspector, let hash, try !store.isInspected(withImage) else { return }
-        var image = try inputImage(of: unit)
+        var image = try inputImage(of: video)
         if pass.findings.insideBars != nil, let whole = image {
             let findings = PictureFindings(ofImage: whole)
             try stored.keep(findings, of: hash)
-            image = try whole.cropped(to: findings.insideBars.map(FrameCrop.window), of: unit.sample)
+            image = try whole.cropped(to: findings.insideBars.map(FrameCrop.window), of: video.sample)
         }
         try store.keep(inspector.timeline(from: image), for: withImage)
     }
 
     /// nil for an image that cannot be decoded. It must not cost the video its other events, or scores that do not read it.
-    private func inputImage(of unit: RunUnit) throws -> RGBImage? {
+    private func inputImage(of video: RunVideo) throws -> RGBImage? {
         do {
             return try pipeline.reader.decoder.firstFrame(
-                of: run.inputs.sample(of: unit), in: run.resolved.testSet)
+                of: run.inputs.sample(of: video), in: run.resolved.testSet)
         } catch  where !error.endsRun {
             return nil
         }
     }
 
-    private func imageHash(of unit: RunUnit) -> String? {
-        (unit.inputs ?? run.inputs.inputs(of: unit)).values.image
+    private func imageHash(of video: RunVideo) -> String? {
+        (video.inputs ?? run.inputs.inputs(of: video)).values.image
     }
 
-    private func key(of unit: RunUnit, sha256: String, fileRate: Double, image: String?) -> InspectionKey {
+    private func key(of video: RunVideo, sha256: String, fileRate: Double, image: String?) -> InspectionKey {
         InspectionKey(
-            sha256: sha256, fileRate: fileRate, run.resolved.plan.frameSelection(of: unit), image: image)
+            sha256: sha256, fileRate: fileRate, run.resolved.plan.frameSelection(of: video), image: image)
     }
 
-    private func inspectionKey(of unit: RunUnit) -> InspectionKey? {
-        unit.file.map {
-            key(of: unit, sha256: $0.sha256, fileRate: $0.framesPerSecond, image: imageHash(of: unit))
+    private func inspectionKey(of video: RunVideo) -> InspectionKey? {
+        video.file.map {
+            key(of: video, sha256: $0.sha256, fileRate: $0.framesPerSecond, image: imageHash(of: video))
         }
     }
 
-    private func inspect(_ unit: RunUnit, _ key: InspectionKey) throws {
-        let path = try run.resolved.path(of: unit, in: run.store)
+    private func inspect(_ video: RunVideo, _ key: InspectionKey) throws {
+        let path = try run.resolved.path(of: video, in: run.store)
         let pass = try pipeline.reader.read(
-            path, hash: key.sha256, view: run.resolved.plan.view(of: unit), known: nil, [])
+            path, hash: key.sha256, view: run.resolved.plan.view(of: video), known: nil, [])
         try keepFindings(
-            of: pass, unit, sha256: key.sha256, fileRate: unit.file?.framesPerSecond ?? key.rate)
-        run.store.release(video: unit.video)
+            of: pass, video, sha256: key.sha256, fileRate: video.file?.framesPerSecond ?? key.rate)
+        run.store.release(video: video.id)
     }
 }

@@ -42,24 +42,24 @@ package struct VideoScorer {
     ///   - pruned: `FrameView.content` of videos whose features are wanted again.
     @discardableResult
     package func scoreMissing(
-        where isWanted: (RunUnit) -> Bool = { _ in true }, again pruned: Set<String> = [], waits: Bool = true
-    ) throws -> [RunUnit] {
-        let all = try run.units()
-        let units = all.filter { $0.file != nil || run.isImported($0) }
+        where isWanted: (RunVideo) -> Bool = { _ in true }, again pruned: Set<String> = [], waits: Bool = true
+    ) throws -> [RunVideo] {
+        let all = try run.videos()
+        let videos = all.filter { $0.file != nil || run.isImported($0) }
         let reopened = try withheld.update(with: all, of: run, pipeline)
-        let settled = try store.completedMetrics(run: run.id, videos: units.map(\.video))
-        let unscored = units.filter { missing(of: $0, settled, pruned) != nil }
+        let settled = try store.completedMetrics(run: run.id, videos: videos.map(\.id))
+        let unscored = videos.filter { missing(of: $0, settled, pruned) != nil }
         let open = unscored.filter { isWanted($0) || reopened.contains($0.variantIndex) }
         guard !open.isEmpty else { return [] }
         let total = all.count { $0.file != nil || $0.status == .planned || run.isImported($0) }
         let steps = VideoPipeline.Steps(
             contents: contents,
             remaining: {
-                missing(of: $0, try store.completedMetrics(run: run.id, videos: [$0.video]), pruned)
+                missing(of: $0, try store.completedMetrics(run: run.id, videos: [$0.id]), pruned)
             },
             commit: commit, fail: fail)
         return try pipeline.process(
-            groupedBySize(open), as: .score, done: units.count - unscored.count, total: total, waits: waits,
+            groupedBySize(open), as: .score, done: videos.count - unscored.count, total: total, waits: waits,
             steps)
     }
 
@@ -69,104 +69,105 @@ package struct VideoScorer {
     }
 
     /// A device prepares its networks for every frame size, and keeps only the last few.
-    private func groupedBySize(_ units: [RunUnit]) -> [RunUnit] {
-        guard resolved.hasNetworks, Compute.current.device != .cpu else { return units }
+    private func groupedBySize(_ videos: [RunVideo]) -> [RunVideo] {
+        guard resolved.hasNetworks, Compute.current.device != .cpu else { return videos }
         // A file that cannot be opened fails when it is scored.
-        return units.grouped { try? frameSize(of: $0) }.flatMap(\.self)
+        return videos.grouped { try? frameSize(of: $0) }.flatMap(\.self)
     }
 
-    private func frameSize(of unit: RunUnit) throws -> [Int] {
-        if let file = unit.file { return [file.width, file.height] }
+    private func frameSize(of video: RunVideo) throws -> [Int] {
+        if let file = video.file { return [file.width, file.height] }
         try share.interruption.check()
-        let path = try resolved.path(of: unit, in: store)
-        let head = try reader.decoder.decode(path, content: resolved.content(of: unit)) {
+        let path = try resolved.path(of: video, in: store)
+        let head = try reader.decoder.decode(path, content: resolved.content(of: video)) {
             try MediaDecoder().head(of: path)
         }
         return [head.properties.width, head.properties.height]
     }
 
     /// What identifies a video that is decoded alone, and beside its real clip.
-    private func contents(of unit: RunUnit) -> [String?] {
-        resolved.content(of: unit).map { [$0, pairer(of: unit, content: $0)?.pair] } ?? []
+    private func contents(of video: RunVideo) -> [String?] {
+        resolved.content(of: video).map { [$0, pairer(of: video, content: $0)?.pair] } ?? []
     }
 
-    private func pairer(of unit: RunUnit, content: String) -> FramePairer? {
+    private func pairer(of video: RunVideo, content: String) -> FramePairer? {
         guard let pairs = resolved.pairs else { return nil }
-        let seen = resolved.plan.view(of: unit).content(content)
-        return FramePairer(run.inputs.video(unit), content: seen, in: pairs, reader.decoder)
+        let seen = resolved.plan.view(of: video).content(content)
+        return FramePairer(run.inputs.video(video), content: seen, in: pairs, reader.decoder)
     }
 
     /// The metrics that a video lacks; nil where there is nothing to do.
-    private func missing(of unit: RunUnit, _ settled: [Int64: Set<String>], _ pruned: Set<String>)
+    private func missing(of video: RunVideo, _ settled: [Int64: Set<String>], _ pruned: Set<String>)
         -> [any Metric]?
     {
-        if !run.wasFinished, run.hasChanged(unit) { return resolved.metrics }
+        if !run.wasFinished, run.hasChanged(video) { return resolved.metrics }
         let metrics = run.missing.metrics(
-            for: run.member(unit), unit, settled[unit.video],
-            isPruned: unit.file.map { pruned.contains(resolved.plan.view(of: unit).content($0.sha256)) }
+            for: run.member(video), video, settled[video.id],
+            isPruned: video.file.map { pruned.contains(resolved.plan.view(of: video).content($0.sha256)) }
                 ?? false)
         // Finished files of others are read here for the first time; made ones must have been made.
-        let isOpen = unit.file == nil ? run.isImported(unit) : !metrics.isEmpty
+        let isOpen = video.file == nil ? run.isImported(video) : !metrics.isEmpty
         return isOpen ? metrics : nil
     }
 
-    private func commit(_ unit: RunUnit, _ metrics: [any Metric]) throws {
-        let path = try resolved.path(of: unit, in: store)
+    private func commit(_ video: RunVideo, _ metrics: [any Metric]) throws {
+        let path = try resolved.path(of: video, in: store)
         let begin = share.uptime()
         ProcessMemory.resetPeak()
         let result = try pipeline.withFile(at: path) { content in
-            try score(unit, metrics, at: path, content: content, since: begin)
+            try score(video, metrics, at: path, content: content, since: begin)
         }
-        try store.finish(scoring: unit.video, result, origin: run.origin)
+        try store.finish(scoring: video.id, result, origin: run.origin)
         for score in result.scores where score.status == .failed {
             let reason = score.reason ?? ""
-            share.tell { $0.detail("failed: \(score.metric) of \(run.describe(unit)): \(reason)") }
+            share.tell { $0.detail("failed: \(score.metric) of \(run.describe(video)): \(reason)") }
         }
     }
 
-    private func fail(_ unit: RunUnit, _ metrics: [any Metric], _ reason: Reason) throws {
-        if unit.file == nil || reason.isChange {
-            try store.fail(video: unit.video, cause: reason, origin: run.origin)
+    private func fail(_ video: RunVideo, _ metrics: [any Metric], _ reason: Reason) throws {
+        if video.file == nil || reason.isChange {
+            try store.fail(video: video.id, cause: reason, origin: run.origin)
         } else {
             // The video is there; only these values of it are not.
             let scores = metrics.map {
                 ScoreRecord(resolved.planned($0), status: .failed, cause: reason, engine: run.origin.engine)
             }
-            try store.finish(scoring: unit.video, ScoredVideo(scores: scores), origin: run.origin)
+            try store.finish(scoring: video.id, ScoredVideo(scores: scores), origin: run.origin)
         }
         // The tables say how many videos a variant lacks.
-        if !reason.isAbsence { share.tell { $0.report(.failure(of: run.describe(unit), reason)) } }
+        if !reason.isAbsence { share.tell { $0.report(.failure(of: run.describe(video), reason)) } }
     }
 
     /// - Throws: `MediaError` when the file cannot be read, and errors for one that has changed or crashed the program.
     private func score(
-        _ unit: RunUnit, _ metrics: [any Metric], at path: String, content: String, since begin: Double
+        _ runVideo: RunVideo, _ metrics: [any Metric], at path: String, content: String, since begin: Double
     ) throws -> ScoredVideo {
-        let sample = run.inputs.sample(of: unit)
-        let file = try file(at: path, content, recorded: unit.file)
-        let video = run.inputs.scored(unit, at: path, content: content)
-        let cached = try cachedScores(metrics, of: video, unit, at: path)
+        let sample = run.inputs.sample(of: runVideo)
+        let file = try file(at: path, content, recorded: runVideo.file)
+        let video = run.inputs.scored(runVideo, at: path, content: content)
+        let cached = try cachedScores(metrics, of: video, runVideo, at: path)
         let scored = metrics.map(\.descriptor).filter { cached[$0.id] == nil }
         let real =
-            scored.frameFeatures.contains(where: \.isPaired) ? pairer(of: unit, content: content) : nil
+            scored.frameFeatures.contains(where: \.isPaired) ? pairer(of: runVideo, content: content) : nil
         let pass = try reader.read(
             path, hash: content, view: FrameView(ofVideo: video.frames), known: file.map(VideoMetadata.init),
             scored.frameFeatures, beside: real)
-        shown.keep(pass.shown, of: content, sample: unit.sample)
+        shown.keep(pass.shown, of: content, sample: runVideo.sample)
         let frames = try reader.features(scored.frameFeatures, of: pass, at: path)
-        let rate = unit.file?.framesPerSecond ?? pass.file.framesPerSecond
-        try keepFindings(of: pass, unit, sha256: content, fileRate: rate)
+        let rate = runVideo.file?.framesPerSecond ?? pass.file.framesPerSecond
+        try keepFindings(of: pass, runVideo, sha256: content, fileRate: rate)
         var features = FeaturesAtHand(
             sample: sample, metadata: pass.metadata, frames: frames,
             image: try imageFeatures(scored.flatMap(\.imageFeatures), of: sample, video, pass, at: path),
             prompt: try reader.features(scored.flatMap(\.promptFeatures), ofTextsIn: video.inputs))
-        if let pairing = resolved.pairs?.pairing(of: run.inputs.video(unit)), pairing != FramePairing() {
+        if let pairing = resolved.pairs?.pairing(of: run.inputs.video(runVideo)), pairing != FramePairing() {
             features.scoredPairs = pairing.scoredPairs(inVideoOf: pass.metadata.frames ?? 0)
         }
         var timings = pass.timings
         let scores = try metrics.compactMap { metric in
             let begin = share.uptime()
-            let score = try cached[metric.descriptor.id] ?? score(metric, of: video, unit, at: path, features)
+            let score =
+                try cached[metric.descriptor.id] ?? score(metric, of: video, runVideo, at: path, features)
             timings.append(Timing(stage: "score.\(metric.descriptor.id)", seconds: share.uptime() - begin))
             return score
         }
@@ -177,7 +178,7 @@ package struct VideoScorer {
         }
         let (fresh, form) = (features.fresh, pass.file)
         return ScoredVideo(
-            file: unit.file == nil
+            file: runVideo.file == nil
                 ? VideoFile(
                     sha256: content, path: store.recorded(path), frames: form.frames ?? 0, width: form.width,
                     height: form.height, framesPerSecond: form.framesPerSecond,
@@ -201,7 +202,9 @@ package struct VideoScorer {
     }
 
     /// Scores that take no work, by metric: the store has their keys, the file is no video, or they are withheld.
-    private func cachedScores(_ metrics: [any Metric], of video: ScoredFile, _ unit: RunUnit, at path: String)
+    private func cachedScores(
+        _ metrics: [any Metric], of video: ScoredFile, _ runVideo: RunVideo, at path: String
+    )
         throws
         -> [String: ScoreRecord]
     {
@@ -213,7 +216,7 @@ package struct VideoScorer {
                     column, status: .skipped, cause: .plain(.fileOfImages), engine: run.origin.engine)
                 score.key = video.keyOfSkip(for: column).digest
                 found[column.id] = score
-            } else if let reason = withheld.reason(for: column, of: unit) {
+            } else if let reason = withheld.reason(for: column, of: runVideo) {
                 found[column.id] = ScoreRecord(
                     column, status: .failed, cause: reason, engine: run.origin.engine)
             } else if column.describesSets != true {
@@ -260,7 +263,7 @@ package struct VideoScorer {
 
     /// nil if a custom metric was given up. The video then stays untried, so that the next command can tell it from bad ones.
     private func score(
-        _ metric: any Metric, of video: ScoredFile, _ unit: RunUnit, at path: String,
+        _ metric: any Metric, of video: ScoredFile, _ runVideo: RunVideo, at path: String,
         _ features: FeaturesAtHand
     ) throws
         -> ScoreRecord?
@@ -273,7 +276,7 @@ package struct VideoScorer {
         if !kernels.isEmpty { engine?.kernels = kernels.sorted().joined(separator: "+") }
         var record: ScoreRecord
         do {
-            let score = try value(of: metric, unit, at: path, features.sample, key.inputs, clip)
+            let score = try value(of: metric, runVideo, at: path, features.sample, key.inputs, clip)
             record = ScoreRecord(
                 planned, status: .finished, value: score.value, parts: score.parts, engine: engine)
             record.key = key.digest
@@ -292,7 +295,7 @@ package struct VideoScorer {
 
     /// - Parameter inputs: those of the score's key.
     private func value(
-        of metric: any Metric, _ unit: RunUnit, at path: String, _ sample: Sample, _ inputs: VideoInputs,
+        of metric: any Metric, _ video: RunVideo, at path: String, _ sample: Sample, _ inputs: VideoInputs,
         _ clip: ClipFeatures
     ) throws -> VideoScore {
         switch metric {
@@ -301,7 +304,7 @@ package struct VideoScorer {
             let score = try judge.score(
                 video: path, image: inputs.image.map { try firstFrame(of: sample, hash: $0) },
                 prompt: inputs.prompt,
-                folder: logs, hasFailedBefore: store.hasFailed(resolved.planned(judge), video: unit.video),
+                folder: logs, hasFailedBefore: store.hasFailed(resolved.planned(judge), video: video.id),
                 check: share.interruption.check)
             try store.save(judge.code)
             return score

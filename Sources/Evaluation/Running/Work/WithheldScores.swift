@@ -12,11 +12,12 @@ final class WithheldScores {
     /// may have been scored before the others raised it. Call it only while no video is being scored.
     ///
     /// - Returns: the positions of the custom models whose question has changed. Their videos have to be looked at again.
-    func update(with units: [RunUnit], of run: RecordedRun, _ pipeline: VideoPipeline) throws -> Set<Int> {
+    func update(with runVideos: [RunVideo], of run: RecordedRun, _ pipeline: VideoPipeline) throws -> Set<Int>
+    {
         guard !run.wasFinished else { return [] }
         let resolved = run.resolved
         let before = reasons
-        questions = try resolved.clipQuestions(with: units, decoder: pipeline.reader.decoder) {
+        questions = try resolved.clipQuestions(with: runVideos, decoder: pipeline.reader.decoder) {
             try resolved.path(of: $0, in: run.store)
         }
         let variantIndices = resolved.plan.variants.indices
@@ -26,21 +27,21 @@ final class WithheldScores {
 
         let changed = Set(variantIndices.filter { reasons[$0] != before[$0] })
         for metric in resolved.plan.metrics {
-            let videos = units.filter {
+            let videos = runVideos.filter {
                 changed.contains($0.variantIndex) && questions.withholds(metric, of: $0)
             }
-            try run.store.withdraw(metric.id, ofVideos: videos.map(\.video), from: run.id)
+            try run.store.withdraw(metric.id, ofVideos: videos.map(\.id), from: run.id)
         }
         let custom = variantIndices.filter { resolved.sources[$0].custom != nil }
-        if custom.allSatisfy({ Self.hasEnoughVideos($0, among: units) }) {
+        if custom.allSatisfy({ Self.hasEnoughVideos($0, among: runVideos) }) {
             announce(resolved, pipeline.share)
         }
         return changed.intersection(custom)
     }
 
     /// The first videos may suggest another option than all of them do.
-    private static func hasEnoughVideos(_ variantIndex: Int, among units: [RunUnit]) -> Bool {
-        let own = units.filter { $0.variantIndex == variantIndex }
+    private static func hasEnoughVideos(_ variantIndex: Int, among videos: [RunVideo]) -> Bool {
+        let own = videos.filter { $0.variantIndex == variantIndex }
         return own.count { $0.file != nil } >= ClipQuestions.inspectedVideos
             || !own.contains { $0.status == .planned }
     }
@@ -55,7 +56,7 @@ final class WithheldScores {
     }
 
     /// nil if the metric can be computed.
-    func reason(for metric: MetricInfo, of unit: RunUnit) -> Reason? {
-        questions.withholds(metric, of: unit) ? reasons[unit.variantIndex] : nil
+    func reason(for metric: MetricInfo, of video: RunVideo) -> Reason? {
+        questions.withholds(metric, of: video) ? reasons[video.variantIndex] : nil
     }
 }

@@ -18,20 +18,20 @@ extension Matcher {
         let rest = lists.map { $0.filter { !found.partners.has($0) } }
         guard !rest.contains(where: \.isEmpty) else { return nil }
         var columns = found.columns
-        var units = rest.map { names in sorted(names.map { [$0] }) }
+        var groups = rest.map { names in sorted(names.map { [$0] }) }
         var seeds: [Int: Word] = [:]
-        if Set(units.map(\.count)).count > 1, lists.count == 2, use != .models, use != .joined {
+        if Set(groups.map(\.count)).count > 1, lists.count == 2, use != .models, use != .joined {
             // The videos come first, except for an import.
             let videos = use == .import ? 1 : 0
             let places = SampleMatching.places(inOneFolder: rest[videos].map { items[$0].name.text })
             let samples = places.indices.grouped { places[$0].sample }
-            units[videos] = sorted(samples.map { $0.map { rest[videos][$0] } })
+            groups[videos] = sorted(samples.map { $0.map { rest[videos][$0] } })
             for name in rest[videos] { seeds[name] = items[name].seed }
         }
-        guard Set(units.map(\.count)).count == 1 else { return nil }
+        guard Set(groups.map(\.count)).count == 1 else { return nil }
 
         let firstKey = (columns.keys.max() ?? -1) + 1
-        for (position, names) in units.flatMap({ $0.enumerated() }) {
+        for (position, names) in groups.flatMap({ $0.enumerated() }) {
             for name in names {
                 columns.keys[name] = firstKey + Int32(position)
                 columns.seeds[name] = seeds[name] ?? -1
@@ -41,11 +41,11 @@ extension Matcher {
     }
 
     /// In natural order of their first names. The rows of a file stay as they are, unless their names count them.
-    private func sorted(_ units: [[Int]]) -> [[Int]] {
-        let first = items[units[0][0]]
-        let names = units.map { items[$0[0]].name.text }
+    private func sorted(_ groups: [[Int]]) -> [[Int]] {
+        let first = items[groups[0][0]]
+        let names = groups.map { items[$0[0]].name.text }
         let areRows = use == .prompts && first.list == 1
-        guard first.name.path != nil, !areRows || SampleMatching.countRows(names) else { return units }
-        return SampleMatching.order(of: names).map { units[$0] }
+        guard first.name.path != nil, !areRows || SampleMatching.countRows(names) else { return groups }
+        return SampleMatching.order(of: names).map { groups[$0] }
     }
 }

@@ -13,13 +13,13 @@ package struct StoredFindings {
     }
 
     /// nil for a video whose first frame is not checked against its real video.
-    package static func key(ofFits unit: RunUnit, in plan: RunPlan) -> String? {
-        guard let cuts = plan.hashed.cuts, cuts.rules[unit.variantIndex].checksWindow, let file = unit.file,
-            let real = cuts.sources[unit.sample]
+    package static func key(ofFits video: RunVideo, in plan: RunPlan) -> String? {
+        guard let cuts = plan.hashed.cuts, cuts.rules[video.variantIndex].checksWindow, let file = video.file,
+            let real = cuts.sources[video.sample]
         else { return nil }
-        let first = cuts.firstFrame(of: unit.sample, variantIndex: unit.variantIndex)
+        let first = cuts.firstFrame(of: video.sample, variantIndex: video.variantIndex)
         return
-            "fits \(plan.view(of: unit).content(file.sha256)) \(real.content) \(first) \(cuts.crop?.description ?? "whole")"
+            "fits \(plan.view(of: video).content(file.sha256)) \(real.content) \(first) \(cuts.crop?.description ?? "whole")"
     }
 
     package func fits(_ key: String) throws -> [ReferenceWindow.Fit]? { try read(key) }
@@ -57,12 +57,12 @@ package struct StoredFindings {
 }
 
 extension ClipTable {
-    package init?(_ plan: RunPlan, units: [RunUnit], store: Store) throws {
+    package init?(_ plan: RunPlan, videos: [RunVideo], store: Store) throws {
         let findings = StoredFindings(store: store)
-        try self.init(plan, units: units) { unit, file in
+        try self.init(plan, runVideos: videos) { video, file in
             (
-                store.absolute(file.path), try findings.completed(plan.view(of: unit), sha256: file.sha256),
-                try StoredFindings.key(ofFits: unit, in: plan).flatMap(findings.fits)
+                store.absolute(file.path), try findings.completed(plan.view(of: video), sha256: file.sha256),
+                try StoredFindings.key(ofFits: video, in: plan).flatMap(findings.fits)
             )
         }
     }

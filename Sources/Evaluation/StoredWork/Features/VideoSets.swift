@@ -10,7 +10,7 @@ import Store
 package struct VideoSets {
     let plan: RunPlan
     /// Of the run, by variant, then in the order of samples and seeds.
-    package let units: [RunUnit]
+    package let videos: [RunVideo]
     let scores: [Int64: [ScoreRecord]]
     private let samples: [String: SampleRecord]
     private let cache: FeatureCache
@@ -18,11 +18,11 @@ package struct VideoSets {
     private let interruption: Interruption?
 
     package init(
-        _ store: Store, _ plan: RunPlan, _ samples: [SampleRecord], _ units: [RunUnit],
+        _ store: Store, _ plan: RunPlan, _ samples: [SampleRecord], _ videos: [RunVideo],
         _ scores: [Int64: [ScoreRecord]], interruption: Interruption? = nil
     ) {
         self.interruption = interruption
-        (self.plan, self.units, self.scores) = (plan, units, scores)
+        (self.plan, self.videos, self.scores) = (plan, videos, scores)
         self.samples = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         cache = FeatureCache(store, plan)
     }
@@ -30,32 +30,33 @@ package struct VideoSets {
     /// The videos of a variant that add to the value of a metric: those that have a file and its features.
     ///
     /// - Parameter omitted: samples to leave out.
-    package func videos(of variantIndex: Int, _ metric: String, without omitted: [String]? = nil) -> [RunUnit]
+    package func videos(of variantIndex: Int, _ metric: String, without omitted: [String]? = nil)
+        -> [RunVideo]
     {
         let omitted = Set(omitted ?? [])
         // The score that a metric of sets has for a video says that its features are there.
-        let found = units.filter { unit in
-            unit.variantIndex == variantIndex && unit.file != nil && !omitted.contains(unit.sample)
-                && scores[unit.video]?.contains { $0.metric == metric && $0.status == .finished } == true
+        let found = videos.filter { video in
+            video.variantIndex == variantIndex && video.file != nil && !omitted.contains(video.sample)
+                && scores[video.id]?.contains { $0.metric == metric && $0.status == .finished } == true
         }
         return plan.inOrderOfSets(found)
     }
 
     /// Why no video of a variant adds to the value, where all are left out: none of them has a prompt, for example.
     package func omission(of variantIndex: Int, _ metric: MetricInfo) -> Reason? {
-        let reasons = units.filter { $0.variantIndex == variantIndex && $0.file != nil }.map { unit in
-            if let score = scores[unit.video]?.first(where: { $0.metric == metric.id }) {
+        let reasons = videos.filter { $0.variantIndex == variantIndex && $0.file != nil }.map { video in
+            if let score = scores[video.id]?.first(where: { $0.metric == metric.id }) {
                 return score.status == .skipped ? score.cause : nil
             }
-            return samples[unit.sample].flatMap { plan.lack(of: metric, on: $0, unit: unit) }
+            return samples[video.sample].flatMap { plan.lack(of: metric, on: $0, video: video) }
         }
         return reasons.contains(nil) ? nil : reasons.first ?? nil
     }
 
     /// What the user has to answer before a variant's videos join the set; nil if none waits for that.
     package func openQuestion(of variantIndex: Int, _ metric: String) -> Reason? {
-        for unit in units where unit.variantIndex == variantIndex {
-            let cause = scores[unit.video]?.first { $0.metric == metric }?.cause
+        for video in videos where video.variantIndex == variantIndex {
+            let cause = scores[video.id]?.first { $0.metric == metric }?.cause
             if case .openQuestion? = cause { return cause }
         }
         return nil
@@ -63,9 +64,9 @@ package struct VideoSets {
 
     /// Whether the files of a variant are sets of images.
     package func areImages(_ variantIndex: Int) -> Bool {
-        units.contains { unit in
-            unit.variantIndex == variantIndex
-                && unit.file.map { VideoMetadata($0).areImages == true } ?? false
+        videos.contains { video in
+            video.variantIndex == variantIndex
+                && video.file.map { VideoMetadata($0).areImages == true } ?? false
         }
     }
 
@@ -73,16 +74,16 @@ package struct VideoSets {
         -> StoredFeatureSet
     {
         let members = videos(of: variantIndex, metric.descriptor.id, without: omitted).compactMap {
-            unit -> SetMember? in
-            let prompt = unit.inputs.map(\.values.prompt) ?? samples[unit.sample]?.prompt
-            guard let file = unit.file else { return nil }
-            let planned = plan.view(of: unit)
+            video -> SetMember? in
+            let prompt = video.inputs.map(\.values.prompt) ?? samples[video.sample]?.prompt
+            guard let file = video.file else { return nil }
+            let planned = plan.view(of: video)
             // A store that cannot be read fails with its reason when the features are loaded.
             let view =
                 (try? StoredFindings(store: cache.store).completed(planned, sha256: file.sha256)) ?? planned
             return SetMember(
                 content: view.content(file.sha256), metadata: view.metadata(of: VideoMetadata(file)),
-                prompt: prompt, sample: unit.sample)
+                prompt: prompt, sample: video.sample)
         }
         return StoredFeatureSet(
             name: plan.variants[variantIndex].id, members: members, cache: cache, interruption: interruption)
@@ -121,9 +122,9 @@ package struct VideoSets {
 extension RunPlan {
     /// The videos of one variant in the order of the plan. The user's own files have none: they are in the natural order of their
     /// names, so that protocols that shuffle (Inception Score) give the same value when a manifest's lines change places.
-    package func inOrderOfSets(_ units: [RunUnit]) -> [RunUnit] {
-        guard testSet.areUserFiles || hashed.isDatasetLikeFolder else { return units }
-        return units.sorted { left, right in
+    package func inOrderOfSets(_ videos: [RunVideo]) -> [RunVideo] {
+        guard testSet.areUserFiles || hashed.isDatasetLikeFolder else { return videos }
+        return videos.sorted { left, right in
             left.sample == right.sample
                 ? left.seed < right.seed : NaturalOrder.precedes(left.sample, right.sample)
         }

@@ -4,9 +4,9 @@ import Planning
 import Statistics
 import Store
 
-extension [RunUnit] {
+extension [RunVideo] {
     /// Without the others' samples where variants have none in common: they stand side by side, and none lacks any.
-    package var expected: [RunUnit] {
+    package var expected: [RunVideo] {
         let finished = filter { $0.status == .finished }
         let samples = Dictionary(grouping: finished, by: \.sample).mapValues {
             Set($0.map(\.variantIndex)).count
@@ -18,16 +18,16 @@ extension [RunUnit] {
     }
 
     /// If blocks of variants share no sample, as for one method on two base models, a variant lacks only the samples of its own block.
-    private var withinBlocks: [RunUnit] {
+    private var withinBlocks: [RunVideo] {
         guard contains(where: \.isAbsent) else { return self }
         let present = filter { !$0.isAbsent }
-        let labellings = present.grouped(by: \.sample).map { units in
-            Dictionary(units.map { ("\($0.variantIndex)", $0.sample) }) { first, _ in first }
+        let labellings = present.grouped(by: \.sample).map { videos in
+            Dictionary(videos.map { ("\($0.variantIndex)", $0.sample) }) { first, _ in first }
         }
         let shared = RelatedSamples.groups(labellings)
         // A variant without partners is a block of its own.
-        func block(of unit: RunUnit) -> String {
-            shared["\(unit.variantIndex)"] ?? "only \(unit.variantIndex)"
+        func block(of video: RunVideo) -> String {
+            shared["\(video.variantIndex)"] ?? "only \(video.variantIndex)"
         }
         guard Set(present.map(block)).count > 1 else { return self }
 
@@ -47,10 +47,10 @@ extension [RunUnit] {
 
 extension RunPlan {
     /// What reports call a video.
-    package func key(of unit: RunUnit, category: String) -> ReportContent.VideoKey {
-        let variant = variants[unit.variantIndex]
+    package func key(of video: RunVideo, category: String) -> ReportContent.VideoKey {
+        let variant = variants[video.variantIndex]
         return ReportContent.VideoKey(
-            sample: unit.sample, category: category, variantID: variant.id,
-            seed: variant.seeds.isEmpty ? nil : unit.planSeed)
+            sample: video.sample, category: category, variantID: variant.id,
+            seed: variant.seeds.isEmpty ? nil : video.planSeed)
     }
 }

@@ -27,19 +27,19 @@ extension ResolvedPlan {
     }
 
     /// Where the file of a video is. Throws: `Reason.noVideo`.
-    package func path(of unit: RunUnit, in store: Store) throws -> String {
-        guard case .files(let videos) = sources[unit.variantIndex].producer else {
-            return unit.file.map { store.absolute($0.path) } ?? ""
+    package func path(of video: RunVideo, in store: Store) throws -> String {
+        guard case .files(let videos) = sources[video.variantIndex].producer else {
+            return video.file.map { store.absolute($0.path) } ?? ""
         }
-        return try videos.path(sample: unit.sample, number: unit.seed)
+        return try videos.path(sample: video.sample, number: video.seed)
     }
 
     /// Whether a video was generated, and has to be generated again.
     ///
     /// - Parameter spareFolders: other folders of the same results, from which a deleted video is restored.
-    package func hasLost(_ unit: RunUnit, in store: Store?, spareFolders: [String]) throws -> Bool {
-        guard plan.variants[unit.variantIndex].kind != .imported, let file = unit.file,
-            try store?.lacksFile(of: unit) == true
+    package func hasLost(_ video: RunVideo, in store: Store?, spareFolders: [String]) throws -> Bool {
+        guard plan.variants[video.variantIndex].kind != .imported, let file = video.file,
+            try store?.lacksFile(of: video) == true
         else { return false }
         return !spareFolders.contains { (try? FileHash.of("\($0)/\(file.path)")) == file.sha256 }
     }
@@ -97,8 +97,8 @@ extension Store {
 
 extension PlannedRatings {
     /// The value of a video is the mean over its judges.
-    package func scores(of unit: RunUnit) -> [ScoreRecord] {
-        let judged = Dictionary(grouping: entries(of: unit)) { ExternalJudge.id($0.metric) }
+    package func scores(of video: RunVideo) -> [ScoreRecord] {
+        let judged = Dictionary(grouping: entries(of: video)) { ExternalJudge.id($0.metric) }
         return columns.map { metric in
             guard let values = judged[metric.id]?.map(\.value) else {
                 return ScoreRecord(metric, status: .skipped, reason: "the table has no value for this video")

@@ -5,13 +5,13 @@ import Store
 
 /// The generated videos of a plan whose files hold other videos.
 package struct OverwrittenVideos {
-    package let units: [RunUnit]
+    package let videos: [RunVideo]
     private let plan: RunPlan
 
-    package init(among units: [RunUnit], of plan: RunPlan, in store: Store?) throws {
+    package init(among videos: [RunVideo], of plan: RunPlan, in store: Store?) throws {
         self.plan = plan
-        self.units = try units.filter { unit in
-            guard plan.variants[unit.variantIndex].kind != .imported, let file = unit.file else {
+        self.videos = try videos.filter { video in
+            guard plan.variants[video.variantIndex].kind != .imported, let file = video.file else {
                 return false
             }
             return try store?.isOverwritten(file) == true
@@ -19,17 +19,18 @@ package struct OverwrittenVideos {
     }
 
     package init(of resolved: ResolvedPlan, in store: Store?) throws {
-        let units = try resolved.makesVideos ? store?.units(of: resolved.request(RunEnvironment())) ?? [] : []
-        try self.init(among: units, of: resolved.plan, in: store)
+        let videos =
+            try resolved.makesVideos ? store?.videos(of: resolved.request(RunEnvironment())) ?? [] : []
+        try self.init(among: videos, of: resolved.plan, in: store)
     }
 
     /// Names all of them; nil if there are none.
     package func warning(consequence: String) -> String? {
-        guard !units.isEmpty else { return nil }
-        let names = units.map { unit in
-            "\(unit.sample) (\(plan.variants[unit.variantIndex].id), seed \(unit.planSeed), \(unit.file?.path ?? ""))"
+        guard !videos.isEmpty else { return nil }
+        let names = videos.map { video in
+            "\(video.sample) (\(plan.variants[video.variantIndex].id), seed \(video.planSeed), \(video.file?.path ?? ""))"
         }
-        let count = CountText.text(units.count, "video was", "videos were")
+        let count = CountText.text(videos.count, "video was", "videos were")
         return "\(count) overwritten with another video and \(consequence): \(names.joined(separator: ", "))"
     }
 

@@ -11,9 +11,9 @@ package struct ReuseDecision {
     package struct Work {
         package var plan: ResolvedPlan
         /// The videos that the command works on; nil for all.
-        package var shard: [RunUnit]?
+        package var shard: [RunVideo]?
 
-        package init(plan: ResolvedPlan, shard: [RunUnit]? = nil) {
+        package init(plan: ResolvedPlan, shard: [RunVideo]? = nil) {
             self.plan = plan
             self.shard = shard
         }

@@ -15,8 +15,8 @@ extension Store {
     }
 
     /// Whether a video has to be generated. A finished one has to if its file was deleted, or overwritten with another video.
-    package func lacksFile(of unit: RunUnit) throws -> Bool {
-        guard unit.status == .finished, let file = unit.file else { return true }
+    package func lacksFile(of video: RunVideo) throws -> Bool {
+        guard video.status == .finished, let file = video.file else { return true }
         return try !FileManager.default.fileExists(atPath: absolute(file.path)) || isOverwritten(file)
     }
 }

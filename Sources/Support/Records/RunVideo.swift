@@ -1,10 +1,10 @@
 /// One video of a run: a sample, a variant and a seed.
-package struct RunUnit: Sendable, Hashable {
+package struct RunVideo: Sendable, Hashable {
     /// Progress of the video.
     package enum Status: String, Sendable, Codable { case planned, finished, failed }
 
     /// Row id of the video.
-    package var video: Int64
+    package var id: Int64
     /// Position of the variant in the run.
     package var variantIndex: Int
     /// Id of the sample.
@@ -23,15 +23,15 @@ package struct RunUnit: Sendable, Hashable {
     /// Whether the variant never had this video, which is no failure of a file.
     package var isAbsent = false
     /// What metrics read beside it; nil in runs of earlier formats, whose videos have the inputs of their samples.
-    /// Boxed, because it would be two thirds of a unit, and a run has several lists of all its units.
+    /// Boxed, because it would be two thirds of a video, and a run has several lists of all its videos.
     @Boxed package var inputs: RecordedInputs? = nil
 
     package init(
-        video: Int64, variantIndex: Int, sample: String, seed: Int, status: Status, cause: Reason? = nil,
+        id: Int64, variantIndex: Int, sample: String, seed: Int, status: Status, cause: Reason? = nil,
         file: VideoFile? = nil,
         isAbsent: Bool = false
     ) {
-        self.video = video
+        self.id = id
         self.variantIndex = variantIndex
         self.sample = sample
         self.seed = seed
@@ -58,18 +58,18 @@ package struct RecordedInputs: Sendable, Hashable {
     }
 }
 
-extension RunUnit {
+extension RunVideo {
     /// A video that is not stored yet, but that an earlier plan of the same command generates.
     ///
-    /// - Parameter video: a negative number, which no row has.
-    package init(expected sample: String, variantIndex: Int, seed: Int, video: Int64) {
-        self.init(video: video, variantIndex: variantIndex, sample: sample, seed: seed, status: .finished)
+    /// - Parameter id: a negative number, which no row has.
+    package init(expected sample: String, variantIndex: Int, seed: Int, id: Int64) {
+        self.init(id: id, variantIndex: variantIndex, sample: sample, seed: seed, status: .finished)
     }
 
     /// A video that no run was asked for.
     package init(absent sample: String, variantIndex: Int, seed: Int, cause: Reason) {
         self.init(
-            video: 0, variantIndex: variantIndex, sample: sample, seed: seed, status: .failed, cause: cause,
+            id: 0, variantIndex: variantIndex, sample: sample, seed: seed, status: .failed, cause: cause,
             isAbsent: true)
     }
 }

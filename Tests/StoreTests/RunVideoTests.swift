@@ -3,7 +3,7 @@ import Store
 import Testing
 
 @Suite("Units of work")
-struct UnitTests {
+struct RunVideoTests {
     let scratch: Scratch
     let store: Store
 
@@ -15,20 +15,20 @@ struct UnitTests {
     @Test("A plan becomes a run with one video for every sample and variant")
     func registering() throws {
         let run = try store.register(exampleRequest())
-        let units = try store.units(run: run)
-        #expect(units.map { "\($0.variantIndex)\($0.sample)\($0.seed)" } == ["0a0", "0b0", "1a0", "1b0"])
-        #expect(units.allSatisfy { $0.status == .planned && $0.file == nil })
+        let videos = try store.videos(run: run)
+        #expect(videos.map { "\($0.variantIndex)\($0.sample)\($0.seed)" } == ["0a0", "0b0", "1a0", "1b0"])
+        #expect(videos.allSatisfy { $0.status == .planned && $0.file == nil })
     }
 
     @Test("The same plan continues its run and keeps what is finished")
     func again() throws {
         let run = try store.register(exampleRequest())
-        let video = try #require(try store.units(run: run).first).video
+        let video = try #require(try store.videos(run: run).first).id
         try store.finish(video: video, file: exampleFile, timings: [])
         try store.finish(run: run, state: .partial)
         #expect(try store.register(exampleRequest()) == run)
         #expect(try store.run(run).state == .running)
-        #expect(try store.units(run: run).map(\.status) == [.finished, .planned, .planned, .planned])
+        #expect(try store.videos(run: run).map(\.status) == [.finished, .planned, .planned, .planned])
         // One that was finished stays so, whatever becomes of the process that looks at it again.
         try store.finish(run: run, state: .finished)
         let finished = try store.run(run)
@@ -42,21 +42,21 @@ struct UnitTests {
         let first = try store.register(exampleRequest())
         let second = try store.register(exampleRequest(planHash: "other"))
         #expect(first != second)
-        #expect(try store.units(run: first).map(\.video) == store.units(run: second).map(\.video))
+        #expect(try store.videos(run: first).map(\.id) == store.videos(run: second).map(\.id))
         // A plan that was never run finds them, too.
-        let unknown = try store.units(of: exampleRequest(planHash: "unknown"))
-        #expect(Set(unknown) == Set(try store.units(run: first)))
-        #expect(try store.units(of: exampleRequest(prompt: "a cat")).isEmpty)
+        let unknown = try store.videos(of: exampleRequest(planHash: "unknown"))
+        #expect(Set(unknown) == Set(try store.videos(run: first)))
+        #expect(try store.videos(of: exampleRequest(prompt: "a cat")).isEmpty)
         let changed = try store.register(exampleRequest(planHash: "third", prompt: "a cat"))
         #expect(
-            Set(try store.units(run: changed).map(\.video)).isDisjoint(
-                with: try store.units(run: first).map(\.video)))
+            Set(try store.videos(run: changed).map(\.id)).isDisjoint(
+                with: try store.videos(run: first).map(\.id)))
     }
 
     @Test("A failure is recorded with its reason and can be followed by success")
     func failing() throws {
         let run = try store.register(exampleRequest())
-        let video = try #require(try store.units(run: run).first).video
+        let video = try #require(try store.videos(run: run).first).id
         try store.fail(video: video, cause: "it's \"broken\"\n🎬")
         let failed = try store.outcome(video: video)
         #expect(failed.status == .failed && failed.cause == "it's \"broken\"\n🎬" && failed.file == nil)
@@ -78,9 +78,9 @@ struct UnitTests {
         ])
     func reasons(reason: Reason) throws {
         let run = try store.register(exampleRequest())
-        try store.fail(video: try #require(try store.units(run: run).first).video, cause: reason)
-        let unit = try #require(try store.units(run: run).first)
-        #expect(unit.cause == reason && unit.isAbsent == (reason == .noVideo(variantID: "A", number: 2)))
+        try store.fail(video: try #require(try store.videos(run: run).first).id, cause: reason)
+        let video = try #require(try store.videos(run: run).first)
+        #expect(video.cause == reason && video.isAbsent == (reason == .noVideo(variantID: "A", number: 2)))
     }
 
     @Test("Another file is another answer: a run that has ended keeps its own, and no score is copied")
@@ -88,22 +88,22 @@ struct UnitTests {
         let score = ScoreRecord(
             metric: "flicker", version: 1, weights: "", provenance: "", status: .finished, value: 0.5)
         let first = try store.register(exampleRequest())
-        let video = try store.units(run: first)[0].video
+        let video = try store.videos(run: first)[0].id
         try store.finish(video: video, file: exampleFile, timings: [], origin: Origin(run: first))
         try store.finish(scoring: video, ScoredVideo(scores: [score]), origin: Origin(run: first))
         try store.finish(run: first, state: .finished)
         let second = try store.register(exampleRequest(planHash: "other"))
-        #expect(try store.units(run: second)[0].video == video)
+        #expect(try store.videos(run: second)[0].id == video)
         var other = exampleFile
         other.sha256 = "other"
         try store.finish(video: video, file: other, timings: [], origin: Origin(run: second))
-        #expect(try store.units(run: first)[0].file == exampleFile)
+        #expect(try store.videos(run: first)[0].file == exampleFile)
         #expect(try store.scores(run: first)[video] == [score])
-        let renewed = try store.units(run: second)[0]
-        #expect(renewed.file == other && renewed.video != video)
+        let renewed = try store.videos(run: second)[0]
+        #expect(renewed.file == other && renewed.id != video)
         #expect(try store.rows("SELECT count(*) FROM score") == ["1"])
         // A later run has the newest answer.
-        #expect(try store.units(run: store.register(exampleRequest(planHash: "third")))[0] == renewed)
+        #expect(try store.videos(run: store.register(exampleRequest(planHash: "third")))[0] == renewed)
     }
 
     @Test("A finished plan with other weights is another run, whose work the next time finds again")
@@ -133,7 +133,7 @@ struct UnitTests {
     @Test("A claim excludes other openings of the store, and ends with them")
     func claiming() throws {
         let run = try store.register(exampleRequest())
-        let videos = try store.units(run: run).map(\.video)
+        let videos = try store.videos(run: run).map(\.id)
         var other: Store? = try Store(path: scratch.store)
         #expect(store.claim(video: videos[0]) == .granted)
         #expect(store.claim(video: videos[0]) == .granted)
@@ -159,7 +159,7 @@ struct UnitTests {
         let address = FeatureRecord.Address(extractor: "e", preprocessing: "p", kind: .prompt, content: "c")
         let elements: [Float] = [0, -0.0, Float(bitPattern: 3), .infinity, .greatestFiniteMagnitude, 0.1]
         let run = try store.register(exampleRequest())
-        let video = try #require(try store.units(run: run).first).video
+        let video = try #require(try store.videos(run: run).first).id
         let extractor = ExtractorRecord(
             hash: "e", name: "clip", version: 1, weightsName: "w", weightsHash: "w", provenance: "synthetic",
             arithmetic: "fp32")
