@@ -246,9 +246,11 @@ package struct SampleDraw: Sendable {
         let groups = Dictionary(grouping: all, by: \.category)
         // A layout may give entries without a category one of its own.
         let categories = (definition.categories.map(\.id) + groups.keys.sorted()).uniqued()
-        let members = categories.map { groups[$0] ?? [] }
-        let shares = count.map { Self.shares(of: $0, among: members.map(\.count)) } ?? members.map(\.count)
-        return zip(members, shares).flatMap { entries, share in
+        let entriesByCategory = categories.map { groups[$0] ?? [] }
+        let shares =
+            count.map { Self.shares(of: $0, among: entriesByCategory.map(\.count)) }
+            ?? entriesByCategory.map(\.count)
+        return zip(entriesByCategory, shares).flatMap { entries, share in
             var drawn = entries.map {
                 (key: SampleSeed.derive(planSeed: seed, sampleID: "draw/\($0.id)"), entry: $0)
             }

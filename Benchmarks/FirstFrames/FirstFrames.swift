@@ -165,9 +165,9 @@ final class FirstFrames {
         let inputs = pictures(claimed.map { images[$0] })
         let positions = Dictionary(uniqueKeysWithValues: zip(claimed, claimed.indices))
         var equals: [Int: [Int]] = [:]
-        for members in Self.classes(of: inputs) {
-            let fits = members.prefix(Self.mostFits).map { claimed[$0] }
-            for member in members { equals[member] = fits }
+        for indices in Self.classes(of: inputs) {
+            let fits = indices.prefix(Self.mostFits).map { claimed[$0] }
+            for index in indices { equals[index] = fits }
         }
         return zip(frames, claims).map { frame, claim in
             guard let frame, let position = claim.flatMap({ positions[$0] }), let input = inputs[position]

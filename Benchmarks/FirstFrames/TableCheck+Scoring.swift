@@ -120,10 +120,10 @@ extension TableCheck {
             let hasSeveralPrompts = rows.grouped { table.rows[$0].model }.contains { own in
                 Set(own.map { corrected.rows[$0].sample.prompt }).count > 1
             }
-            for members in rows.grouped(by: { hasSeveralPrompts ? corrected.rows[$0].sample.prompt : nil }) {
+            for indices in rows.grouped(by: { hasSeveralPrompts ? corrected.rows[$0].sample.prompt : nil }) {
                 var id = ids[owner]
                 while !taken.insert(id).inserted { id += "'" }
-                for index in members { corrected.rows[index].sample.id = id }
+                for index in indices { corrected.rows[index].sample.id = id }
             }
         }
     }

@@ -132,7 +132,7 @@ package final class Bench {
             arithmetic: "fp32", command: PlanCommand("sweep", ["pattern"]), reference: plannedReference)
         return ResolvedPlan(
             plan: plan, testSet: testSet,
-            members: try samples.enumerated().map {
+            samples: try samples.enumerated().map {
                 try SampleRecord($1, position: $0, testSet: testSet, fromImage: !imports)
             },
             sources: zip(variants, producers).map {

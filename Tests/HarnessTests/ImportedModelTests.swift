@@ -102,7 +102,7 @@ struct ImportedModelTests {
                 }
                 let resolved = try PlanResolver(suites: testSetRegistry, locator: locator).resolve(
                     configuration)
-                #expect(resolved.members.map(\.imageHash) == [Lab.frame(level).contentHash])
+                #expect(resolved.samples.map(\.imageHash) == [Lab.frame(level).contentHash])
                 #expect(decodes.value == count)
             }
         }

@@ -75,7 +75,7 @@ struct SharedInputsTests {
             }
         }
         #expect(
-            try outputs.resolve(["@a", "@b"]).members.map(\.id) == [
+            try outputs.resolve(["@a", "@b"]).samples.map(\.id) == [
                 "cat_left", "cat_right", "dog_left", "dog_right", "owl",
             ])
     }

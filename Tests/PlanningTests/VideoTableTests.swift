@@ -175,7 +175,7 @@ struct VideoTableTests {
         let table = try outputs.offeredTable(outputs.resolve(["@a", "@b"], prompts: "@list.csv"))
         let rows = try outputs.resolve([table], testSet: "@list.csv").videoTable.rows
         #expect(rows.filter { $0.model == "a" }.map(\.sample.prompt) == (0..<6).map(prompt))
-        #expect(try outputs.resolve([table]).members.count == 9)
+        #expect(try outputs.resolve([table]).samples.count == 9)
         #expect(PathKind(at: outputs.full("@runs/videos-corrected-2.csv")) == nil)
     }
 
@@ -270,7 +270,7 @@ struct VideoTableTests {
                 "loose/\(name)", of: sample, showing: sample < 5 ? image : Outputs.picture(100 + sample))
         }
         let plan = try outputs.resolve(["@loose", "@exact"], testSet: testSet)
-        #expect(plan.members.count == 8)
+        #expect(plan.samples.count == 8)
         #expect(plan.plan.findings.wrongStarts == nil)
     }
 
@@ -319,7 +319,7 @@ struct VideoTableTests {
         }
         let plan = try outputs.resolve(["@out"], prompts: "@list.csv", images: images, by: .order)
         outputs.expectTruth(in: plan)
-        #expect(plan.members.map(\.image?.fileName) == animals.reversed().map { "\($0).png" })
+        #expect(plan.samples.map(\.image?.fileName) == animals.reversed().map { "\($0).png" })
     }
 
     @Test(arguments: [nil, SampleMatching.Choice.order])
@@ -347,7 +347,7 @@ struct VideoTableTests {
         for sample in animals.indices { try outputs.video("out/\(sample)_\(prompt(sample % 7))", of: sample) }
         let plan = try outputs.resolve(["@out"], prompts: "@list.csv", images: "@in")
         outputs.expectTruth(in: plan, hasPrompts: false)
-        #expect(plan.members.map(\.image?.fileName) == animals.indices.map { "img\($0).png" })
+        #expect(plan.samples.map(\.image?.fileName) == animals.indices.map { "img\($0).png" })
     }
 
     @Test func modelsThatDisagreeOnThePromptsOrderLeaveThemOpen() throws {
@@ -362,7 +362,7 @@ struct VideoTableTests {
         }
         let plan = try outputs.resolve([outputs.advisedTable(error)])
         outputs.expectTruth(in: plan, hasPrompts: false)
-        #expect(plan.members.allSatisfy { $0.prompt == nil })
+        #expect(plan.samples.allSatisfy { $0.prompt == nil })
     }
 
     @Test func anIntervalNeedsTheRightGroups() throws {
@@ -416,9 +416,9 @@ struct VideoTableTests {
         let pattern = try #require(pooled.plan.files?.notes.joined().firstMatch(of: #/pattern '([^']*)'/#)).1
         let stated = try outputs.resolve([String(pattern)])
         outputs.expectTruth(in: stated, hasPrompts: false)
-        #expect(stated.members.count == 6)
+        #expect(stated.samples.count == 6)
         #expect(stated.plan.variants.count == variants)
-        #expect(stated.members.allSatisfy { $0.prompt?.contains("2026") != true })
+        #expect(stated.samples.allSatisfy { $0.prompt?.contains("2026") != true })
     }
 
     @Test(arguments: [1, 4]) func bothAdvisedPatternsDoWhatTheySay(models: Int) throws {
@@ -432,10 +432,10 @@ struct VideoTableTests {
         #expect(form == "{category}/{sample}")
         let seeded = try outputs.resolve(words)
         outputs.expectTruth(in: seeded, hasPrompts: false)
-        #expect(seeded.members.count == 4)
+        #expect(seeded.samples.count == 4)
         let independent = try outputs.resolve(words.map { $0.replacing("{sample}/{seed}", with: form) })
         #expect(
-            independent.members.count == 8
+            independent.samples.count == 8
                 && independent.videoTable.rows.allSatisfy { $0.sample.group == nil })
     }
 
@@ -493,7 +493,7 @@ struct VideoTableTests {
         let rows = (0..<4).map { #"{"prompt_en": "\#(prompt($0))", "dimension": [\#(dimensions[$0 % 2])]}"# }
         try outputs.lines(["[", rows.joined(separator: ","), "]"], to: "info.json")
         let plan = try outputs.resolve(["@out"], prompts: "@info.json")
-        #expect(plan.members.map(\.prompt) == [prompt(2), prompt(0)])
+        #expect(plan.samples.map(\.prompt) == [prompt(2), prompt(0)])
         #expect(!plan.testSet.definition.computes("i2v_subject", on: "camera_motion"))
 
         try outputs.lines(["[", rows[1], ",", rows[3], "]"], to: "info.json")
@@ -507,6 +507,6 @@ struct VideoTableTests {
         for sample in 0..<4 {
             try outputs.video("out/\(animals[sample / 2])/00\(sample % 2)/videos/output", of: sample)
         }
-        #expect(try outputs.resolve(["@out"]).members.map(\.category) == ["kite", "kite", "tram", "tram"])
+        #expect(try outputs.resolve(["@out"]).samples.map(\.category) == ["kite", "kite", "tram", "tram"])
     }
 }

@@ -108,10 +108,10 @@ package struct VBenchFiles: Sendable {
                 variant: export.variant, mode: export.mode, stem: export.stem,
                 values: export.values.filter { names.contains($0.dimension) })
             let resultsName = "\((export.stem as NSString).lastPathComponent)_eval_results.json"
-            var members = [(name: resultsName, text: try results(own))]
+            var entries = [(name: resultsName, text: try results(own))]
             let warnings = warnings(about: own)
-            if !warnings.isEmpty { members.append(("WARNINGS.txt", warnings.joined(separator: "\n") + "\n")) }
-            try folder.write(ArchiveWriter.zip(members), as: "\(export.stem)_submission.zip", in: .vbench)
+            if !warnings.isEmpty { entries.append(("WARNINGS.txt", warnings.joined(separator: "\n") + "\n")) }
+            try folder.write(ArchiveWriter.zip(entries), as: "\(export.stem)_submission.zip", in: .vbench)
         }
     }
 

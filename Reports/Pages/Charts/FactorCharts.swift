@@ -9,8 +9,9 @@ private struct Slice {
 
     static func all(along axes: [Factor], in design: Design) -> [Slice] {
         let others = design.factors.filter { !axes.contains($0) && $0.levels.count > 1 }
-        let members = design.variants.filter { variant in axes.allSatisfy { variant.levels[$0.name] != nil } }
-        let slices = members.grouped { variant in others.map { design.level(of: variant.id, in: $0) } }
+        let variants = design.variants.filter { variant in axes.allSatisfy { variant.levels[$0.name] != nil }
+        }
+        let slices = variants.grouped { variant in others.map { design.level(of: variant.id, in: $0) } }
         return slices.map {
             Slice(
                 title: slices.count > 1 ? title(of: $0[0], others, titles: design.titles) : "", variants: $0)

@@ -112,10 +112,13 @@ struct CategoryResults {
         let groups = testSet.content.sampleGroups
         let groupedSamples = column.samples.grouped { [$0.category, groups[$0.name] ?? $0.name] }
         let test = RankSumTest(groupedSamples.map { Summary($0.map(\.value))?.mean ?? 0 })
-        let members = Dictionary(grouping: groupedSamples.indices) { groupedSamples[$0][0].category }
-        return members.filter { min($1.count, groupedSamples.count - $1.count) >= Self.fewestSamples }
-            .mapValues(
-                test.pValue(of:))
+        let indicesByCategory = Dictionary(grouping: groupedSamples.indices) {
+            groupedSamples[$0][0].category
+        }
+        return indicesByCategory.filter {
+            min($1.count, groupedSamples.count - $1.count) >= Self.fewestSamples
+        }.mapValues(
+            test.pValue(of:))
     }
 
     /// Those behind the marks.

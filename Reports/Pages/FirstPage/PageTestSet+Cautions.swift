@@ -315,9 +315,10 @@ extension PageTestSet {
         }
         guard content.testSet.categories.count > 1 else { return nil }
         let clusters = pairedScores(lead.contrast, lead.metric)
-        let categories = clusters.grouped(by: \.category).map { members in
-            let sum = members.reduce(0) { $0 + $1.means.value - $1.means.baseline }
-            return Category(name: members[0].category, samples: members.count, gain: lead.metric.sign * sum)
+        let categories = clusters.grouped(by: \.category).map { inCategory in
+            let sum = inCategory.reduce(0) { $0 + $1.means.value - $1.means.baseline }
+            return Category(
+                name: inCategory[0].category, samples: inCategory.count, gain: lead.metric.sign * sum)
         }
         let opposite = categories.count { $0.gain < 0 }
         let gainWithEqualWeights = categories.reduce(0) { $0 + $1.gain / Double($1.samples) }

@@ -283,8 +283,8 @@ extension PageTestSet {
     private func medians(of ordered: [ReportContent.VideoKey], atMost count: Int) -> [ReportContent
         .VideoKey]
     {
-        let members = Dictionary(grouping: ordered, by: \.category)
-        let categories = content.testSet.categories.compactMap { members[$0.name] }
+        let videosByCategory = Dictionary(grouping: ordered, by: \.category)
+        let categories = content.testSet.categories.compactMap { videosByCategory[$0.name] }
         let shown = min(count, categories.count)
         return (0..<shown).map { position in
             let videos = categories[position * categories.count / shown]

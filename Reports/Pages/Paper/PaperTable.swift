@@ -40,12 +40,12 @@ struct PaperTable {
         self.metrics = metrics
         let hasCosts = !isGuest && selection.metrics == nil && table.columns.contains { $0.cost != nil }
         rows = PaperRow.rows(isGuest ? runs : home).filter { row in
-            row.members.contains { member in
-                metrics.contains { member.result(in: $0) != nil }
-                    || hasCosts && member.cost != nil || member.hasFailed(in: metrics)
+            row.sources.contains { source in
+                metrics.contains { source.result(in: $0) != nil }
+                    || hasCosts && source.cost != nil || source.hasFailed(in: metrics)
             }
                 // Finished videos have no parts that were switched off.
-                && (!table.isAblation || row.members.contains { $0.variant.paperRow != nil })
+                && (!table.isAblation || row.sources.contains { $0.variant.paperRow != nil })
         }
     }
 
@@ -53,20 +53,20 @@ struct PaperTable {
     var layout: Table {
         var layout = (table.metric.map(byCategory) ?? byModel).explained(rule == .places ? rule : nil)
         layout.isPlain = style.isPlain
-        layout.scope = ResultScope(variants: rows.flatMap(\.members).map(\.variant.id), metrics: metrics)
+        layout.scope = ResultScope(variants: rows.flatMap(\.sources).map(\.variant.id), metrics: metrics)
         return layout
     }
 
     /// With the caveats of all its runs.
     var block: Table {
-        let runs = rows.flatMap(\.members).grouped(by: \.place)
+        let runs = rows.flatMap(\.sources).grouped(by: \.place)
         let hasDistinctTestSets = Set(runs.map(\.[0].run.content.testSet.title)).count == runs.count
-        let testSets = runs.map { members -> TestSetSentences in
-            let run = members[0].run
+        let testSets = runs.map { sources -> TestSetSentences in
+            let run = sources[0].run
             let testSet = run.content.testSet.id
             let columns = table.columns.filter { isGuest || ($0.testSet ?? testSet) == testSet }
             let shown = metrics.filter(([table.metric] + columns.map(\.metric)).contains)
-            let scope = ResultScope(variants: members.map(\.variant.id), metrics: shown)
+            let scope = ResultScope(variants: sources.map(\.variant.id), metrics: shown)
             return TestSetSentences(
                 name: hasDistinctTestSets ? run.content.testSet.title : run.name,
                 sentences: ReportContext(run).caveatSentences(scope))
@@ -79,7 +79,7 @@ struct PaperTable {
     /// The paper's title names its own data. Rows of other data get a title that names theirs.
     private var title: String {
         guard isGuest, !rows.isEmpty else { return table.title }
-        let data = rows.flatMap(\.members).map(\.run.content.testSet.title).uniqued().joined(
+        let data = rows.flatMap(\.sources).map(\.run.content.testSet.title).uniqued().joined(
             separator: " and ")
         return "\(subject) on \(data)"
     }
@@ -89,15 +89,15 @@ struct PaperTable {
     struct Measured {
         var result: ResultCell
         var metric: MetricInfo
-        var member: PaperRow.Member
+        var source: PaperRow.RowSource
         /// `97.40`
         var text: String
         var margin: Table.Margin?
     }
 
     /// One of our numbers from the report that most of them in a row or column come from; nil where none has the most.
-    private static func main(_ found: [Measured?]) -> PaperRow.Member? {
-        let groups = Dictionary(grouping: found.compactMap { $0?.member }, by: \.place).values
+    private static func main(_ found: [Measured?]) -> PaperRow.RowSource? {
+        let groups = Dictionary(grouping: found.compactMap { $0?.source }, by: \.place).values
             .sorted { $0.count > $1.count }
         guard let most = groups.first, groups.count < 2 || most.count > groups[1].count else { return nil }
         return most[0]
@@ -146,7 +146,7 @@ extension PaperTable {
     private func measured(_ column: PublishedTable.Column, _ row: PaperRow) -> Measured? {
         guard let id = column.metric else { return nil }
         let testSet = column.testSet ?? table.testSet
-        return row.members.lazy.filter { isGuest || testSet == nil || testSet == $0.run.content.testSet.id }
+        return row.sources.lazy.filter { isGuest || testSet == nil || testSet == $0.run.content.testSet.id }
             .compactMap {
                 measured(
                     id, $0, decimals: column.decimals, scale: column.scale ?? 1,
@@ -156,10 +156,10 @@ extension PaperTable {
 
     /// A mean in the paper's rounding; our own where the paper prints none.
     private func measured(
-        _ id: String, _ member: PaperRow.Member, category: String? = nil, decimals: Int?, scale: Double,
+        _ id: String, _ source: PaperRow.RowSource, category: String? = nil, decimals: Int?, scale: Double,
         rounding: PublishedTable.Rounding?
     ) -> Measured? {
-        guard let metric = member.metric(id), let result = member.result(in: id, category: category)
+        guard let metric = source.metric(id), let result = source.result(in: id, category: category)
         else { return nil }
         let decimals = decimals ?? metric.decimals
         func text(_ value: Double) -> String {
@@ -167,13 +167,13 @@ extension PaperTable {
                 ? NumberFormat.truncated(value, decimals: decimals, scale: scale)
                 : NumberFormat.fixed(value, decimals: decimals, scale: scale)
         }
-        let margin = member.run.aggregates.interval(
-            variantID: member.variant.id, metric: metric, category: category
+        let margin = source.run.aggregates.interval(
+            variantID: source.variant.id, metric: metric, category: category
         ).map {
             Table.Margin($0, around: result.mean, step: pow(10, -Double(decimals)) / scale, text: text)
         }
         return Measured(
-            result: result, metric: metric, member: member, text: text(result.mean), margin: margin)
+            result: result, metric: metric, source: source, text: text(result.mean), margin: margin)
     }
 
     /// Our numbers of a row or column. Those of the main report are marked as it marks them.
@@ -182,18 +182,18 @@ extension PaperTable {
     private func marked(_ found: [Measured?], category: String? = nil) -> [Table.Cell?] {
         let main = Self.main(found)
         func isRanked(_ measured: Measured?) -> Bool {
-            measured.map { $0.member.place == main?.place } ?? false
+            measured.map { $0.source.place == main?.place } ?? false
         }
         func text(_ variantID: String) -> String? {
-            found.first { isRanked($0) && $0?.member.variant.id == variantID }??.text
+            found.first { isRanked($0) && $0?.source.variant.id == variantID }??.text
         }
         let marks = found.compactMap(\.self).first(where: isRanked).map { first in
-            RankMarks(first.member.run, first.metric, category: category, printed: text)
+            RankMarks(first.source.run, first.metric, category: category, printed: text)
         }
         return found.map { measured in
             measured.map {
                 var cell = Table.Cell($0.text)
-                if isRanked($0) { marks?.mark(&cell, of: $0.member.variant.id) }
+                if isRanked($0) { marks?.mark(&cell, of: $0.source.variant.id) }
                 cell.remarks.margin = style.hasIntervals ? $0.margin : nil
                 cell.remarks.weights = [$0.metric.weights].compactMap(\.self)
                 cell.remarks.count = $0.result.lacksVideos ? $0.result.videos : nil
@@ -206,14 +206,14 @@ extension PaperTable {
     ///
     /// - Parameter columns: our numbers that stand against each other, each list in the order of `rows`.
     private func rankingNote(_ columns: [[Measured?]]) -> [Span] {
-        let contested = columns.filter { Set($0.compactMap { $0?.member.place }).count > 1 }
+        let contested = columns.filter { Set($0.compactMap { $0?.source.place }).count > 1 }
         let apart = rows.indices.filter { row in
             contested.contains { column in
-                column[row] != nil && column[row]?.member.place != Self.main(column)?.place
+                column[row] != nil && column[row]?.source.place != Self.main(column)?.place
             }
         }
         guard !apart.isEmpty else { return [] }
-        let listed = apart.map { "“\(rows[$0].title)” (\(rows[$0].members[0].conditions))" }
+        let listed = apart.map { "“\(rows[$0].title)” (\(rows[$0].sources[0].conditions))" }
         return [
             .text(
                 "Not ranked across experiments: \(listed.joined(separator: "; ")). \(CaveatText.rankingRule)")
@@ -221,13 +221,13 @@ extension PaperTable {
     }
 
     private func derived(_ column: PublishedTable.Column, _ row: PaperRow) -> Table.Cell {
-        guard let member = row.members.first else { return Table.Cell(NumberFormat.missing) }
-        let totals = member.run.totals.first { $0.variantID == member.variant.id }
+        guard let source = row.sources.first else { return Table.Cell(NumberFormat.missing) }
+        let totals = source.run.totals.first { $0.variantID == source.variant.id }
         let value: Double? =
             switch column.cost {
-            case .seconds: member.cost?.secondsPerVideo
+            case .seconds: source.cost?.secondsPerVideo
             case .memory: nil
-            case .tflop: member.cost?.profiledFlopsPerForward.map { $0 / 1e12 }
+            case .tflop: source.cost?.profiledFlopsPerForward.map { $0 / 1e12 }
             case nil: column.total.flatMap(VBenchTotals.Part.init(rawValue:)).flatMap { totals?[$0]?.value }
             }
         return Table.Cell(
@@ -259,10 +259,10 @@ extension PaperTable {
 extension PaperTable {
     /// A row for each category and one for all, our variants' columns before the paper's models.
     private func byCategory(_ metric: String) -> Table {
-        let members = rows.compactMap(\.members.first)
-        let names = categories(metric, members)
+        let sources = rows.compactMap(\.sources.first)
+        let names = categories(metric, sources)
         let found = names.map { name in
-            members.map {
+            sources.map {
                 measured(
                     metric, $0, category: name, decimals: table.columns.first?.decimals,
                     scale: table.scale ?? 1, rounding: table.rounding)
@@ -285,10 +285,10 @@ extension PaperTable {
     }
 
     /// The paper's categories in its order, then others of ours, then nil for all of them.
-    private func categories(_ metric: String, _ members: [PaperRow.Member]) -> [String?] {
-        let ours = members.flatMap { member in
-            member.run.content.testSet.categories.map(\.name).filter {
-                member.result(in: metric, category: $0) != nil
+    private func categories(_ metric: String, _ sources: [PaperRow.RowSource]) -> [String?] {
+        let ours = sources.flatMap { source in
+            source.run.content.testSet.categories.map(\.name).filter {
+                source.result(in: metric, category: $0) != nil
             }
         }
         let names: [String] = table.rows.compactMap(\.category) + ours
@@ -307,12 +307,12 @@ extension PaperTable {
     private func explanation(_ found: [[Measured?]], subject: String, by line: String) -> [Span] {
         let measured = found.joined().compactMap(\.self)
         /// `N = 32 videos of Toy worlds (version 1.2)`
-        let runs = rows.flatMap(\.members).map { member in
-            let testSet = member.run.content.testSet
-            let count = CountText.text(member.videos, "video")
+        let runs = rows.flatMap(\.sources).map { source in
+            let testSet = source.run.content.testSet
+            let count = CountText.text(source.videos, "video")
             let clips = testSet.protocolSettings.first { $0.name == ReportContent.Setting.referenceClips }
             return "N = \(count) of \(testSet.title) (version \(testSet.version))"
-                + member.run.content.subsetPhrase
+                + source.run.content.subsetPhrase
                 + (clips.map { ", \($0.name) \($0.value)" } ?? "")
         }.uniqued()
         let sentences = [
@@ -339,7 +339,7 @@ extension PublishedResults {
 
 /// A model in a paper's table: the variants of that title, at most one of each test set.
 struct PaperRow {
-    struct Member {
+    struct RowSource {
         var run: Report
         /// Of the run among all.
         var place: Int
@@ -369,14 +369,14 @@ struct PaperRow {
     }
 
     var title: String
-    var members: [Member]
+    var sources: [RowSource]
 
     /// `Toy worlds, N = 32, demo weights`
     var source: String {
-        members.map { member in
-            let content = member.run.content
-            let weights = Provenance.warning([member.variant.namedWeights] + content.metrics.map(\.weights))
-            return "\(content.testSet.title), N = \(member.videos)"
+        sources.map { source in
+            let content = source.run.content
+            let weights = Provenance.warning([source.variant.namedWeights] + content.metrics.map(\.weights))
+            return "\(content.testSet.title), N = \(source.videos)"
                 + (weights.map { ", \($0.words)" } ?? "")
         }.joined(separator: "; ")
     }
@@ -387,19 +387,19 @@ struct PaperRow {
         var rows: [PaperRow] = []
         for (number, run) in runs.enumerated() {
             for variant in run.content.variants {
-                let member = Member(run: run, place: number, variant: variant)
+                let source = RowSource(run: run, place: number, variant: variant)
                 let title = variant.withShownTitle.title
                 let namesakes = rows.indices.filter {
-                    rows[$0].members[0].variant.withShownTitle.title == title
+                    rows[$0].sources[0].variant.withShownTitle.title == title
                 }
                 let place = namesakes.first { place in
-                    !rows[place].members.contains { $0.run.content.testSet.id == run.content.testSet.id }
+                    !rows[place].sources.contains { $0.run.content.testSet.id == run.content.testSet.id }
                 }
                 if let place {
-                    rows[place].members.append(member)
+                    rows[place].sources.append(source)
                 } else {
                     let suffix = namesakes.isEmpty ? "" : " (\(run.name))"
-                    rows.append(PaperRow(title: title + suffix, members: [member]))
+                    rows.append(PaperRow(title: title + suffix, sources: [source]))
                 }
             }
         }

@@ -212,13 +212,13 @@ extension ReportSection {
             name, title: [],
             columns: Table.texts("Metric") + Table.numbers(content.variants.map(\.title))
                 + (count == nil ? [] : Table.numbers("N")), rows: [])
-        for (title, members) in groups {
+        for (title, groupMetrics) in groups {
             if groups.count > 1 || !unranked.isEmpty {
                 table.groupStarts.append(table.rows.count)
                 let empty = [Table.Cell](repeating: "", count: table.columns.count - 1)
                 table.rows.append([Table.Cell([.strong(title)])] + empty)
             }
-            for metric in members {
+            for metric in groupMetrics {
                 let title = metric.titleWithArrow + (metric.unit == "1" ? "" : " (\(metric.unit))")
                 let name: Span = metric.noteLink.map { .reference(title, to: $0) } ?? .text(title)
                 let reason = unranked[metric.id].map { " (\($0))" } ?? ""

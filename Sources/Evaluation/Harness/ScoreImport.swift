@@ -104,7 +104,7 @@ package struct ScoreImport {
             command: command, directory: FileManager.default.currentDirectoryPath)
         var resolved = ResolvedPlan(
             plan: plan, testSet: testSet,
-            members: try places.map {
+            samples: try places.map {
                 try SampleRecord($0.element, position: $0.offset, testSet: testSet, fromImage: true)
             },
             sources: variants.map { PlannedVariant($0, .files(VariantVideos($0.id, []))) }, metrics: [],

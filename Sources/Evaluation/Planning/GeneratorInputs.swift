@@ -30,7 +30,7 @@ package struct GeneratorInputs {
         guard let source = models.first ?? generating.first, let seed = resolved.plan.seeds.first else {
             return []
         }
-        return resolved.members.prefix(3).map(\.sample).map { sample in
+        return resolved.samples.prefix(3).map(\.sample).map { sample in
             let file = sample.image ?? (sample.video ?? sample.reference).map { "a frame of \($0)" }
             return RequestPreview(
                 sample: sample.id,
@@ -45,7 +45,7 @@ package struct GeneratorInputs {
         get throws {
             let cutting = generating.filter { $0.abilities?.cutsPrompts == true }
             guard let abilities = cutting.first?.abilities else { return [] }
-            let samples = resolved.members.map(\.sample)
+            let samples = resolved.samples.map(\.sample)
             let negative = cutting.map(\.negativePrompt)
             let cut = try abilities.cutPrompts(among: samples.compactMap(\.prompt) + negative)
             let ids = samples.filter { cut.contains($0.prompt ?? "") }.map(\.id)
@@ -58,7 +58,7 @@ package struct GeneratorInputs {
     }
 
     private func count(_ ids: [String]) -> String {
-        "\(ids.count) of \(CountText.text(resolved.members.count, "sample"))"
+        "\(ids.count) of \(CountText.text(resolved.samples.count, "sample"))"
     }
 
     private func read(_ sample: Sample) throws -> RGBImage {
@@ -69,9 +69,9 @@ package struct GeneratorInputs {
     private var imageWarnings: [String] {
         // Rendered images have one size, and are not cached.
         let isRendered = resolved.testSet.definition.source == .procedural
-        let members = isRendered ? Array(resolved.members.prefix(1)) : resolved.members
+        let samples = isRendered ? Array(resolved.samples.prefix(1)) : resolved.samples
         // A frame that is cut out of a video has a hash only if it could be read.
-        let sizes = PlanningProgress.map(members, "reading input image") {
+        let sizes = PlanningProgress.map(samples, "reading input image") {
             $0.imageHash == nil ? nil : InputImage(of: $0.sample, in: resolved.testSet, read: read).pixels
         }
         let preparations = generating.compactMap(\.abilities?.firstFrame).uniqued()
@@ -80,12 +80,12 @@ package struct GeneratorInputs {
                 $0.flatMap { preparation.warning(forWidth: $0.width, height: $0.height) }
             }
             guard let example = warnings.compactMap(\.self).first else { return nil }
-            let ids = zip(members, warnings).filter { $1 != nil }.map(\.0.id)
+            let ids = zip(samples, warnings).filter { $1 != nil }.map(\.0.id)
             return isRendered
                 ? example
                 : "\(PlanWarnings.listed(ids)): \(example)"
         }
-        return unreadable(zip(members, sizes).filter { $1 == nil }.map(\.0.sample)) + losses
+        return unreadable(zip(samples, sizes).filter { $1 == nil }.map(\.0.sample)) + losses
     }
 
     private func unreadable(_ samples: [Sample]) -> [String] {

@@ -44,9 +44,9 @@ public struct PlanResolver: Sendable {
             samples: sources.samples.count, variants.variants.map(\.variant), seeds: configuration.seeds.count
         )
         for variant in variants.variants { try variant.abilities?.check(configuration.compute.precision) }
-        let members = try members(of: sources, for: variants.variants)
+        let samples = try samples(of: sources, for: variants.variants)
         if variants.variants.contains(where: { $0.variant.kind == .generated }),
-            let warning = try warningAboutRenamed(members, of: sources.testSet)
+            let warning = try warningAboutRenamed(samples, of: sources.testSet)
         {
             sources.warnings.append(warning)
         }
@@ -57,9 +57,9 @@ public struct PlanResolver: Sendable {
             sources.selection.metrics = metrics
             let testSet = try RunPlan.TestSetReference(
                 sources.testSet, variants.settings, metrics: metrics.map(\.descriptor.id))
-            let clips = try clips(sources, variants, members, testSetHash: testSet.hash, configuration)
-            let plan = try plan(of: testSet, sources, members, clips, features, configuration)
-            return try resolved(plan, sources, members, clips, features, configuration)
+            let clips = try clips(sources, variants, samples, testSetHash: testSet.hash, configuration)
+            let plan = try plan(of: testSet, sources, samples, clips, features, configuration)
+            return try resolved(plan, sources, samples, clips, features, configuration)
         }
         let result = try withMetrics(
             sources.selection.metrics, of: configuration, Draft(features: features, complete: completed))
@@ -76,7 +76,7 @@ public struct PlanResolver: Sendable {
             ? withMetricsOfTestSet(metrics, draft) : draft.complete(metrics)
     }
 
-    private func members(of sources: RunSources, for variants: [PlannedVariant]) throws -> [SampleRecord] {
+    private func samples(of sources: RunSources, for variants: [PlannedVariant]) throws -> [SampleRecord] {
         try PlanningProgress.map(sources.selection.places, "reading input image") { place in
             let input = sources.readInput.map { InputImage(of: place.sample, in: sources.testSet, read: $0) }
             if let input { for variant in variants { try variant.check(input, of: place.sample) } }
@@ -87,7 +87,7 @@ public struct PlanResolver: Sendable {
 
     /// What the database keeps of a run.
     private func plan(
-        of testSet: RunPlan.TestSetReference, _ sources: RunSources, _ members: [SampleRecord],
+        of testSet: RunPlan.TestSetReference, _ sources: RunSources, _ samples: [SampleRecord],
         _ clips: PlannedClips,
         _ features: FeatureExtractors, _ configuration: RunConfiguration
     ) throws -> RunPlan {
@@ -114,7 +114,7 @@ public struct PlanResolver: Sendable {
 
         if columns.contains(where: \.readsImageWindow) {
             let windows = try clips.frames.imageWindows(
-                of: variants, members, in: sources.testSet)
+                of: variants, samples, in: sources.testSet)
             if windows.contains(where: { $0 != nil }) { plan.hashed.imageWindows = windows }
         }
         plan.hashed.cuts = clips.cuts
@@ -125,7 +125,7 @@ public struct PlanResolver: Sendable {
 
     /// Adds what running the plan needs.
     private func resolved(
-        _ plan: RunPlan, _ sources: RunSources, _ members: [SampleRecord], _ clips: PlannedClips,
+        _ plan: RunPlan, _ sources: RunSources, _ samples: [SampleRecord], _ clips: PlannedClips,
         _ features: FeatureExtractors, _ configuration: RunConfiguration
     ) throws -> ResolvedPlan {
         var plan = plan
@@ -140,7 +140,7 @@ public struct PlanResolver: Sendable {
         let rated = try sources.ratings(in: plan)
         plan.findings.notes += rated.notes
         var resolved = ResolvedPlan(
-            plan: plan, testSet: sources.testSet, members: members, sources: clips.variants.variants,
+            plan: plan, testSet: sources.testSet, samples: samples, sources: clips.variants.variants,
             metrics: available, features: features, encoding: configuration.encoding,
             reference: reference.source)
         resolved.settingWarnings =
@@ -162,7 +162,7 @@ public struct PlanResolver: Sendable {
 
         plan.inputs.programs = resolved.plannedPrograms
         PlannedInputs(resolved).describeOwnInputs(of: sources.finished.all, in: &plan)
-        plan.waiveWeights(unusedBy: members, asked: configuration.metrics ?? [])
+        plan.waiveWeights(unusedBy: samples, asked: configuration.metrics ?? [])
         resolved.plan = plan
         try sources.selection.stopping?.complete(&resolved)
         return resolved

@@ -109,7 +109,7 @@ package struct PlanWarnings {
 
     /// A test set may compute a metric on some of its categories only, which is no problem.
     private func samples(meantFor metric: MetricInfo) -> [SampleRecord] {
-        resolved.members.filter { plan.testSet.omits?[$0.category]?.contains(metric.id) != true }
+        resolved.samples.filter { plan.testSet.omits?[$0.category]?.contains(metric.id) != true }
     }
 
     /// Generated videos that will be too short, too small or too few. Finished videos may differ from each other, and are told
@@ -120,7 +120,7 @@ package struct PlanWarnings {
             return []
         }
         let demands = metric.demands(framesPerSecond: plan.testSet.settings.framesPerSecond)
-        let samples = resolved.members.count { plan.lack(of: column, on: $0) == nil }
+        let samples = resolved.samples.count { plan.lack(of: column, on: $0) == nil }
         let texts = zip(plan.variants, resolved.sources).compactMap { variant, source -> String? in
             guard samples > 0, let size = source.size else { return nil }
             if size.frames < demands.frames {

@@ -10,7 +10,7 @@ import Media
 /// or reference videos for the same sample.
 package struct PlannedInputs {
     private let resolved: ResolvedPlan
-    private let members: [String: SampleRecord]
+    private let samples: [String: SampleRecord]
     private let own: [VideoPlace: Sample]
     private let clips: VideoPairs?
 
@@ -18,21 +18,21 @@ package struct PlannedInputs {
     package init(_ resolved: ResolvedPlan, clips: VideoPairs? = nil) {
         self.resolved = resolved
         self.clips = clips ?? resolved.pairs
-        members = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0) })
-        own = resolved.testSet.finishedVideos(of: resolved.members.map(\.sample))
+        samples = Dictionary(uniqueKeysWithValues: resolved.samples.map { ($0.id, $0) })
+        own = resolved.testSet.finishedVideos(of: resolved.samples.map(\.sample))
     }
 
     /// The sample that all variants share.
-    package func member(_ id: String) -> SampleRecord {
-        guard let member = members[id] else {
+    package func sampleRecord(_ id: String) -> SampleRecord {
+        guard let sample = samples[id] else {
             preconditionFailure("the run holds only samples of its plan, found \(id)")
         }
-        return member
+        return sample
     }
 
     /// The sample as this video has it.
     package func sample(of video: RunVideo) -> Sample {
-        own[resolved.plan.place(of: video)] ?? member(video.sample).sample
+        own[resolved.plan.place(of: video)] ?? sampleRecord(video.sample).sample
     }
 
     package func video(_ video: RunVideo) -> VideoPairs.Video {
@@ -42,7 +42,7 @@ package struct PlannedInputs {
     }
 
     package func inputs(of runVideo: RunVideo) -> RecordedInputs {
-        let shared = member(runVideo.sample)
+        let shared = sampleRecord(runVideo.sample)
         let sample = sample(of: runVideo)
         let place = resolved.plan.place(of: runVideo)
         var values = VideoInputs()
@@ -93,7 +93,7 @@ package struct PlannedInputs {
         var lines: [String] = []
         var movements: [String: CameraMovement] = [:]
         for video in finishedVideos {
-            let shared = member(video.sample)
+            let shared = sampleRecord(video.sample)
             var stored = shared.sample
             stored.video = nil
             var usual = VideoInputs(shared)

@@ -43,13 +43,13 @@ package struct PlannedVideos {
         let plan = resolved.plan
         return try plan.variants.enumerated().filter { $1.kind != .imported }.flatMap { index, variant in
             let generator = try variant.generatorHash(arithmetic: plan.arithmetic)
-            return resolved.members.flatMap { member in
+            return resolved.samples.flatMap { sample in
                 (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
                     // The test set's own clips are written for each sample; only generated videos are found by their keys.
                     let key = GenerationKey(
-                        generator: variant.kind == .generated ? generator : generator + member.hash,
-                        sample: member, seed: seed.stored, encoding: plan.encoding)
-                    return Video(key: key, variantIndex: index, sample: member.id)
+                        generator: variant.kind == .generated ? generator : generator + sample.hash,
+                        sample: sample, seed: seed.stored, encoding: plan.encoding)
+                    return Video(key: key, variantIndex: index, sample: sample.id)
                 }
             }
         }

@@ -180,7 +180,7 @@ public struct ResolvedPlan: Sendable {
     }
     @Boxed private var boxedPlan: RunPlan
     package var testSet: any TestSet
-    package var members: [SampleRecord]
+    package var samples: [SampleRecord]
     package var sources: [PlannedVariant]
     /// Those that can be computed.
     package var metrics: [any Metric]
@@ -208,13 +208,13 @@ public struct ResolvedPlan: Sendable {
     /// Whether some of them are too short, which a warning says before the first video.
     package var hasShortReferences = false
     package init(
-        plan: RunPlan, testSet: any TestSet, members: [SampleRecord], sources: [PlannedVariant],
+        plan: RunPlan, testSet: any TestSet, samples: [SampleRecord], sources: [PlannedVariant],
         metrics: [any Metric], features: FeatureExtractors, encoding: VideoEncoding,
         reference: ReferenceSource = .none
     ) {
         precondition(sources.count == plan.variants.count, "every system has one source of videos")
         boxedPlan = plan
-        (self.testSet, self.members, self.sources) = (testSet, members, sources)
+        (self.testSet, self.samples, self.sources) = (testSet, samples, sources)
         (self.metrics, self.features, self.encoding) = (metrics, features, encoding)
         self.reference = reference
     }

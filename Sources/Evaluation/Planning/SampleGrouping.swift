@@ -85,7 +85,7 @@ package struct SampleGrouping {
 }
 
 extension ResolvedPlan {
-    var grouping: SampleGrouping { SampleGrouping(members) { plan.inputs.declaredGroups?[$0] } }
+    var grouping: SampleGrouping { SampleGrouping(samples) { plan.inputs.declaredGroups?[$0] } }
 
-    var independentGroups: Int { SampleGrouping.groupCount(of: members.count, in: grouping.groups) }
+    var independentGroups: Int { SampleGrouping.groupCount(of: samples.count, in: grouping.groups) }
 }

@@ -60,8 +60,8 @@ struct StoppingPlanner {
                     found: plan.reference == nil ? "none" : "only their statistics",
                     "The kernel distance that decides for it needs the videos. Add --reference FOLDER.")
             }
-            let lacks = resolved.members.compactMap { plan.lack(of: metric, on: $0) }
-            guard lacks.count == resolved.members.count, let lack = lacks.first else { continue }
+            let lacks = resolved.samples.compactMap { plan.lack(of: metric, on: $0) }
+            guard lacks.count == resolved.samples.count, let lack = lacks.first else { continue }
             throw Self.rejection(
                 "a metric that the samples can be scored with", found: metric.id,
                 "It would be skipped: \(lack).")
@@ -74,7 +74,7 @@ struct StoppingPlanner {
         let seed = plan.seeds.first ?? 0
         let rule = StoppingRule(
             metrics: plan.metrics.map(\.id).filter(deciding.contains), variants: variants, seed: seed,
-            order: SampleOrder.of(resolved.members.map(\.sample), seed: seed))
+            order: SampleOrder.of(resolved.samples.map(\.sample), seed: seed))
         guard !rule.pairs.isEmpty else {
             let models = variants.filter(\.competes).map(\.title)
             throw Self.rejection(

@@ -42,8 +42,8 @@ package struct UnderstoodInputs: Sendable {
                     id: variant.id, videos: counts.reduce(0, +), samples: counts.count,
                     seedsPerSample: (counts.min() ?? 0)...(counts.max() ?? 0)))
         }
-        if resolved.members.contains(where: { $0.category != Manifest.defaultCategory }) {
-            categories = resolved.members.grouped(by: \.category).map {
+        if resolved.samples.contains(where: { $0.category != Manifest.defaultCategory }) {
+            categories = resolved.samples.grouped(by: \.category).map {
                 Category(name: $0[0].category, samples: $0.count)
             }
         }
@@ -70,7 +70,7 @@ package struct UnderstoodInputs: Sendable {
     {
         guard let clips = resolved.pairs, clips.cuts == nil else { return nil }
         let plan = resolved.plan
-        let samples = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0.sample) })
+        let samples = Dictionary(uniqueKeysWithValues: resolved.samples.map { ($0.id, $0.sample) })
         let videos = resolved.sources.enumerated().flatMap {
             FramePlanner.videos(of: $1, at: $0, samples: plan.selection, plan.testSet.settings)
         }

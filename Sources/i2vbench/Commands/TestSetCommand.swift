@@ -154,9 +154,9 @@ extension DatasetCheck.Report {
         ]
         lines += warnings.map { "warning    \($0)" }
         for kind in DatasetFinding.Kind.allCases {
-            let members = findings(kind)
-            guard !members.isEmpty else { continue }
-            let names = members.map { "\($0.path)\($0.detail.isEmpty ? "" : ": \($0.detail)")" }
+            let found = findings(kind)
+            guard !found.isEmpty else { continue }
+            let names = found.map { "\($0.path)\($0.detail.isEmpty ? "" : ": \($0.detail)")" }
             lines += [""] + titled(kind.title, names, all: all)
         }
         return lines.joined(separator: "\n")

@@ -94,13 +94,13 @@ public struct Aggregates: Sendable {
     private func group(
         _ variantID: String, _ metric: MetricInfo, _ category: String?, expected: Int
     ) -> Aggregate? {
-        let members = compared(variantID, metric.id, category: category)
-        return Summary(members.compactMap(\.value)).map { summary in
+        let scores = compared(variantID, metric.id, category: category)
+        return Summary(scores.compactMap(\.value)).map { summary in
             Aggregate(
                 variantID: variantID, metric: metric.id, category: category, expectedVideos: expected,
-                samples: Self.clusters(of: members).count, summary: summary,
-                interval: category == nil ? interval(metric, groups(of: members)) : nil,
-                termWeightedMean: Self.termWeightedMean(members))
+                samples: Self.clusters(of: scores).count, summary: summary,
+                interval: category == nil ? interval(metric, groups(of: scores)) : nil,
+                termWeightedMean: Self.termWeightedMean(scores))
         }
     }
 

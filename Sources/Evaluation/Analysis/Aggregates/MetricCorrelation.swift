@@ -42,9 +42,9 @@ package struct MetricCorrelation: Sendable, Codable, Equatable {
     /// The values minus the mean of their group; exactly 0 for a group of equal values.
     private static func centred(_ values: [Double], by names: [String]) -> [Double] {
         let groups = Dictionary(grouping: values.indices) { names[$0] }.mapValues { places in
-            let members = places.map { values[$0] }
-            let isConstant = members.allSatisfy { $0 == members[0] }
-            return isConstant ? members[0] : members.reduce(0, +) / Double(members.count)
+            let groupValues = places.map { values[$0] }
+            let isConstant = groupValues.allSatisfy { $0 == groupValues[0] }
+            return isConstant ? groupValues[0] : groupValues.reduce(0, +) / Double(groupValues.count)
         }
         return values.indices.map { values[$0] - (groups[names[$0]] ?? 0) }
     }

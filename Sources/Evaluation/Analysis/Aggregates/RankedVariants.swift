@@ -32,8 +32,8 @@ public struct RankedVariants: Sendable, Codable, Equatable {
     package init(_ content: ReportContent) {
         // Where several groups are as large, the variants that belong to all of them; never a single one.
         let groups = Self.largestGroups(content.variants.filter(\.competes))
-        let members = groups.map(Set.init)
-        let shared = (groups.first ?? []).filter { id in members.allSatisfy { $0.contains(id) } }
+        let groupSets = groups.map(Set.init)
+        let shared = (groups.first ?? []).filter { id in groupSets.allSatisfy { $0.contains(id) } }
         let alike = shared.count > 1 ? shared : []
         let scored = content.scoredSamples
         // Of a variant with values of sets alone, no samples are known; the sizes of its sets count, metric by metric.
@@ -162,16 +162,16 @@ package struct CommonSamples: Sendable {
     /// Variants that are ranked in other metrics and have too few samples in this one.
     private(set) var short: [String: Shortage]
     private var categories: Set<String> = []
-    private let members: Set<String>
+    private let idSet: Set<String>
 
     private init(variantIDs: [String], short: [String: Shortage]) {
         self.variantIDs = variantIDs
         self.short = short
-        members = Set(variantIDs)
+        idSet = Set(variantIDs)
     }
 
     /// Whether the mean of a variant is limited to the common samples.
-    package func limits(_ variantID: String) -> Bool { isPartial && members.contains(variantID) }
+    package func limits(_ variantID: String) -> Bool { isPartial && idSet.contains(variantID) }
 
     /// Whether a video counts in a mean.
     ///

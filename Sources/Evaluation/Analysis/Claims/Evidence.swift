@@ -190,8 +190,9 @@ package final class Evidence: Sendable {
 
     private func sharesProtocol(_ contrast: VariantContrast) -> Bool {
         let ids = contrast.variants + contrast.baselines
-        let members = ids.compactMap { positions[$0] }.map { variants[$0] }
-        return members.count == ids.count && members.allSatisfy(members[0].sharesProtocol)
+        let chosenVariants = ids.compactMap { positions[$0] }.map { variants[$0] }
+        return chosenVariants.count == ids.count
+            && chosenVariants.allSatisfy(chosenVariants[0].sharesProtocol)
     }
 
     private func measure(

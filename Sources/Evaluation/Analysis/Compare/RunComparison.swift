@@ -383,14 +383,14 @@ private struct PairedWork {
         let categories = run.content.testSet.categories.compactMap { byCategory[$0.name] }
         let corrected = Assessment.corrected(categories.compactMap { Assessment($0, method) })
         return [overall]
-            + zip(categories, corrected).map { members, test in
-                let confounds = overall.confounds.compactMap { $0.limited(to: Set(members.map(\.sample))) }
+            + zip(categories, corrected).map { inCategory, test in
+                let confounds = overall.confounds.compactMap { $0.limited(to: Set(inCategory.map(\.sample))) }
                 let screened = test.screened(by: confounds, in: metric, allowed: allowed) { omitted in
-                    Assessment(members.filter { !omitted.contains($0.sample) }, method).map {
+                    Assessment(inCategory.filter { !omitted.contains($0.sample) }, method).map {
                         Assessment.corrected([$0])[0]
                     }
                 }
-                return finding(screened.completed(by: nil), members[0].category, members)
+                return finding(screened.completed(by: nil), inCategory[0].category, inCategory)
             }
     }
 

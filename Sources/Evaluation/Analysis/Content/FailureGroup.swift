@@ -37,10 +37,10 @@ package struct FailureGroup: Sendable, Equatable {
             failure.cause.without(metric: failure.stage)
         }
         let groups = failures.grouped { [$0.video.variantID, $0.stage] + cause($0).kind.parts }
-        let ofStages = groups.map { members in
+        let ofStages = groups.map { alike in
             (
-                first: members[0],
-                line: Line(reason: text(of: members.map(cause)), videos: members.map(\.video))
+                first: alike[0],
+                line: Line(reason: text(of: alike.map(cause)), videos: alike.map(\.video))
             )
         }
         return ofStages.grouped(by: \.line).map { stages in

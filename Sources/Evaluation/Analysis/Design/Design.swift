@@ -187,10 +187,10 @@ package struct Factorial: Sendable {
             let others = variants[index].levels.filter { !components.contains($0.key) }
             return others.merging([Factor.modelName: variants[index].model]) { $1 }
         }
-        return groups.compactMap { members in
-            let first = variants[members[0]]
+        return groups.compactMap { group in
+            let first = variants[group[0]]
             let varied = components.filter { first.levels[$0] != nil }
-            let rows = Dictionary(members.map { (varied.filter(variants[$0].lacks), $0) }) { first, _ in first
+            let rows = Dictionary(group.map { (varied.filter(variants[$0].lacks), $0) }) { first, _ in first
             }
             guard (2...ModelComponent.mostInFactorial).contains(varied.count),
                 rows.count == 1 << varied.count, let full = rows[[]]
@@ -238,10 +238,10 @@ private struct LevelReading {
     }
 
     private mutating func addFixedValues(of allVariants: [Variant]) {
-        for members in variants.indices.grouped(by: { variants[$0].model }) {
+        for indices in variants.indices.grouped(by: { variants[$0].model }) {
             // Where a model varies a setting, a variant without a level is one in which it has no effect.
-            let varied = Set(members.flatMap { variants[$0].levels.keys })
-            for index in members {
+            let varied = Set(indices.flatMap { variants[$0].levels.keys })
+            for index in indices {
                 for setting in allVariants[index].settings ?? [] {
                     let name = Self.factorName(of: setting)
                     guard kinds[name] == .setting, !varied.contains(name) else { continue }
@@ -317,9 +317,9 @@ extension Array {
         }
 
         var ordered = self
-        for members in movable.indices.grouped(by: { reading.variants[$0].model }) {
-            let sorted = members.sorted { ranks[$0].lexicographicallyPrecedes(ranks[$1]) }
-            for (place, member) in zip(members, sorted) { ordered[movable[place]] = self[movable[member]] }
+        for indices in movable.indices.grouped(by: { reading.variants[$0].model }) {
+            let sorted = indices.sorted { ranks[$0].lexicographicallyPrecedes(ranks[$1]) }
+            for (place, index) in zip(indices, sorted) { ordered[movable[place]] = self[movable[index]] }
         }
         return ordered
     }
@@ -348,11 +348,11 @@ package struct FactorRecord: Sendable, Codable, Equatable {
 extension Design {
     package var records: [FactorRecord] {
         factors.map { factor in
-            let members = Dictionary(grouping: variants.map(\.id)) { level(of: $0, in: factor) }
+            let idsByLevel = Dictionary(grouping: variants.map(\.id)) { level(of: $0, in: factor) }
             return FactorRecord(
                 name: factor.name, kind: factor.kind, isOrdered: factor.isOrdered,
                 levels: factor.levels.map {
-                    .init(level: $0.name, number: $0.number, variants: members[$0.name] ?? [])
+                    .init(level: $0.name, number: $0.number, variants: idsByLevel[$0.name] ?? [])
                 })
         }
     }

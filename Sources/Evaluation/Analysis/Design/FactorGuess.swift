@@ -28,18 +28,18 @@ package struct FactorGuess {
     private struct Model {
         var name: String
         /// Positions in `systems`.
-        var members: [Int]
+        var indices: [Int]
     }
 
     private func models(where isIncluded: (Variant) -> Bool) -> [Model] {
         let positions = variants.indices.filter { variants[$0].competes && isIncluded(variants[$0]) }
         return positions.grouped { variants[$0].modelName }.map {
-            Model(name: variants[$0[0]].modelName, members: $0)
+            Model(name: variants[$0[0]].modelName, indices: $0)
         }
     }
 
     private mutating func assign(_ settings: [VariantSetting], to model: Model, renaming name: String) {
-        for index in model.members {
+        for index in model.indices {
             let all = settings + (variants[index].settings ?? [])
             variants[index].model = name
             variants[index].settings = all.isEmpty ? nil : all
@@ -149,7 +149,7 @@ extension FactorGuess {
         // In `with_saf` and `wo_saf`, the common end is the component.
         let hasRemovals = shortened.contains { RemovalName($0) != nil }
         let candidates = zip(finished, hasRemovals ? shortened : names).map {
-            Model(name: $1, members: $0.members)
+            Model(name: $1, indices: $0.indices)
         }
         let removals = candidates.compactMap { model in
             RemovalName(model.name).map { Removal(model: model, name: $0) }
@@ -182,13 +182,13 @@ extension FactorGuess {
             prefix + "full", prefix + "full model", prefix + "with" + everything, prefix + "w" + everything,
         ]
         names += prefix.isEmpty ? ["ours full", "ours"] : [prefix, "full"]
-        let ungrouped = models.filter { !variants[$0.members[0]].hasComponents }
+        let ungrouped = models.filter { !variants[$0.indices[0]].hasComponents }
         for name in names {
             let found = ungrouped.filter { Spelling($0.name) == Spelling(name) }
             if found.count == 1 { return found[0] }
         }
         // A baseline among several models may be a competitor.
-        guard ungrouped.count == 1, ungrouped[0].members.contains(where: { variants[$0].isBaseline == true })
+        guard ungrouped.count == 1, ungrouped[0].indices.contains(where: { variants[$0].isBaseline == true })
         else { return nil }
         return ungrouped[0]
     }
@@ -212,7 +212,7 @@ extension FactorGuess {
             variants[index].isGuessedBaseline = true
             note(
                 "the others are compared with this model; choose another with --baseline",
-                from: [Model(name: variant.title, members: [index])])
+                from: [Model(name: variant.title, indices: [index])])
             return
         }
     }

@@ -30,8 +30,8 @@ struct PlannedComparisons {
     init(_ variants: [Design.DesignedVariant], _ factors: [Factor], factorials: [Factorial]) {
         // Comparisons go from the full model downwards, whatever the order of the rows.
         let components = factors.components
-        let models = variants.grouped(by: \.model).map { members in
-            let rows = Dictionary(grouping: members) { $0.rank(amongComponents: components) }
+        let models = variants.grouped(by: \.model).map { modelVariants in
+            let rows = Dictionary(grouping: modelVariants) { $0.rank(amongComponents: components) }
             return rows.sorted { $0.key.lexicographicallyPrecedes($1.key) }.flatMap(\.value)
         }
         for model in models {
@@ -65,18 +65,18 @@ struct PlannedComparisons {
     private static func steps(along factor: Factor, among variants: [Design.DesignedVariant]) -> [Design.Step]
     {
         let name = factor.name
-        let members = variants.filter { $0.levels[name] != nil }
-        let used = Set(members.map { $0.levels[name] })
+        let withFactor = variants.filter { $0.levels[name] != nil }
+        let used = Set(withFactor.map { $0.levels[name] })
         let levels = factor.levels.map(\.name).filter(used.contains)
         var partners: [String: [(level: String, isLater: Bool)]] = [:]
         for pair in pairs(count: levels.count, areOrdered: factor.isOrdered) {
             partners[levels[pair.first], default: []].append((levels[pair.second], true))
             partners[levels[pair.second], default: []].append((levels[pair.first], false))
         }
-        let ids = Dictionary(members.map { ($0.levels, $0.id) }) { first, _ in first }
-        let shapes = members.map { Set($0.levels.keys) }.uniqued()
+        let ids = Dictionary(withFactor.map { ($0.levels, $0.id) }) { first, _ in first }
+        let shapes = withFactor.map { Set($0.levels.keys) }.uniqued()
         var steps: [Design.Step] = []
-        for variant in members {
+        for variant in withFactor {
             let own = variant.levels[name] ?? ""
             for shape in shapes where shape.isSubset(of: variant.levels.keys) {
                 var key = variant.levels.filter { shape.contains($0.key) }

@@ -55,9 +55,9 @@ package struct Interaction {
         self.factor = factor
         self.condition = condition
         let corners = condition.ends.flatMap { level in factor.ends.map { [$0, level] } }
-        let squares = design.slices(along: [factor, condition]).map { members in
+        let squares = design.slices(along: [factor, condition]).map { group in
             corners.compactMap { corner in
-                members.first { id in [factor, condition].map { design.level(of: id, in: $0) } == corner }
+                group.first { id in [factor, condition].map { design.level(of: id, in: $0) } == corner }
             }
         }.filter { $0.count == corners.count }
         guard !squares.isEmpty else { return nil }
@@ -71,8 +71,9 @@ extension Design {
     /// The groups of variants that differ only in some factors.
     package func slices(along varied: [Factor]) -> [[String]] {
         let others = factors.filter { !varied.contains($0) }
-        let members = variants.map(\.id).filter { id in varied.allSatisfy { level(of: id, in: $0) != nil } }
-        return members.grouped { id in others.map { level(of: id, in: $0) } }
+        let variantIDs = variants.map(\.id).filter { id in varied.allSatisfy { level(of: id, in: $0) != nil }
+        }
+        return variantIDs.grouped { id in others.map { level(of: id, in: $0) } }
     }
 
     /// For each pair of factors, read in both directions.

@@ -53,7 +53,7 @@ extension EvaluationDriver {
     func checkFiles(of plans: [ResolvedPlan]) throws {
         for plan in plans where self.plan.testSets.count > 1 {
             let report = reportFolder(of: plan.plan).path.realFolder
-            let folders = Set(plan.members.compactMap { ($0.image ?? $0.video)?.parentFolder })
+            let folders = Set(plan.samples.compactMap { ($0.image ?? $0.video)?.parentFolder })
             if let input = folders.sorted().first(where: { $0.realFolder.hasPrefix(report) }) {
                 throw RunnerError.writing(to: home, into: input)
             }

@@ -63,7 +63,7 @@ extension EvaluationDriver {
     {
         guard !onlyScores, case let neighbours = context.neighbours, !neighbours.isEmpty else { return [] }
         var division = ShardDivision()
-        let work = EarlierWork(plan, division.add(plan.plan, samples: plan.members), part: .whole)
+        let work = EarlierWork(plan, division.add(plan.plan, samples: plan.samples), part: .whole)
         var missing = try MissingWork(work, in: store)
         var notes: [String] = []
 

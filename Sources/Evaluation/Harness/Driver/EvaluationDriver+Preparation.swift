@@ -68,7 +68,7 @@ extension EvaluationDriver {
         var division = ShardDivision()
         let work = plans.map { plan in
             guard part.isShard else { return ReuseDecision.Work(plan: plan) }
-            let testSet = division.add(plan.plan, samples: plan.members)
+            let testSet = division.add(plan.plan, samples: plan.samples)
             return ReuseDecision.Work(plan: plan, shard: testSet.applied(to: part).videos(testSet.videos))
         }
         return try ReuseDecision(work, stores: context.stores, keepsVideos: context.keepsVideos)
@@ -130,7 +130,7 @@ extension EvaluationDriver {
         guard !others.isEmpty else { return [] }
         let findings = plan.cachedContents
         let contents = findings.keys.sorted()
-        let ofImages = plan.members.compactMap(\.imageHash).map(PictureFindings.key(of:))
+        let ofImages = plan.samples.compactMap(\.imageHash).map(PictureFindings.key(of:))
         let extractors = FeatureCache(store, plan.plan).extractors(
             of: plan.metrics.map(\.descriptor).frameFeatures)
         var own = try store.features(of: contents, by: extractors)

@@ -100,7 +100,7 @@ extension EvaluationDriver {
             sharedVideos: sharedVideos, downloads: draft.downloads,
             hasStandInGenerator: draft.hasStandInGenerator, warnings: warnings, notes: notes,
             firstRequests: outline == nil ? GeneratorInputs(draft.resolved, decoder: nil).firstRequests : [],
-            samples: complete.members,
+            samples: complete.samples,
             finishedVideos: try stored.filter {
                 try $0.status == .finished
                     && !complete.hasLost($0, in: store, spareFolders: context.spareFolders)

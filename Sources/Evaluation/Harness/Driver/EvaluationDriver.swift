@@ -193,7 +193,7 @@ package struct EvaluationDriver: Sendable {
         // A trial may lack what the paper shows.
         guard filter.isWhole, plan.changingOptions.isEmpty else { return }
         try plan.paper?.check(
-            NameCatalog(plans.map { .init($0.plan, $0.members, knowsSamples: knowsSamples) }),
+            NameCatalog(plans.map { .init($0.plan, $0.samples, knowsSamples: knowsSamples) }),
             withPublished: plan.withPublished)
     }
 
@@ -227,7 +227,7 @@ package struct EvaluationDriver: Sendable {
     {
         var division = ShardDivision()
         let work = queue.map(\.selected).map {
-            EarlierWork($0, division.add($0.plan, samples: $0.members), part: part)
+            EarlierWork($0, division.add($0.plan, samples: $0.samples), part: part)
         }
         try storage?.take(work, into: store, observer: observer)
         for path in try takeFromNeighbours(work, into: store, observer, interruption)
@@ -265,7 +265,7 @@ package struct EvaluationDriver: Sendable {
         for (index, request) in requests.enumerated() {
             let assigned = try assignedPlan(for: queue.removeFirst(), request, in: store)
             let plan = assigned.resolved
-            let part = division.add(plan.plan, samples: plan.members).applied(to: part)
+            let part = division.add(plan.plan, samples: plan.samples).applied(to: part)
             if requests.count > 1, let name = plan.plan.invocation.reportFolder { observer.note("\(name):") }
 
             let runner = try runner(for: assigned, in: store, part: part, observer, interruption)
@@ -373,7 +373,7 @@ package struct EvaluationDriver: Sendable {
             // Earlier test sets decide which videos belong to a shard.
             for request in requests[..<index] where part.isShard {
                 let earlier = try self.plan.resolve(request, with: resolver)
-                _ = division.add(earlier.plan, samples: earlier.members)
+                _ = division.add(earlier.plan, samples: earlier.samples)
             }
             let request = requests[index]
             let selected = try self.plan.resolve(request, with: resolver)
@@ -384,7 +384,7 @@ package struct EvaluationDriver: Sendable {
                 assignment: RunAssignment(role: .worker))
             let assigned = try assignedPlan(for: entry, request, in: store)
             let plan = assigned.resolved
-            let part = division.add(plan.plan, samples: plan.members).applied(to: part)
+            let part = division.add(plan.plan, samples: plan.samples).applied(to: part)
             // With a stopping rule, every worker needs the scores of all; they share each test's videos through claims.
             let own: RunPart = plan.plan.hashed.stopping == nil ? .shard(part.divided(into: shard)) : .whole
             let runner = try runner(for: assigned, in: store, part: own, observer, interruption)

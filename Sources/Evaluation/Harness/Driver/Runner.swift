@@ -77,7 +77,7 @@ package final class Runner {
         intake = try VideoIntake(run: recorded, share: share, videoRoot: videoRoot)
         scorer = VideoScorer(
             run: recorded, pipeline: VideoPipeline(reader: reader, share: share, lanes: resolved.lanes(jobs)),
-            shown: ShownFrames(resolved.members), logs: logs.path)
+            shown: ShownFrames(resolved.samples), logs: logs.path)
         references = ReferenceReader(recorded, scorer.pipeline)
         pipeline = GenerationPipeline(intake, scorer: scorer, decoder: reader.decoder, logs: logs.path)
         // What was read before the store was open is not read again by the next process.

@@ -23,7 +23,7 @@ package struct BarSurvey {
 
     /// - Parameter decoder: nil if no crashes are known yet.
     package init(_ resolved: ResolvedPlan, decoder: GuardedDecoder?) {
-        let members = Dictionary(resolved.members.map { ($0.id, $0) }) { first, _ in first }
+        let samples = Dictionary(resolved.samples.map { ($0.id, $0) }) { first, _ in first }
         notes = [resolved.plan.hashed.frames?.noteOnInputBars].compactMap(\.self)
         for (position, variant) in resolved.plan.variants.enumerated() where variant.kind == .imported {
             let videos = Self.chosenVideos(of: position, in: resolved).filter { video in
@@ -32,7 +32,7 @@ package struct BarSurvey {
             let pictures = Parallel.map(videos.count) { try? Self.picture(of: videos[$0]) }
             let barred = videos.indices.filter { index in
                 pictures[index] != nil
-                    && members[videos[index].sample]?.pictureOfInput(in: resolved.testSet) == nil
+                    && samples[videos[index].sample]?.pictureOfInput(in: resolved.testSet) == nil
             }
             guard let first = barred.first, let picture = pictures[first] else { continue }
             let found =
@@ -50,7 +50,7 @@ package struct BarSurvey {
     /// Evenly spaced among the videos of a variant.
     private static func chosenVideos(of position: Int, in resolved: ResolvedPlan) -> [Video] {
         guard case .files(let files) = resolved.sources[position].producer else { return [] }
-        let all = files.readable(of: resolved.members.map(\.id))
+        let all = files.readable(of: resolved.samples.map(\.id))
         let count = min(all.count, max(fewestVideosOfModel, videosInAll / resolved.sources.count))
         return (0..<count).map { all[$0 * all.count / count] }.map { video in
             let address = PlannedFrames.Address(

@@ -36,7 +36,7 @@ struct FramePlanner: Sendable {
 
     /// - Throws: `RunnerError` for an unknown model, and for options that the test set's protocol overrides.
     init(
-        _ sources: RunSources, _ variants: PlannedVariants, _ members: [SampleRecord],
+        _ sources: RunSources, _ variants: PlannedVariants, _ samples: [SampleRecord],
         _ configuration: RunConfiguration,
         makeDecoder: @escaping @Sendable () throws -> GuardedDecoder?
     ) throws {
@@ -49,7 +49,7 @@ struct FramePlanner: Sendable {
         frames.variants = plannedVariants.map(\.variant).map {
             $0.kind == .reference ? FrameSelection() : configuration.frameSelection(of: $0)
         }
-        let ids = members.map(\.id)
+        let ids = samples.map(\.id)
         videos = plannedVariants.enumerated().flatMap {
             Self.videos(of: $1, at: $0, samples: ids, variants.settings)
         }
@@ -63,7 +63,7 @@ struct FramePlanner: Sendable {
         try takeRates(
             ofVideos: sources.finished.all.map(\.found),
             references: readsOwnRates ? sources.samples : sources.references.videos)
-        if frames.removesBars { try findBars(inImagesOf: members, testSet) }
+        if frames.removesBars { try findBars(inImagesOf: samples, testSet) }
     }
 
     mutating func add(_ column: RealClipColumn, samples: [String]) {
@@ -72,11 +72,11 @@ struct FramePlanner: Sendable {
         variants.append(column.variant.variant)
     }
 
-    private mutating func findBars(inImagesOf members: [SampleRecord], _ testSet: any TestSet) throws {
-        guard members.contains(where: { $0.imageHash != nil }) else { return }
+    private mutating func findBars(inImagesOf samples: [SampleRecord], _ testSet: any TestSet) throws {
+        guard samples.contains(where: { $0.imageHash != nil }) else { return }
         let decoder = try makeDecoder()
         var pictures: [String: FrameCrop.Window] = [:]
-        for member in members { pictures[member.id] = member.pictureOfInput(in: testSet, decoder: decoder) }
+        for sample in samples { pictures[sample.id] = sample.pictureOfInput(in: testSet, decoder: decoder) }
         frames.inputPictures = pictures.isEmpty ? nil : pictures
         if let note = frames.noteOnInputBars { notes.append(.routine(note)) }
     }

@@ -6,7 +6,7 @@ extension ResolvedPlan {
     package var files: [ImportedModel.Video] {
         sources.flatMap { source -> [ImportedModel.Video] in
             guard case .files(let videos) = source.producer else { return [] }
-            return videos.readable(of: members.map(\.sample.id))
+            return videos.readable(of: samples.map(\.sample.id))
         }
     }
 
@@ -27,12 +27,12 @@ extension ResolvedPlan {
             found[content] = PictureFindings.key(of: content)
         }
         guard pairs != nil || plan.hashed.frames != nil else { return found }
-        let samples = Dictionary(uniqueKeysWithValues: members.map { ($0.id, $0.sample) })
+        let samplesByID = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0.sample) })
         for position in plan.variants.indices {
             let name = plan.folderName(of: position)
             guard case .files(let files) = sources[position].producer else { continue }
             for video in files.readable(of: plan.selection) {
-                guard let sample = samples[video.sample] else { continue }
+                guard let sample = samplesByID[video.sample] else { continue }
                 let address = PlannedFrames.Address(
                     variantIndex: position, sample: video.sample, seed: video.index)
                 let content = FrameView(

@@ -64,8 +64,8 @@ extension ResolvedPlan {
     private func obstacleForAllSamples(to metric: MetricInfo) -> String? {
         if let reason = missingReference(of: metric) { return reason.description }
         var first: Reason?
-        for member in members {
-            guard let lack = plan.lack(of: metric, on: member) else {
+        for sample in samples {
+            guard let lack = plan.lack(of: metric, on: sample) else {
                 return shortcomingOfAllVideos(for: metric)
             }
             first = first ?? lack

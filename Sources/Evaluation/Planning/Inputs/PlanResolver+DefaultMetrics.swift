@@ -168,7 +168,7 @@ extension PlanResolver {
     private static func emptyColumns(of resolved: ResolvedPlan) -> [Omission] {
         let plan = resolved.plan
         return plan.metrics.compactMap { metric in
-            let lacks = Set(resolved.members.map { plan.lack(of: metric, on: $0) })
+            let lacks = Set(resolved.samples.map { plan.lack(of: metric, on: $0) })
             guard plan.hashed.ownInputsHash == nil, lacks.count == 1, case .lacks(let input)?? = lacks.first
             else {
                 return nil

@@ -79,15 +79,15 @@ extension PlanResolver {
     }
 
     /// A seed follows from the sample's id, so a renamed file or folder gets other videos and scores.
-    func warningAboutRenamed(_ members: [SampleRecord], of testSet: any TestSet) throws -> String? {
+    func warningAboutRenamed(_ samples: [SampleRecord], of testSet: any TestSet) throws -> String? {
         guard testSet.definition.source == .user else { return nil }
         let stored = try host.storedSamples()
         let storedIDs = Set(stored.map(\.id))
         let currentIDs = Set(testSet.samples.map(\.id))
         let gone = stored.filter { $0.imageHash != nil && !currentIDs.contains($0.id) }
         let formerIDs = Dictionary(gone.map { ([$0.imageHash, $0.prompt], $0.id) }) { _, later in later }
-        let renamed = members.filter { !storedIDs.contains($0.id) }.compactMap { member in
-            formerIDs[[member.imageHash, member.prompt]].map { "\($0), now \(member.id)" }
+        let renamed = samples.filter { !storedIDs.contains($0.id) }.compactMap { sample in
+            formerIDs[[sample.imageHash, sample.prompt]].map { "\($0), now \(sample.id)" }
         }
         guard let example = renamed.first else { return nil }
         return

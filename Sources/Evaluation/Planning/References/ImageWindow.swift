@@ -53,14 +53,14 @@ package struct ImageWindow: Sendable, Hashable, Codable {
 extension FramePlanner {
     /// By the position of the variant; nil for one that saw all its images whole.
     func imageWindows(
-        of variants: [PlannedVariant], _ members: [SampleRecord], in testSet: any TestSet
+        of variants: [PlannedVariant], _ sampleRecords: [SampleRecord], in testSet: any TestSet
     ) throws -> [ImageWindow?] {
         // VBench-I2V prescribes its images, and has them in each shape.
         guard testSet.id != PublishedResults.TableID.vbenchTestSet else { return variants.map { _ in nil } }
         let decoder = try makeDecoder()
         let samples = Dictionary(
-            uniqueKeysWithValues: members.filter { $0.imageHash != nil }.map { ($0.id, $0.sample) })
-        let own = testSet.finishedVideos(of: members.map(\.sample))
+            uniqueKeysWithValues: sampleRecords.filter { $0.imageHash != nil }.map { ($0.id, $0.sample) })
+        let own = testSet.finishedVideos(of: sampleRecords.map(\.sample))
         var images: [String: InputImage] = [:]
         func imageSize(of video: Video) -> ReferenceWindow.Size? {
             let listed = own[video.place].flatMap { $0.image == nil ? nil : $0 }

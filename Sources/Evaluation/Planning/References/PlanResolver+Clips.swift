@@ -19,13 +19,13 @@ struct PlannedClips {
 
 extension PlanResolver {
     func clips(
-        _ sources: RunSources, _ variants: PlannedVariants, _ members: [SampleRecord], testSetHash: String,
+        _ sources: RunSources, _ variants: PlannedVariants, _ samples: [SampleRecord], testSetHash: String,
         _ configuration: RunConfiguration
     ) throws -> PlannedClips {
         var variants = variants
         var frames = try FramePlanner(
-            sources, variants, members, configuration, makeDecoder: host.guardedDecoder)
-        var links = try ReferenceLinks(sources, members, frames, configuration)
+            sources, variants, samples, configuration, makeDecoder: host.guardedDecoder)
+        var links = try ReferenceLinks(sources, samples, frames, configuration)
         var planner = CutPlanner(sources, frames, configuration)
         let readsClips = sources.selection.reads(.realClip) || sources.selection.reads(.referenceSet)
         var own = try planner.plan(links.files, variants, needsClips: readsClips || sources.scoresRealClips)
@@ -36,7 +36,7 @@ extension PlanResolver {
             variants.variants.append(column.variant)
             variants.notes.append(.routine(column.note))
             own?.cuts.rules.append(column.rule)
-            frames.add(column, samples: members.map(\.id))
+            frames.add(column, samples: samples.map(\.id))
         }
 
         var reference = reference(sources, variants.variants)

@@ -10,7 +10,7 @@ struct ReferenceLinks {
     /// Paths by sample, for the selected samples.
     private(set) var files: [String: String] = [:]
     private let sources: RunSources
-    private let members: [SampleRecord]
+    private let samples: [SampleRecord]
     private let frames: PlannedFrames
     private let configuration: RunConfiguration
     private var reader: VideoHeader.Reader
@@ -19,11 +19,11 @@ struct ReferenceLinks {
     private static let inspectedVideos = 16
 
     init(
-        _ sources: RunSources, _ members: [SampleRecord], _ planner: FramePlanner,
+        _ sources: RunSources, _ samples: [SampleRecord], _ planner: FramePlanner,
         _ configuration: RunConfiguration
     ) throws {
         self.sources = sources
-        self.members = members
+        self.samples = samples
         self.configuration = configuration
         frames = planner.frames
         reader = VideoHeader.Reader(planner.makeDecoder)
@@ -35,7 +35,7 @@ struct ReferenceLinks {
         } else if all.isEmpty {
             all = try confirmed(namesakes).merging(copiesOfOwnVideos) { _, own in own }
         }
-        for member in members { files[member.id] = all[member.id] }
+        for sample in samples { files[sample.id] = all[sample.id] }
     }
 
     /// Empty if the videos of a sample have different references, which then belong to the videos.
@@ -78,8 +78,8 @@ struct ReferenceLinks {
             evidence.contains(.same) || 2 * evidence.count { $0 == .similar } > evidence.count
         }
         var ofImages: [String: WindowMatch.Likeness] = [:]
-        _ = try PlanningProgress.map(members, "comparing first frame") { member in
-            if let real = named[member.id] { ofImages[member.id] = try likeness(ofImageOf: member, to: real) }
+        _ = try PlanningProgress.map(samples, "comparing first frame") { sample in
+            if let real = named[sample.id] { ofImages[sample.id] = try likeness(ofImageOf: sample, to: real) }
         }
         let videos = sources.finished.all.filter { named[$0.sample.id] != nil }
         let isConfirmed =
@@ -111,11 +111,11 @@ struct ReferenceLinks {
     private var startFrames: [Int] { Set([0] + frames.variants.map { max(0, $0.offset ?? 0) }).sorted() }
 
     /// nil without an image, and if either file cannot be read.
-    private mutating func likeness(ofImageOf member: SampleRecord, to real: String) throws -> WindowMatch
+    private mutating func likeness(ofImageOf sample: SampleRecord, to real: String) throws -> WindowMatch
         .Likeness?
     {
         let starts = startFrames
-        return try fact("likeness", ofImageOf: member, in: real) { match in
+        return try fact("likeness", ofImageOf: sample, in: real) { match in
             try starts.compactMap { try match($0)?.likeness }.max() ?? .unrelated
         }
     }
@@ -123,13 +123,13 @@ struct ReferenceLinks {
     /// The linked samples whose listed input image is not a frame at which their clips start.
     mutating func samplesWithOtherInputFrame() throws -> [String] {
         let starts = startFrames
-        let differ = try PlanningProgress.map(members, "comparing first frame") { member in
-            guard member.sample.image != nil, let real = files[member.id] else { return false }
-            return try fact("other frame", ofImageOf: member, in: real) {
+        let differ = try PlanningProgress.map(samples, "comparing first frame") { sample in
+            guard sample.sample.image != nil, let real = files[sample.id] else { return false }
+            return try fact("other frame", ofImageOf: sample, in: real) {
                 try Self.isOtherFrame(than: starts, $0)
             } == true
         }
-        return zip(members, differ).filter(\.1).map(\.0.id)
+        return zip(samples, differ).filter(\.1).map(\.0.id)
     }
 
     /// Resizing and compression also change an image. So one that resembles the start is wrong only if a frame nearby is much closer.
@@ -151,17 +151,17 @@ struct ReferenceLinks {
 
     /// - Parameter find: gets a function that compares the image with the real frame of a number. Numbers must not decrease.
     private mutating func fact<Fact: Codable>(
-        _ name: String, ofImageOf member: SampleRecord, in real: String,
+        _ name: String, ofImageOf sample: SampleRecord, in real: String,
         find: ((Int) throws -> WindowMatch?) throws -> Fact
     ) throws -> Fact? {
         // A picture beside a video may be its preview.
-        guard let hash = member.imageHash, member.sample.imageGuess != .sameName else { return nil }
+        guard let hash = sample.imageHash, sample.sample.imageGuess != .sameName else { return nil }
         let crop = frames.shared.referenceCrop
         let testSet = sources.testSet
         return try reader.fact(
             "\(name) of \(hash) \(startFrames) \(frames.shared.text)", of: real, beside: hash
         ) {
-            let image = try testSet.firstFrame(of: member.sample)
+            let image = try testSet.firstFrame(of: sample.sample)
             let video = try ClipReader(ClipSpec(resampler: .window(nil)), in: VideoReader(path: real))
             return try find { number in
                 guard let whole = try video.frame(number) else { return nil }

@@ -19,10 +19,10 @@ struct RetrainedAblation {
 
             let groups = ofCode.grouped { planned[$0].fixedSettings }
             let ablations = groups.filter(isAblation)
-            for members in ablations {
-                let first = planned[members[0]]
+            for indices in ablations {
+                let first = planned[indices[0]]
                 join(
-                    members,
+                    indices,
                     as: groups.count == 1 ? first.codeTitle : first.variant.model ?? first.variant.title)
             }
             if ablations.isEmpty, groups.count > 1 { warnOfDifferences(among: groups.map { planned[$0[0]] }) }
@@ -30,20 +30,20 @@ struct RetrainedAblation {
     }
 
     /// Whether the components tell the checkpoints apart, and also the variants.
-    private func isAblation(_ members: [Int]) -> Bool {
-        let ablated = members.map { variants[$0] }
+    private func isAblation(_ indices: [Int]) -> Bool {
+        let ablated = indices.map { variants[$0] }
         let checkpoints = ablated.uniqued(by: \.weightsSetting)
         let places = ablated.uniqued { [$0.variant.toggles?.removed ?? [], $0.levels] }
         return checkpoints.count > 1 && Set(checkpoints.map(\.trainedWithout)).count == checkpoints.count
             && places.count == ablated.count
     }
 
-    private mutating func join(_ members: [Int], as model: String) {
-        let rows = members.compactMap { variants[$0].variant.toggles }
-        let varied = (variants[members[0]].abilities?.components ?? []).filter { component in
+    private mutating func join(_ indices: [Int], as model: String) {
+        let rows = indices.compactMap { variants[$0].variant.toggles }
+        let varied = (variants[indices[0]].abilities?.components ?? []).filter { component in
             Set(rows.map { $0.has(component) }).count > 1
         }
-        for index in members {
+        for index in indices {
             variants[index].variant.model = model
             variants[index].variant.settings = variants[index].variant.settings?.map { setting in
                 var changed = setting

@@ -51,7 +51,7 @@ package struct RunInputs {
 
     package init(_ resolved: ResolvedPlan) {
         plan = resolved.plan
-        samples = resolved.members
+        samples = resolved.samples
         for program in resolved.programs {
             sources[program.user] = program.code.files + program.code.decision.editedFiles
         }
@@ -264,17 +264,17 @@ extension RunInputs {
     package func differingFiles(since old: RunInputs) -> [String] {
         let earlier = Dictionary(old.samples.map { ($0.id, $0) }) { first, _ in first }
         let ids = Set(samples.map(\.id))
-        let edits = samples.compactMap { member -> String? in
-            let video = member.sample.reference ?? member.sample.video
-            let file = member.sample.image ?? video ?? member.id
-            guard let before = earlier[member.id] else { return "\(file) was added" }
+        let edits = samples.compactMap { sample -> String? in
+            let video = sample.sample.reference ?? sample.sample.video
+            let file = sample.sample.image ?? video ?? sample.id
+            guard let before = earlier[sample.id] else { return "\(file) was added" }
             let hasOtherVideo =
-                before.videoHash != member.videoHash
-                || old.plan.hashed.cuts?.sources[member.id]?.content
-                    != plan.hashed.cuts?.sources[member.id]?.content
+                before.videoHash != sample.videoHash
+                || old.plan.hashed.cuts?.sources[sample.id]?.content
+                    != plan.hashed.cuts?.sources[sample.id]?.content
             if hasOtherVideo { return "\(video ?? file) has changed" }
-            if before.imageHash != member.imageHash { return "\(file) has changed" }
-            return before.hash == member.hash ? nil : "\(file) has another prompt, category or label"
+            if before.imageHash != sample.imageHash { return "\(file) has changed" }
+            return before.hash == sample.hash ? nil : "\(file) has another prompt, category or label"
         }
         return old.samples.filter { !ids.contains($0.id) }.map { "\($0.id) was removed" } + edits
     }

@@ -110,8 +110,8 @@ extension PictureSource {
     func copyInputs(of samples: [String], from resolved: ResolvedPlan) throws {
         let decoder = try GuardedDecoder(runs[0].report.store)
         let wanted = Set(samples)
-        var missing = resolved.members.filter { wanted.contains($0.id) }.compactMap { member in
-            member.imageHash.map { (sample: member.sample, name: Self.name(ofInput: $0)) }
+        var missing = resolved.samples.filter { wanted.contains($0.id) }.compactMap { sample in
+            sample.imageHash.map { (sample: sample.sample, name: Self.name(ofInput: $0)) }
         }.uniqued(by: \.name).filter { find($0.name) == nil }[...]
         while !missing.isEmpty {
             // Decoded one by one, so that a crash tells its file; compressed side by side.

@@ -87,8 +87,8 @@ struct SetRecomputation {
         guard metric.descriptor.inputs.contains(.referenceSet), let planned = report.plan.reference else {
             return (nil, "")
         }
-        func videos(_ members: [SetMember]) -> (ReferenceSet?, words: String) {
-            let set = sets.reference(members)
+        func videos(_ setVideos: [SetVideo]) -> (ReferenceSet?, words: String) {
+            let set = sets.reference(setVideos)
             return (.videos(set), " and \(CountText.text(set.count, "reference video"))")
         }
         switch planned.kind {
@@ -96,12 +96,12 @@ struct SetRecomputation {
             guard let row = report.plan.variants.firstIndex(where: { $0.kind == .reference }) else {
                 throw Obstacle(text: "the experiment has no real clips")
             }
-            return videos(sets.set(of: row, metric).members)
+            return videos(sets.set(of: row, metric).videos)
         case .videos:
-            guard let members = details.reference else {
+            guard let setVideos = details.reference else {
                 throw Obstacle(text: "the experiment did not record which reference videos were used")
             }
-            return videos(members)
+            return videos(setVideos)
         case .statistics:
             // The files, if they are still those that the run read.
             let files = planned.files ?? []

@@ -117,17 +117,17 @@ extension FrameNotes {
 
     private var rateOfReference: [ScoreFact] {
         let compared = clipMetrics.filter { $0.inputs.contains(.referenceSet) }.map(\.id)
-        let members = report.sets.first { compared.contains($0.score.metric) }?.details.reference ?? []
+        let videos = report.sets.first { compared.contains($0.score.metric) }?.details.reference ?? []
         guard plan.hashed.cuts == nil, plan.hashed.frames?.shared.referenceStride == nil,
             plan.findings.isReferenceRateUnknown != true,
-            let theirs = Self.median(members.map(\.metadata.framesPerSecond))
+            let theirs = Self.median(videos.map(\.metadata.framesPerSecond))
         else { return [] }
         let different = modelRates.filter { FrameSelection.areDifferent($0.rate, theirs) }
         guard let first = different.first else { return [] }
         let stride = theirs / first.rate
-        let fitsAll = members.allSatisfy { member in
-            let isLongEnough = Double(member.metadata.frames ?? 0) > stride * Double(Self.clipFrames - 1)
-            return isLongEnough && !FrameSelection.areDifferent(member.metadata.framesPerSecond, theirs)
+        let fitsAll = videos.allSatisfy { video in
+            let isLongEnough = Double(video.metadata.frames ?? 0) > stride * Double(Self.clipFrames - 1)
+            return isLongEnough && !FrameSelection.areDifferent(video.metadata.framesPerSecond, theirs)
         }
         let hasStride =
             fitsAll && stride >= 1 && plan.testSet.clipStride == nil && Set(modelRates.map(\.rate)).count == 1

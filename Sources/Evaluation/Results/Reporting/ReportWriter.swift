@@ -125,7 +125,7 @@ package struct ReportWriter {
 
     /// Copies the input images of the gallery and the contact sheets.
     private static func copyInputImages(_ inputs: Inputs, to source: PictureSource) throws {
-        let first = inputs.plan.members.prefix(GalleryFiles.sampleLimit).map(\.id)
+        let first = inputs.plan.samples.prefix(GalleryFiles.sampleLimit).map(\.id)
         try source.copyInputs(of: first + ContactSheets(source: source).shownSamples, from: inputs.plan)
     }
 

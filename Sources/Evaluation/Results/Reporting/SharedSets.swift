@@ -59,7 +59,7 @@ package struct SharedSets {
     }
 
     /// A video of a set, and what pairs it with those of other sets.
-    private struct Member {
+    private struct PairedVideo {
         var video: Video
         var place: Video
     }
@@ -87,8 +87,8 @@ package struct SharedSets {
     /// In the order of the columns.
     package func values(of columns: [Column]) throws -> [ReportContent.SetValue] {
         let seeds = Self.sharedSeedCount(of: columns)
-        let members = columns.map { Self.members(of: $0, seeds: seeds, among: columns) }
-        let places = members.map { Set($0.map(\.place)) }
+        let videos = columns.map { Self.videos(of: $0, seeds: seeds, among: columns) }
+        let places = videos.map { Set($0.map(\.place)) }
         let alike = Self.columnsOfSimilarSize(places, ranked: columns.indices.filter { columns[$0].isRanked })
         let shared = Self.common(alike.map { places[$0] })
         let losesVideos = alike.contains { places[$0].count > shared.count }
@@ -96,7 +96,7 @@ package struct SharedSets {
         return try columns.indices.map { index in
             let column = columns[index]
             let isShared = losesVideos && alike.contains(index)
-            let kept = members[index].filter { !isShared || shared.contains($0.place) }
+            let kept = videos[index].filter { !isShared || shared.contains($0.place) }
             let result = try result(of: column, on: kept, isReduced: isShared || seeds != nil)
 
             var value = column.value
@@ -121,13 +121,13 @@ package struct SharedSets {
     }
 
     /// A distance depends on the size of its set, so each sample keeps only so many seeds: first those that all ranked models have.
-    private static func members(of column: Column, seeds: Int?, among columns: [Column]) -> [Member] {
-        guard let seeds else { return column.videos.map { Member(video: $0, place: $0) } }
+    private static func videos(of column: Column, seeds: Int?, among columns: [Column]) -> [PairedVideo] {
+        guard let seeds else { return column.videos.map { PairedVideo(video: $0, place: $0) } }
         let shared = common(columns.filter(\.isRanked).map { Set($0.videos) })
         return column.videos.grouped(by: \.sample).flatMap { videos in
             let preferred = (videos.filter(shared.contains) + videos).uniqued().prefix(seeds)
             return preferred.enumerated().map { number, video in
-                Member(video: video, place: Video(sample: video.sample, seed: number))
+                PairedVideo(video: video, place: Video(sample: video.sample, seed: number))
             }
         }
     }
@@ -146,15 +146,15 @@ package struct SharedSets {
         return 2 * common(alike.map { places[$0] }).count > usual ? alike : []
     }
 
-    private func result(of column: Column, on members: [Member], isReduced: Bool) throws -> Result {
-        let kept = members.map(\.video)
+    private func result(of column: Column, on setVideos: [PairedVideo], isReduced: Bool) throws -> Result {
+        let kept = setVideos.map(\.video)
         let samples = Set(kept.map(\.sample))
         let needsScores = samples.count >= Shortfall.fewestSamplesOfSets
         guard isReduced || needsScores else { return Result() }
 
         let ownGroups = groups.filter { samples.contains($0.key) }
         let names = kept.map { "\($0.sample) \($0.seed)" }
-        let places = members.map { "\($0.place.sample) \($0.place.seed)" }
+        let places = setVideos.map { "\($0.place.sample) \($0.place.seed)" }
         var key = names + ["\(isReduced)", try CanonicalJSON.text(ownGroups)]
         if places != names { key += places }
         let text = try column.cached(key.joined(separator: "\n")) {

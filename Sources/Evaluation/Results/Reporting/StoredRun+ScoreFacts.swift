@@ -23,12 +23,12 @@ extension StoredRun {
             }
             let drawn =
                 plan.reference?.kind == .realClips ? plan.variants.firstIndex { $0.kind == .reference } : nil
-            guard let real = details.reference ?? drawn.map({ videoSets.set(of: $0, metric).members }) else {
+            guard let real = details.reference ?? drawn.map({ videoSets.set(of: $0, metric).videos }) else {
                 return []
             }
 
             let differences = SetDifference.all(
-                of: videoSets.set(of: score.variantIndex, metric).members, from: real)
+                of: videoSets.set(of: score.variantIndex, metric).videos, from: real)
             var facts = differences.map { fact($0.kind, note: $0.caution.description) }
             let unused = details.unreadReferences?.count ?? 0
             if unused > 0 { facts.append(fact(.unusedReferences(videos: unused))) }

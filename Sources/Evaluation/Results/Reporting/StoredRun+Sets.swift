@@ -109,9 +109,9 @@ extension StoredRun {
         var column = SharedSets.Column(value, isRanked: isRanked, videos: videos) {
             let inputs = try SetRecomputation(source, metrics: [metric]).inputs(
                 of: value.metric, variantIndex: variantIndex)
-            let real = inputs.reference?.stored?.members ?? []
+            let real = inputs.reference?.stored?.videos ?? []
             let owners = try source.samples(
-                ofReference: real, variantIndex: variantIndex, videos: inputs.videos.members)
+                ofReference: real, variantIndex: variantIndex, videos: inputs.videos.videos)
             return SharedSets.Features(
                 videos: inputs.videos, reference: inputs.reference,
                 referenceVideos: zip(real, owners).map { ($0.content, $1.map { names[$0] ?? $0 }) })
@@ -127,7 +127,7 @@ extension StoredRun {
 
     /// The sample of each reference video. Videos that were not matched by name are matched by position, if there is one for
     /// each sample; for unrelated videos, that does no harm.
-    private func samples(ofReference real: [SetMember], variantIndex: Int, videos: [SetMember]) throws
+    private func samples(ofReference real: [SetVideo], variantIndex: Int, videos: [SetVideo]) throws
         -> [String?]
     {
         guard plan.hashed.cuts == nil else { return real.map(\.sample) }

@@ -146,11 +146,11 @@ extension PlanEstimate {
         for (index, variant) in resolved.plan.variants.enumerated() where variant.kind != .imported {
             let stored = try StoredVideos(store, resolved, variantIndex: index)
             guard !stored.isEmpty else { continue }
-            for member in resolved.members {
+            for sample in resolved.samples {
                 for seed in variant.seeds.isEmpty ? [0] : variant.seeds.map(\.stored) {
-                    var video = RunVideo(expected: member.id, variantIndex: index, seed: seed, id: -1)
+                    var video = RunVideo(expected: sample.id, variantIndex: index, seed: seed, id: -1)
                     guard !known.contains(VideoAddress(video)),
-                        let found = stored.video(of: member, seed: seed)
+                        let found = stored.video(of: sample, seed: seed)
                     else {
                         continue
                     }
@@ -180,21 +180,21 @@ extension PlanEstimate {
             return try video.flatMap { try stored?.find(metric, of: $0) } != nil
         }
         let videos = Dictionary(grouping: known, by: \.sample)
-        let each = resolved.plan.videoCount / max(1, resolved.members.count)
+        let each = resolved.plan.videoCount / max(1, resolved.samples.count)
         var open: [String: Int] = [:]
-        for member in resolved.members {
-            let own = videos[member.id] ?? []
+        for sample in resolved.samples {
+            let own = videos[sample.id] ?? []
             for var runVideo in own {
                 runVideo.inputs = inputs.inputs(of: runVideo)
                 let video = runVideo.file.map {
                     inputs.scored(runVideo, at: store?.absolute($0.path) ?? $0.path, content: $0.sha256)
                 }
-                for metric in missing.metrics(for: member, runVideo, nil).map(resolved.planned)
+                for metric in missing.metrics(for: sample, runVideo, nil).map(resolved.planned)
                 where try !isStored(metric, runVideo, video) {
                     open[metric.id, default: 0] += 1
                 }
             }
-            for metric in missing.metrics(for: member, nil, nil) where own.count < each {
+            for metric in missing.metrics(for: sample, nil, nil) where own.count < each {
                 open[metric.descriptor.id, default: 0] += each - own.count
             }
         }

@@ -300,15 +300,15 @@ extension ResolvedPlan {
     var applicableMetrics: [any Metric] {
         metrics.filter { metric in
             let column = planned(metric)
-            return members.contains { plan.lack(of: column, on: $0) == nil }
+            return samples.contains { plan.lack(of: column, on: $0) == nil }
         }
     }
 
     /// The part of the samples that one of the metrics is computed on.
     fileprivate func share(of metrics: [any Metric]) -> Double {
         let columns = metrics.map { planned($0) }
-        let computed = members.count { member in columns.contains { plan.lack(of: $0, on: member) == nil } }
-        return Double(computed) / Double(max(1, members.count))
+        let computed = samples.count { sample in columns.contains { plan.lack(of: $0, on: sample) == nil } }
+        return Double(computed) / Double(max(1, samples.count))
     }
 }
 

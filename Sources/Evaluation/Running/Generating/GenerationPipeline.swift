@@ -90,7 +90,7 @@ package final class GenerationPipeline {
 
     private func isCustom(_ video: RunVideo) -> Bool { resolved.sources[video.variantIndex].custom != nil }
 
-    private func category(of sample: String) -> String { run.inputs.member(sample).category }
+    private func category(of sample: String) -> String { run.inputs.sampleRecord(sample).category }
 }
 
 // MARK: - Who needs the GPU

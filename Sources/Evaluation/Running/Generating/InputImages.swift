@@ -38,9 +38,9 @@ final class InputImages {
         }
         return try entry.bytes.withLock { bytes in
             if let bytes { return bytes }
-            let member = run.member(video)
+            let sample = run.sample(video)
             let png = PNGWriter.encode(
-                try decoder.firstFrame(of: member.sample, in: run.resolved.testSet, hash: member.imageHash))
+                try decoder.firstFrame(of: sample.sample, in: run.resolved.testSet, hash: sample.imageHash))
             bytes = png
             keep(video.sample, size: png.count)
             return png

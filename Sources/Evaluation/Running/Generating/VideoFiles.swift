@@ -31,7 +31,7 @@ package struct VideoFiles {
         let name = VideoFolder.name(of: run.assignment.folderNames[hash] ?? variant.id)
         let folder = try VideoFolder(
             "\(videoRoot)/\(name)-\(hash.prefix(8))", fileExtension: resolved.encoding.fileExtension)
-        let sample = run.member(video)
+        let sample = run.sample(video)
         let key = GenerationKey(generator: hash, sample: sample, seed: video.seed, encoding: plan.encoding)
         return folder.path(of: key)
     }

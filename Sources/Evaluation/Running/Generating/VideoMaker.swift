@@ -150,7 +150,7 @@ final class VideoMaker {
     private func realClip(of runVideo: RunVideo) throws -> GeneratedVideo {
         let begin = share.uptime()
         let source = resolved.sources[runVideo.variantIndex]
-        let sample = run.member(runVideo).sample
+        let sample = run.sample(runVideo).sample
         let file = sample.reference ?? sample.video
         guard case .reference(let clip) = source.producer,
             let frames = try decoder.decode(
@@ -165,11 +165,11 @@ final class VideoMaker {
     }
 
     private func request(_ video: RunVideo) throws -> GenerationRequest {
-        let member = run.member(video)
+        let sample = run.sample(video)
         return GenerationRequest(
             firstFrame: try decoder.firstFrame(
-                of: member.sample, in: resolved.testSet, hash: member.imageHash),
-            prompt: member.prompt ?? "",
+                of: sample.sample, in: resolved.testSet, hash: sample.imageHash),
+            prompt: sample.prompt ?? "",
             negativePrompt: resolved.sources[video.variantIndex].negativePrompt,
             seed: SampleSeed.derive(planSeed: video.planSeed, sampleID: video.sample))
     }

@@ -143,7 +143,7 @@ final class WorkerFeeder {
             }
             let order = ExternalGenerator.Order(
                 sample: video.sample, image: try images.png(of: video),
-                prompt: run.member(video).sample.prompt ?? "",
+                prompt: run.sample(video).sample.prompt ?? "",
                 negativePrompt: run.resolved.sources[video.variantIndex].negativePrompt,
                 seed: SampleSeed.derive(planSeed: video.planSeed, sampleID: video.sample), destination: folder
             )

@@ -38,21 +38,21 @@ struct KernelLooks {
         .Look?
     {
         let samples = Array(rule.order.prefix(count))
-        let isTaken = { [taken = Set(samples)] (member: SetMember) in
-            member.sample.map(taken.contains) == true
+        let isTaken = { [taken = Set(samples)] (video: SetVideo) in
+            video.sample.map(taken.contains) == true
         }
         let all = sets.set(of: variantIndex, metric)
-        let real = referenceMembers(for: variantIndex, metric)
+        let real = referenceVideos(for: variantIndex, metric)
         let partners = real.filter(isTaken)
-        var members = all.members.filter(isTaken)
+        var setVideos = all.videos.filter(isTaken)
         if resolved.plan.hashed.cuts != nil {
             let withClip = Set(partners.map(\.sample))
-            members.removeAll { !withClip.contains($0.sample) }
+            setVideos.removeAll { !withClip.contains($0.sample) }
         }
-        let videos = all.replacing(members: members)
+        let videos = all.replacing(videos: setVideos)
         let isPaired = resolved.plan.hashed.cuts != nil || 2 * partners.count >= count
         let reference = sets.reference(isPaired ? partners : real)
-        guard Set(videos.members.map(\.sample)).count >= Shortfall.fewestSamplesOfSets, !real.isEmpty,
+        guard Set(videos.videos.map(\.sample)).count >= Shortfall.fewestSamplesOfSets, !real.isEmpty,
             let distance = try metric.distance(
                 of: videos, on: samples, against: reference, isPaired: isPaired)
         else { return nil }
@@ -61,15 +61,15 @@ struct KernelLooks {
     }
 
     /// The reference videos of the whole test set, each with its sample if it has one.
-    private func referenceMembers(for variantIndex: Int, _ metric: UnpairedKernelMetric) -> [SetMember] {
-        if case .variant(let real) = resolved.reference { return sets.set(of: real, metric).members }
-        let ids = resolved.members.map(\.id)
+    private func referenceVideos(for variantIndex: Int, _ metric: UnpairedKernelMetric) -> [SetVideo] {
+        if case .variant(let real) = resolved.reference { return sets.set(of: real, metric).videos }
+        let ids = resolved.samples.map(\.id)
         let samples = resolved.plan.testSet.areUserFiles ? ids.sorted(by: NaturalOrder.precedes) : ids
-        var members = references.members(for: metric.descriptor, variantIndex: variantIndex, samples: samples)
+        var videos = references.videos(for: metric.descriptor, variantIndex: variantIndex, samples: samples)
         // As in a complete run, equally many videos without names are matched by position.
-        if members.count == samples.count, members.allSatisfy({ $0.sample == nil }) {
-            for index in members.indices { members[index].sample = samples[index] }
+        if videos.count == samples.count, videos.allSatisfy({ $0.sample == nil }) {
+            for index in videos.indices { videos[index].sample = samples[index] }
         }
-        return members
+        return videos
     }
 }

@@ -124,7 +124,7 @@ package struct NeededWeights: Sendable {
         let hasFallback = WeightChoice(plan.weights).sources.count > 1
         let lacking = plan.metrics.filter { metric in
             metric.unavailable != nil
-                || hasFallback && resolved.members.contains { plan.lack(of: metric, on: $0) == nil }
+                || hasFallback && resolved.samples.contains { plan.lack(of: metric, on: $0) == nil }
         }.map(\.id)
         var part = self
         part.needs = needs.compactMap { need in

@@ -70,7 +70,7 @@ package struct EarlierWork {
         where resolved.plan.variants[videos[0].variantIndex].kind != .imported {
             let stored = try StoredVideos(store, resolved, variantIndex: videos[0].variantIndex)
             for video in videos {
-                guard let row = stored.video(of: inputs.member(video.sample), seed: video.seed) else {
+                guard let row = stored.video(of: inputs.sampleRecord(video.sample), seed: video.seed) else {
                     continue
                 }
                 found[VideoAddress(video)] = Video(video: video, row: row)
@@ -84,7 +84,7 @@ package struct EarlierWork {
         let inputs = PlannedInputs(resolved)
         var contents = videos.flatMap { video -> [String] in
             let hash = video.row.file.sha256
-            let sample = inputs.member(video.video.sample)
+            let sample = inputs.sampleRecord(video.video.sample)
             let prompt = sample.prompt.map { SHA256.hex(of: $0.utf8) }
             return [hash, resolved.plan.view(of: video.video).content(hash), sample.imageHash, prompt]
                 .compactMap(\.self)

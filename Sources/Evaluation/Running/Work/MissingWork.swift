@@ -53,7 +53,7 @@ package struct MissingWork {
             }
             let settled = try store?.settledMetrics(videos: recorded.values.joined().map(\.video)) ?? [:]
             for video in videos {
-                let sample = inputs.member(video.sample)
+                let sample = inputs.sampleRecord(video.sample)
                 let key = GenerationKey(
                     generator: generator, sample: sample, seed: video.seed, encoding: plan.encoding)
                 let present = intact?.video(of: sample, seed: video.seed)

@@ -80,11 +80,11 @@ package final class RecordedRun {
     /// The sets as they are now.
     func videoSets(_ interruption: Interruption) throws -> VideoSets {
         VideoSets(
-            store, resolved.plan, resolved.members, try store.videos(run: id), try store.scores(run: id),
+            store, resolved.plan, resolved.samples, try store.videos(run: id), try store.scores(run: id),
             interruption: interruption)
     }
 
-    func member(_ video: RunVideo) -> SampleRecord { inputs.member(video.sample) }
+    func sample(_ video: RunVideo) -> SampleRecord { inputs.sampleRecord(video.sample) }
 
     /// Whether a video came finished.
     func isImported(_ video: RunVideo) -> Bool {
@@ -131,7 +131,7 @@ package final class RecordedRun {
         }
         let scores = try store.countScores(run: id, videos: videos.map(\.id))
         let settled = try store.completedMetrics(run: id, videos: videos.map(\.id))
-        let lacking = videos.map { missing.metrics(for: member($0), $0, settled[$0.id]) }
+        let lacking = videos.map { missing.metrics(for: sample($0), $0, settled[$0.id]) }
         let open = lacking.map(\.count)
         outcome.scoredVideos = zip(videos, open).count { $0.status == .finished && $1 == 0 }
         outcome.scores = videos.count * (resolved.metrics.count + resolved.ratings.columns.count)

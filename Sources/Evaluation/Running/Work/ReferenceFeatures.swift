@@ -20,7 +20,7 @@ package struct ReferenceFeatures {
         /// SHA-256 of the file.
         var hash: String?
         /// nil for one that cannot be read.
-        var member: SetMember?
+        var video: SetVideo?
         /// Why it lacks features.
         var failures: [FeatureKey: Reason] = [:]
         var traits: [FileTrait] = []
@@ -28,10 +28,10 @@ package struct ReferenceFeatures {
         var variantIndex: Int?
         var sample: String?
 
-        /// A video that ends before its clip has no member, although it can be read.
+        /// A video that ends before its clip has no video, although it can be read.
         var isReadable: Bool {
             if case .tooShort = failures.values.first?.unnamed { return true }
-            return member != nil
+            return video != nil
         }
     }
 
@@ -69,7 +69,7 @@ package struct ReferenceFeatures {
             video.hash = job.hash
             video.variantIndex = job.reference.variantIndex
             video.sample = job.reference.sample
-            video.member?.sample = job.reference.sample
+            video.video?.sample = job.reference.sample
             pipeline.reader.cache.store.release(video: job.claim)
             pipeline.share.tell { observer in
                 videos[job.index] = video
@@ -116,7 +116,7 @@ package struct ReferenceFeatures {
                 extractors: cache.extractors(of: fresh.map(\.key)), traits: [hash: pass.traits])
         }
         return Video(
-            path: path, member: SetMember(content: pass.content, metadata: pass.metadata),
+            path: path, video: SetVideo(content: pass.content, metadata: pass.metadata),
             failures: features.compactMapValues {
                 if case .failure(let error) = $0.tensor { Reason(error) } else { nil }
             }, traits: pass.wasDecoded ? pass.traits : try cache.store.traits(content: hash))
@@ -157,34 +157,33 @@ extension ReferenceFeatures {
     var unreadable: [String] { videos.filter { !$0.isReadable }.map(\.path) }
 
     /// Whether they are sets of images.
-    var areImages: Bool { videos.contains { $0.member?.metadata.areImages == true } }
+    var areImages: Bool { videos.contains { $0.video?.metadata.areImages == true } }
 
     /// Those with the features that a metric reads.
     ///
     /// - Parameters:
     ///   - variantIndex: the position of the variant that is compared with them.
     ///   - samples: those of its videos, in their order. Error estimates pair two sets by position. Where the names of the
-    ///     files give other pairs, each member gets its sample.
-    func members(for metric: MetricDescriptor, variantIndex: Int? = nil, samples: [String] = [])
-        -> [SetMember]
+    ///     files give other pairs, each video gets its sample.
+    func videos(for metric: MetricDescriptor, variantIndex: Int? = nil, samples: [String] = []) -> [SetVideo]
     {
         let used = videos.filter { video in
             (video.variantIndex == nil || video.variantIndex == variantIndex)
                 && metric.frameFeatures.allSatisfy { video.failures[$0] == nil }
-                && video.member.map { metric.takesImages || $0.metadata.areImages != true } == true
+                && video.video.map { metric.takesImages || $0.metadata.areImages != true } == true
         }
-        let members = used.compactMap(\.member)
+        let setVideos = used.compactMap(\.video)
         if videos.contains(where: { $0.sample != nil }) {
-            let bySample = Dictionary(grouping: members, by: \.sample)
+            let bySample = Dictionary(grouping: setVideos, by: \.sample)
             return samples.compactMap { bySample[$0]?.first }
         }
         guard let owners = VideoSets.owners(of: used.map(\.path), among: samples), owners != samples else {
-            return members
+            return setVideos
         }
-        return members.indices.map { index in
-            var member = members[index]
-            member.sample = owners[index] ?? "reference video \(index)"
-            return member
+        return setVideos.indices.map { index in
+            var video = setVideos[index]
+            video.sample = owners[index] ?? "reference video \(index)"
+            return video
         }
     }
 

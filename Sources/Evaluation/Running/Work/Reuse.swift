@@ -68,7 +68,7 @@ struct Reuse {
         return try wanted.uniqued(by: \.id).grouped(by: \.variantIndex).flatMap { videos in
             let stored = try StoredVideos(store, resolved, variantIndex: videos[0].variantIndex)
             return videos.compactMap { video in
-                stored.video(of: inputs.member(video.sample), seed: video.seed).map {
+                stored.video(of: inputs.sampleRecord(video.sample), seed: video.seed).map {
                     (video: video, found: $0)
                 }
             }
@@ -83,7 +83,7 @@ struct Reuse {
         var matches: [(video: Int64, metric: String, match: StoredScores.Match)] = []
         for runVideo in videos {
             let metrics = missing.metrics(
-                for: inputs.member(runVideo.sample), runVideo, completed[runVideo.id])
+                for: inputs.sampleRecord(runVideo.sample), runVideo, completed[runVideo.id])
             guard !metrics.isEmpty, let file = runVideo.file else { continue }
             let video = inputs.scored(runVideo, at: store.absolute(file.path), content: file.sha256)
             for metric in metrics.map(resolved.planned) {

@@ -100,7 +100,7 @@ package struct SetEvaluation {
         }
         var reading: [SetValue.Caution] = []
         if let real, resolved.plan.hashed.cuts == nil {
-            reading += SetDifference.all(of: videos.members, from: real.members).map(\.caution)
+            reading += SetDifference.all(of: videos.videos, from: real.videos).map(\.caution)
         }
         if metric.isCompared { reading += references.cautions(for: descriptor) }
         let withoutVideo = (omitted ?? []).filter { resolved.plan.hashed.cuts?.sources[$0] == nil }
@@ -118,7 +118,7 @@ package struct SetEvaluation {
         let unused = metric.isCompared ? references.failures(of: descriptor).map(\.path) : nil
         var details = SetDetails(inputs: key, value: value)
         details.pairing = SHA256.hex(of: (places + [referenceHash]).joined(separator: "\n").utf8)
-        details.reference = isOfNoRow ? real?.members : nil
+        details.reference = isOfNoRow ? real?.videos : nil
         details.omittedSamples = omitted
         details.unreadReferences = unused
         details.unsuitableReferences = unused.map { Set($0).subtracting(references.unreadable).sorted() }
@@ -136,8 +136,8 @@ package struct SetEvaluation {
     /// Scenes that only one of the two sets has would count against the model. nil for none, and for a separate set of references.
     private func samplesWithoutClip(in videos: StoredFeatureSet, _ real: StoredFeatureSet?) -> [String]? {
         guard resolved.plan.hashed.cuts != nil, let real else { return nil }
-        let withClip = Set(real.members.map(\.sample))
-        let others = videos.members.compactMap(\.sample).uniqued().filter { !withClip.contains($0) }
+        let withClip = Set(real.videos.map(\.sample))
+        let others = videos.videos.compactMap(\.sample).uniqued().filter { !withClip.contains($0) }
         return others.isEmpty ? nil : others
     }
 
@@ -179,13 +179,13 @@ package struct SetEvaluation {
         return switch resolved.reference {
         case .none: nil
         case .statistics(_, let statistics): .statistics(statistics)
-        case .variant(let variantIndex): .videos(sets.reference(sets.set(of: variantIndex, metric).members))
+        case .variant(let variantIndex): .videos(sets.reference(sets.set(of: variantIndex, metric).videos))
         case .videos:
             .videos(
                 sets.reference(
-                    references.members(
+                    references.videos(
                         for: metric.descriptor, variantIndex: compared,
-                        samples: videos.members.compactMap(\.sample).uniqued())))
+                        samples: videos.videos.compactMap(\.sample).uniqued())))
         }
     }
 
@@ -195,13 +195,13 @@ package struct SetEvaluation {
     ) throws {
         let descriptor = metric.descriptor
         func leftOut(_ reason: Reason) -> MetricError { .leftOut(metric: descriptor.id, reason: reason) }
-        if videos.members.isEmpty, let question = sets.openQuestion(of: variantIndex, descriptor.id) {
+        if videos.videos.isEmpty, let question = sets.openQuestion(of: variantIndex, descriptor.id) {
             throw question
         }
-        if !descriptor.takesImages, videos.members.isEmpty, sets.areImages(variantIndex) {
+        if !descriptor.takesImages, videos.videos.isEmpty, sets.areImages(variantIndex) {
             throw leftOut(.plain(.setOfImages))
         }
-        if let real, real.members.isEmpty {
+        if let real, real.videos.isEmpty {
             if !descriptor.takesImages, references.areImages {
                 throw leftOut(.plain(.referenceOfImages))
             }

@@ -81,9 +81,9 @@ package struct StatisticsBuilder {
         let read = try ReferenceFeatures(
             set.samples.compactMap(\.video).map { ReferenceVideo(path: $0) }, for: descriptors, pipeline)
         let statistics = try metrics.map { metric in
-            let members = read.members(for: metric.descriptor)
+            let setVideos = read.videos(for: metric.descriptor)
             var statistics = try metric.statistics(
-                of: StoredFeatureSet(name: "reference videos", members: members, cache: cache))
+                of: StoredFeatureSet(name: "reference videos", videos: setVideos, cache: cache))
             statistics.origin.arithmetic = try networks(of: metric.descriptor).first?.arithmetic ?? arithmetic
             return statistics
         }

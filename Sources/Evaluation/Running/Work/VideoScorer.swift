@@ -102,7 +102,7 @@ package struct VideoScorer {
     {
         if !run.wasFinished, run.hasChanged(video) { return resolved.metrics }
         let metrics = run.missing.metrics(
-            for: run.member(video), video, settled[video.id],
+            for: run.sample(video), video, settled[video.id],
             isPruned: video.file.map { pruned.contains(resolved.plan.view(of: video).content($0.sha256)) }
                 ?? false)
         // Finished files of others are read here for the first time; made ones must have been made.

@@ -85,13 +85,13 @@ extension FolderScan {
     mutating func readConsistI2VOutputs() {
         let byFolder = samples.indices.grouped { samples[$0].video?.parentFolder }
         var sheets: Set<String> = []
-        for members in byFolder {
-            guard let folder = samples[members[0]].video?.parentFolder,
+        for indices in byFolder {
+            guard let folder = samples[indices[0]].video?.parentFolder,
                 folder.standardizedPath.fileName == ConsistI2VOutput.videoFolder
             else { continue }
             let file = "\(folder.standardizedPath.parentFolder)/\(ConsistI2VOutput.configurationName)"
             guard let output = ConsistI2VOutput(configuration: file),
-                describe(members, by: output, in: folder)
+                describe(indices, by: output, in: folder)
             else {
                 continue
             }
@@ -109,10 +109,10 @@ extension FolderScan {
     }
 
     /// - Returns: whether any of the videos is one of the script's.
-    private mutating func describe(_ members: [Int], by output: ConsistI2VOutput, in folder: String) -> Bool {
+    private mutating func describe(_ indices: [Int], by output: ConsistI2VOutput, in folder: String) -> Bool {
         var described = 0
         var missingImages: [String] = []
-        for index in members {
+        for index in indices {
             guard let path = samples[index].video,
                 let video = output.video(named: path.fileName.withoutEnding)
             else {

@@ -48,12 +48,12 @@ struct FolderPlace: Sendable {
     static func assignCategories(
         to samples: inout [Sample], at given: [FolderPlace?], isSelected: [Bool]? = nil
     ) {
-        let members = given.indices.filter { given[$0] != nil }
+        let indices = given.indices.filter { given[$0] != nil }
         var places = given.compactMap(\.self)
         let depths = places.map(\.folders.count)
         dropCommonInnerFolders(of: &places)
 
-        let selected = SampleFolders(zip(members, places).map { isSelected?[$0] == false ? nil : $1 })
+        let selected = SampleFolders(zip(indices, places).map { isSelected?[$0] == false ? nil : $1 })
         let areOwn =
             selected.haveOneFileEach
             && (selected.looksLikeSamples || SampleFolders(places).looksLikeSamples
@@ -72,7 +72,7 @@ struct FolderPlace: Sendable {
         // `train` and `test` are categories with tables as they are without, but `train` alone divides nothing.
         let tableFolders = Set(places.map(\.plainTableFolder))
         let areSplits = tableFolders.count > 1 && !tableFolders.contains(nil)
-        for (index, var place) in zip(members, places) {
+        for (index, var place) in zip(indices, places) {
             if areSplits { place.fallback = place.plainTableFolder }
             samples[index].category = place.category
         }

@@ -108,12 +108,12 @@ extension FolderScan {
     }
 
     /// Gives samples the prompts in files of their own names: `NAME.txt`, or a record such as `NAME.json`.
-    mutating func addCaptions(_ folders: [FileTree.Folder], to members: [Int]) throws {
+    mutating func addCaptions(_ folders: [FileTree.Folder], to indices: [Int]) throws {
         let texts = folders.flatMap { folder in folder.files.map { folder.path + $0 } }.filter(Caption.isText)
         // Cameras and old models write endings in capitals.
         let files = Dictionary(texts.map { ("\($0.withoutEnding).\($0.fileEnding)", $0) }) { first, _ in first
         }
-        for index in members {
+        for index in indices {
             let stem = samples[index].file.map(tree.relative)?.withoutEnding ?? ""
             for file in Caption.endings.compactMap({ files["\(stem).\($0)"] }) {
                 do {
@@ -132,14 +132,14 @@ extension FolderScan {
 
     /// Gives samples without a prompt those of a file `prompts`, or of a folder `prompts` with texts, in any folder above them.
     mutating func addPrompts(_ folders: [FileTree.Folder]) throws {
-        let members = Self.places(below: samples.map { $0.file.map(tree.relative) })
+        let indicesByFolder = Self.places(below: samples.map { $0.file.map(tree.relative) })
         let known = Set(folders.map(\.path))
         // The nearest prompts win.
         for folder in folders.sorted(by: { $0.path.utf8.count > $1.path.utf8.count }) {
             guard let (path, files) = prompts(in: folder, known),
                 tree.absolute(path).standardizedPath != options.prompts?.standardizedPath
             else { continue }
-            let below = members[folder.path, default: []].filter {
+            let below = indicesByFolder[folder.path, default: []].filter {
                 samples[$0].prompt == nil && !join.hasRow(samples[$0])
             }
             guard !below.isEmpty else { continue }
@@ -159,13 +159,13 @@ extension FolderScan {
         }
     }
 
-    private mutating func read(_ source: PromptSource, for members: [Int], besides others: [Sample] = [])
+    private mutating func read(_ source: PromptSource, for indices: [Int], besides others: [Sample] = [])
         throws
     {
         if purpose == .inputs {
-            return try join.add(source, to: members.map { samples[$0] }, besides: others, in: tree)
+            return try join.add(source, to: indices.map { samples[$0] }, besides: others, in: tree)
         }
-        let match = try source.give(to: &samples, members, besides: others)
+        let match = try source.give(to: &samples, indices, besides: others)
         // Those of finished videos are described together with the other models'.
         if purpose == .videos { return counts.add(match) }
         if let text = match.text { counts.note(.routine(text)) }
@@ -193,12 +193,12 @@ extension FolderScan {
     }
 
     /// `--match` may be meant for other files, such as reference videos. So it decides only where names do not.
-    private mutating func give(_ source: PromptSource, to members: [Int], besides others: [Sample]) throws {
+    private mutating func give(_ source: PromptSource, to indices: [Int], besides others: [Sample]) throws {
         do {
-            try read(source, for: members, besides: others)
+            try read(source, for: indices, besides: others)
         } catch is TestSetError where options.match != nil {
             try read(
-                PromptSource(file: source.file, by: options.match, options: options), for: members,
+                PromptSource(file: source.file, by: options.match, options: options), for: indices,
                 besides: others)
         }
     }
@@ -257,9 +257,9 @@ extension FolderScan {
         let below = Self.places(below: samples.map { $0.file.map(tree.relative) })
         var read: [String] = []
         for (table, around) in zip(tables, folders) {
-            let members =
+            let groupSamples =
                 tables.count == 1 ? samples : below[around[around.count - 1], default: []].map { samples[$0] }
-            if !members.isEmpty, try addNamedRows(of: table, to: members) { read.append(table) }
+            if !groupSamples.isEmpty, try addNamedRows(of: table, to: groupSamples) { read.append(table) }
         }
         guard let first = read.first else { return }
         counts.note(
@@ -268,9 +268,9 @@ extension FolderScan {
                     + (read.count > 1 ? " and \(read.count - 1) more" : "")))
     }
 
-    private mutating func addNamedRows(of table: String, to members: [Sample]) throws -> Bool {
+    private mutating func addNamedRows(of table: String, to samples: [Sample]) throws -> Bool {
         do {
-            let read = try join.addNamedRows(of: [table], to: members + excluded, in: tree, options)
+            let read = try join.addNamedRows(of: [table], to: samples + excluded, in: tree, options)
             guard !read.isEmpty else { return false }
         } catch TestSetError.badField {
             // Such a table may be anybody's. It is then listed as unused.
@@ -291,13 +291,13 @@ extension FolderScan {
     }
 
     /// Finished videos do without prompts that cannot be read; those for generation do not, unless the user names others.
-    private mutating func tell(_ error: TestSetError, _ members: [Int]) throws {
+    private mutating func tell(_ error: TestSetError, _ indices: [Int]) throws {
         guard purpose != .inputs else {
             if options.prompts == nil { throw error }
             return
         }
         counts.note(.routine(error.readableDescription))
-        for index in members where samples[index].prompt == nil {
+        for index in indices where samples[index].prompt == nil {
             samples[index].promptIssue = error.readableDescription
         }
     }

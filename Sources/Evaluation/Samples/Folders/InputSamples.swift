@@ -29,7 +29,7 @@ package struct InputSamples: Sendable {
         guard options.takesWholeRows, images != VideoSet.noImages else { return }
 
         if let images, let found = try? PathPattern.paths(FieldPattern(images)?.glob ?? images) {
-            let place = VideoSet.InputPlace(path: images, found: found, members: [])
+            let place = VideoSet.InputPlace(path: images, found: found, indices: [])
             pictures = try? place.pictures()
         }
         let paths = pictures?.map(\.path) ?? []

@@ -20,8 +20,8 @@ struct SuspectFiles {
 
     /// Videos of one kind, by their places in `videos`.
     private struct Finding {
-        var members: [Int] = []
-        /// Patterns that may match the members and nothing else.
+        var indices: [Int] = []
+        /// Patterns that may match the videos and nothing else.
         var patterns: [String] = []
     }
 
@@ -64,20 +64,20 @@ struct SuspectFiles {
     }
 
     private func note(_ findings: [Finding], _ kind: String) -> Note? {
-        let members = findings.flatMap(\.members).sorted()
-        guard !members.isEmpty else { return nil }
-        let examples = members.prefix(2).map { models.count > 1 ? videos[$0].path : videos[$0].shown }
-        let options = options(excluding: members, findings.flatMap(\.patterns).uniqued())
-        let doubt = "\(members.count) of the \(videos.count) scored videos may be \(kind)"
+        let indices = findings.flatMap(\.indices).sorted()
+        guard !indices.isEmpty else { return nil }
+        let examples = indices.prefix(2).map { models.count > 1 ? videos[$0].path : videos[$0].shown }
+        let options = options(excluding: indices, findings.flatMap(\.patterns).uniqued())
+        let doubt = "\(indices.count) of the \(videos.count) scored videos may be \(kind)"
         return .changingAll(
             "\(doubt), such as \(examples.joined(separator: " and ")); to skip them, add \(options)",
             brief: doubt)
     }
 
-    /// Options that exclude the members and no other video.
-    private func options(excluding members: [Int], _ candidates: [String]) -> String {
+    /// Options that exclude the videos and no other video.
+    private func options(excluding indices: [Int], _ candidates: [String]) -> String {
         let paths = videos.map { SelectedPath($0.path, below: $0.root) }
-        let suspects = Set(members)
+        let suspects = Set(indices)
         var remaining = suspects
         var chosen: [String] = []
         for pattern in candidates.prefix(Self.mostCandidates) where !remaining.isEmpty {
@@ -165,7 +165,7 @@ extension SuspectFiles {
                     || areMany && Self.truthWords.contains(marker.lowercased())
                     || areMany && isFolder && areOthersGenerated
             else { continue }
-            finding.members.append(model.lowerBound + place)
+            finding.indices.append(model.lowerBound + place)
             if finding.patterns.count < Self.mostCandidates {
                 finding.patterns = (finding.patterns + Self.patterns(for: marker, in: video)).uniqued()
             }
@@ -223,7 +223,7 @@ extension SuspectFiles {
                 let folder = between.first { $0 != name && Self.words($0).contains(where: isPartWord) }
                 let word = rest.first(where: isPartWord)
                 guard folder != nil || word != nil else { continue }
-                finding.members.append(index)
+                finding.indices.append(index)
                 if finding.patterns.count < Self.mostCandidates {
                     let patterns = folder.map { [$0] } ?? word.map { Self.patterns(for: $0, in: video) } ?? []
                     finding.patterns = (finding.patterns + patterns).uniqued()
@@ -266,7 +266,7 @@ extension SuspectFiles {
         else { return Finding() }
         let unfinished = growing.flatMap { $0.dropLast() }
         return Finding(
-            members: unfinished.map(\.index),
+            indices: unfinished.map(\.index),
             patterns: unfinished.sorted { $0.number < $1.number }.map { "*" + $0.ending }.uniqued())
     }
 
@@ -312,7 +312,7 @@ extension SuspectFiles {
         let folders = Dictionary(grouping: model) { videos[$0].parts.dropLast().joined(separator: "/") }
         let named = model.filter { folders[videos[$0].parts.joined(separator: "/")]?.count ?? 0 > 1 }
         let areFew = named.count * 3 <= model.count && named.count <= Self.mostSheets
-        return Finding(members: ((areFew ? named : []) + oversized(in: model)).uniqued())
+        return Finding(indices: ((areFew ? named : []) + oversized(in: model)).uniqued())
     }
 
     /// Cost: opens only a few files, and only if some are twice as large as the median.

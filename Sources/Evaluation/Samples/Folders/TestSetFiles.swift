@@ -155,9 +155,9 @@ package struct TestSetFiles: Sendable {
         }
         var join = TableJoin()
         var read: [String] = []
-        for members in samples.indices.grouped(by: { pattern.filled(with: values[$0]) }) {
-            let files = pattern.existingPaths(with: values[members[0]])
-            let own = members.map { samples[$0] }
+        for indices in samples.indices.grouped(by: { pattern.filled(with: values[$0]) }) {
+            let files = pattern.existingPaths(with: values[indices[0]])
+            let own = indices.map { samples[$0] }
             guard let file = files.first else { continue }
             guard files.count == 1 else {
                 let tables = try join.addNamedRows(of: files, to: own + excluded, in: scan?.tree, options)
@@ -173,7 +173,7 @@ package struct TestSetFiles: Sendable {
                 ? Caption.prompt(in: file)
                 : source.sharedPrompt(of: own, isOfCategory: file.fileEnding == "txt")
             {
-                for index in members { samples[index].prompt = prompt }
+                for index in indices { samples[index].prompt = prompt }
             } else {
                 try join.add(source, to: own, besides: excluded, in: scan?.tree)
             }

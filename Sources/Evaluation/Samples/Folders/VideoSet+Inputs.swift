@@ -84,7 +84,7 @@ extension VideoSet {
         do {
             if place.isOfOneSample {
                 let prompt = try Caption.prompt(in: file)
-                for index in place.members { samples[index].prompt = prompt }
+                for index in place.indices { samples[index].prompt = prompt }
             } else if source.meansFileNames {
                 for (index, video) in samples.enumerated() {
                     let name = SeededName(FileName(video.id).leaf)
@@ -93,11 +93,11 @@ extension VideoSet {
                         field: fields(of: video)[FieldPattern.sample] ?? (name.isCertain ? name.stem : ""))
                 }
             } else {
-                counts.add(try source.give(to: &samples, place.members, besides: excluded), in: given.prompts)
+                counts.add(try source.give(to: &samples, place.indices, besides: excluded), in: given.prompts)
             }
             return nil
         } catch let error as TestSetError {
-            for index in place.members where samples[index].prompt == nil {
+            for index in place.indices where samples[index].prompt == nil {
                 samples[index].promptIssue = error.readableDescription
             }
             return error
@@ -114,7 +114,7 @@ extension VideoSet {
         for place in try places(of: images) {
             let pictures = try (place.path == images ? given.pictures : nil) ?? place.pictures()
             if place.isOfOneSample, pictures.count == 1 {
-                for index in place.members { samples[index].link(.image, to: pictures[0].path, .name) }
+                for index in place.indices { samples[index].link(.image, to: pictures[0].path, .name) }
             } else {
                 try add(pictures, in: place)
             }
@@ -122,12 +122,12 @@ extension VideoSet {
     }
 
     private mutating func add(_ pictures: [InputPlace.Picture], in place: InputPlace) throws {
-        let videos = place.members.map { samples[$0] }
+        let videos = place.indices.map { samples[$0] }
         let listed = ImageFiles(videos.contains { $0.row.imageName != nil } ? pictures.map(\.path) : [])
         let ofRows = videos.map { listed.path(named: $0.row.imageName) ?? given.image(inRowOf: $0) }
         let areRowsEnough = 2 * ofRows.count { $0 != nil } > videos.count
         func takeImagesOfRows() {
-            for case (let index, let path?) in zip(place.members, ofRows) {
+            for case (let index, let path?) in zip(place.indices, ofRows) {
                 let origin = given.isJoinGuessed ? .guessed : samples[index].row.origins[.prompt]
                 samples[index].link(.image, to: path, origin)
             }
@@ -156,7 +156,7 @@ extension VideoSet {
         let ids = videos.map(\.id)
         let origins = matching.origins(of: ids, by: given.choice)
         for case (let video, let path?) in ofNames.enumerated() {
-            samples[place.members[video]].link(.image, to: path, origins[video])
+            samples[place.indices[video]].link(.image, to: path, origins[video])
         }
         counts.add(
             MatchReport(matching, place: place.path, use: .images, videos: ids, files: names),

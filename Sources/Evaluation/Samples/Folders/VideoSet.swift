@@ -213,8 +213,8 @@ extension VideoSet {
             path($0).parentFolder
         }
         var others: Set<Int> = []
-        for (folder, members) in folders.sorted(by: { $0.key < $1.key }) {
-            let names = members.map { path($0).fileName }.filter { FileKind(path: $0) != .text }
+        for (folder, indices) in folders.sorted(by: { $0.key < $1.key }) {
+            let names = indices.map { path($0).fileName }.filter { FileKind(path: $0) != .text }
             // Of a folder that cannot be listed, nothing else is known.
             guard
                 let scan = try? FolderScan(naming: names, in: folder.isEmpty ? "." : folder, options: options)
@@ -222,7 +222,7 @@ extension VideoSet {
                 continue
             }
             let found = Dictionary(scan.samples.map { (($0.video ?? "").fileName, $0) }) { first, _ in first }
-            for index in members {
+            for index in indices {
                 let (file, kind) = (path(index), FileKind(path: path(index)))
                 if hasVideos, kind == .text || kind == .image && (try? MediaContents(of: file)) != .video {
                     let isUsed = scan.used.contains(file.fileName)
@@ -235,16 +235,16 @@ extension VideoSet {
                 }
             }
             counts.add(scan.counts)
-            counts.seen += Set(members.compactMap { samples[$0].image }).subtracting(files).count
+            counts.seen += Set(indices.compactMap { samples[$0].image }).subtracting(files).count
             if let name = Manifest.name(among: scan.tree.files) {
-                takeRows(of: scan.tree.absolute(name), for: members)
+                takeRows(of: scan.tree.absolute(name), for: indices)
             }
         }
         samples = samples.indices.filter { !others.contains($0) }.map { samples[$0] }
     }
 
     /// The videos keep their ids and stay one model, whatever the manifest calls them.
-    private mutating func takeRows(of manifest: String, for members: [Int]) {
+    private mutating func takeRows(of manifest: String, for indices: [Int]) {
         let rows: [Sample]
         do {
             rows = try Manifest(file: manifest, isComplete: false, listsResults: true, options: options)
@@ -257,7 +257,7 @@ extension VideoSet {
             return
         }
         let rowsByVideo = Dictionary(grouping: rows) { $0.video?.standardizedPath }
-        for index in members {
+        for index in indices {
             let given = samples[index]
             guard var row = rowsByVideo[given.video?.standardizedPath]?.first else { continue }
             row.id = given.id

@@ -195,8 +195,8 @@ package enum PresumedGroup {
     /// Removes the labels that only one sample has.
     static func removeSingles(from samples: inout [Sample]) {
         let labelled = samples.indices.filter { isLabel(samples[$0].group) }
-        for members in labelled.grouped(by: { samples[$0].group }) where members.count == 1 {
-            samples[members[0]].group = nil
+        for indices in labelled.grouped(by: { samples[$0].group }) where indices.count == 1 {
+            samples[indices[0]].group = nil
         }
     }
 }

@@ -139,15 +139,15 @@ struct SampleAssignment {
     /// Names each sample after its first video.
     private mutating func write(_ placement: Placement, isShared: Bool) {
         var taken: Set<String> = []
-        for members in placement.samples {
-            let first = videos[members[0]]
+        for indices in placement.samples {
+            let first = videos[indices[0]]
             var id = first.found.id
-            if placement.places[members[0]].seed != nil { id = first.sampleID ?? FileName.withoutSeed(id) }
+            if placement.places[indices[0]].seed != nil { id = first.sampleID ?? FileName.withoutSeed(id) }
             id = first.found.statedSample ?? id
             // Two samples may have one name in two models.
             if taken.contains(id) || !isShared { id = "\(models[first.model].name)/\(id)" }
             while !taken.insert(id).inserted { id += "'" }
-            for index in members { table.rows[index].sample.id = id }
+            for index in indices { table.rows[index].sample.id = id }
         }
         for (index, place) in placement.places.enumerated() {
             var found = videos[index].found
@@ -208,7 +208,7 @@ extension SampleAssignment {
             guard seeded.twins(by: \.sample).isEmpty, seeded.twins(by: \.seed).isEmpty else { continue }
             for index in model { placed.places[index].seed = nil }
         }
-        let paired = placed.samples.map { members in Set(members.map { videos[$0].model }) }.filter {
+        let paired = placed.samples.map { indices in Set(indices.map { videos[$0].model }) }.filter {
             $0.count > 1
         }
         return Set(paired.joined()).count == models.count ? placed : nil

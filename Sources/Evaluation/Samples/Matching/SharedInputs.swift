@@ -46,8 +46,8 @@ struct SharedInputs {
         self.videos = videos
         samples = videos.map { _ in nil }
         // Pictures beside the seeds of a sample differ if they are previews.
-        let keyed = own.filter { members in
-            !keys[members[0]].contains(nil) && Set(members.map { keys[$0] }).count == 1
+        let keyed = own.filter { indices in
+            !keys[indices[0]].contains(nil) && Set(indices.map { keys[$0] }).count == 1
         }
         for alike in keyed.twins(by: { keys[$0[0]] }) {
             let models = alike.grouped { videos[$0[0]].model }
@@ -71,16 +71,16 @@ struct SharedInputs {
     private var pairedModels: Int { holders.filter { $0.count > 1 }.joined().twins(by: \.self).count }
 
     /// Whether some videos cannot be one sample.
-    func contradict(_ members: [Int]) -> Bool {
-        let found = Set(members.compactMap { samples[$0] })
-        let others = members.filter { samples[$0] == nil }
+    func contradict(_ indices: [Int]) -> Bool {
+        let found = Set(indices.compactMap { samples[$0] })
+        let others = indices.filter { samples[$0] == nil }
         guard found.count < 2, !others.isEmpty else { return found.count > 1 }
         if let sample = found.first, others.contains(where: { holders[sample].contains(videos[$0].model) }) {
             return true
         }
 
         // If two models fail on neighbouring jobs, one number stands for two images that no other model has.
-        let pictured = members.map { videos[$0] }.filter {
+        let pictured = indices.map { videos[$0] }.filter {
             link == .image && sharingModels.contains($0.model)
         }
         let images = pictured.map(\.found).uniqued(by: \.imageContents).compactMap(\.image)

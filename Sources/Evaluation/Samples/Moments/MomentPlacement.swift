@@ -73,11 +73,11 @@ package struct MomentPlacement {
                     Row(sample: index, field: field, file: file, listed: listed, readings: listed.readings))
             }
         }
-        for members in rows.indices.grouped(by: { rows[$0].file }) {
-            let sharesFile = Set(members.map { rows[$0].readings }.filter { !$0.isEmpty }).count > 1
-            let needsLength = members.contains { rows[$0].listed.certainty > .faint }
-            let extent = needsLength ? try? VideoExtent.of(rows[members[0]].file) : nil
-            for index in members {
+        for indices in rows.indices.grouped(by: { rows[$0].file }) {
+            let sharesFile = Set(indices.map { rows[$0].readings }.filter { !$0.isEmpty }).count > 1
+            let needsLength = indices.contains { rows[$0].listed.certainty > .faint }
+            let extent = needsLength ? try? VideoExtent.of(rows[indices[0]].file) : nil
+            for index in indices {
                 rows[index].sharesFile = sharesFile
                 rows[index].extent = extent
                 guard let extent, extent.seconds == nil, let rate = rows[index].listed.framesPerSecond else {
@@ -211,9 +211,9 @@ package enum SourceVideoGroup {
     /// - Parameter video: names the longer video of a sample; nil if it is no moment.
     static func join(_ samples: inout [Sample], video: (Sample) -> String?) {
         let videos = samples.map(video)
-        for members in samples.indices.filter({ videos[$0] != nil }).twins(by: { videos[$0] }) {
-            let label = prefix + (members.map { samples[$0].id }.min() ?? "")
-            for index in members
+        for indices in samples.indices.filter({ videos[$0] != nil }).twins(by: { videos[$0] }) {
+            let label = prefix + (indices.map { samples[$0].id }.min() ?? "")
+            for index in indices
             where samples[index].group == nil || PresumedGroup.isLabel(samples[index].group) {
                 samples[index].group = label
             }

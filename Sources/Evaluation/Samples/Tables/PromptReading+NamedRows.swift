@@ -21,8 +21,8 @@ extension PromptReading {
         let records = table.roles.renamed(table.rows.map(\.record))
         let rowsByFile = Dictionary(grouping: table.rows.indices) { table.rows[$0].file }
         var firstOfSeveral: [String] = []
-        for members in videos.indices.grouped(by: { names[$0].name }) {
-            let name = names[members[0]].name
+        for indices in videos.indices.grouped(by: { names[$0].name }) {
+            let name = names[indices[0]].name
             var entries = try rowsByFile["\(Self.root)/\(name)", default: []].map { row in
                 try Self.entry(records[row], moment: table.rows[row].moment, of: name.fileName)
             }
@@ -30,12 +30,12 @@ extension PromptReading {
                 entries = entries.uniqued { [$0.prompt, $0.image] }
             }
 
-            let suffixes = members.map { names[$0].suffix }
+            let suffixes = indices.map { names[$0].suffix }
             let areNamedByMoments = suffixes.contains { $0.hasPrefix("@") }
             let known = SampleIDs.uniqueSuffixes(
                 of: entries.map { areNamedByMoments ? $0.moment?.readings.first : nil })
             if entries.count > 1, suffixes.allSatisfy(\.isEmpty) { firstOfSeveral.append(name) }
-            for (video, suffix) in zip(members, suffixes) {
+            for (video, suffix) in zip(indices, suffixes) {
                 guard let position = known.firstIndex(of: suffix) else { continue }
                 var entry = entries[position]
                 entry.name = videos[video].id

@@ -55,12 +55,12 @@ struct PromptSource {
     /// - Parameter matched: is called with the position of each sample that has a row.
     /// - Throws: `TestSetError` when none can be given.
     func give(
-        to samples: inout [Sample], _ members: [Int], besides excluded: [Sample] = [],
+        to samples: inout [Sample], _ indices: [Int], besides excluded: [Sample] = [],
         matched: (Int, PromptTable.Entry, PromptReading) -> Void = { _, _, _ in }
     ) throws
         -> MatchReport
     {
-        var videos = members.map { samples[$0] }
+        var videos = indices.map { samples[$0] }
         let assignment: PromptAssignment
         do {
             assignment = try assign(to: videos)
@@ -79,7 +79,7 @@ struct PromptSource {
         let isGuess = options.takesWholeRows && assignment.matching.rule?.isExact == false
         let rowsByPrompt = Dictionary(grouping: reading.entries.indices) { reading.entries[$0].prompt }
         let folders = reading.kind == .none ? nil : CategoryFolders(of: videos, reading)
-        for (index, var (partners, origin)) in zip(members, zip(assignment.matching.partners, origins)) {
+        for (index, var (partners, origin)) in zip(indices, zip(assignment.matching.partners, origins)) {
             // A video's own caption finds its row more surely than a position does.
             if isGuess, samples[index].row.origins[.prompt] != .guessed, let caption = samples[index].prompt,
                 let own = rowsByPrompt[caption], own.count == 1

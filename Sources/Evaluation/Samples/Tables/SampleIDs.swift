@@ -61,12 +61,12 @@ struct SampleIDs {
         var suffixes = samples.map { _ in "" }
         guard samples.contains(where: { $0.moment != nil }) else { return suffixes }
 
-        for members in samples.indices.grouped(by: { [samples[$0].id] + samples[$0].files }) {
-            let first = samples[members[0]]
+        for indices in samples.indices.grouped(by: { [samples[$0].id] + samples[$0].files }) {
+            let first = samples[indices[0]]
             let namesVideo =
-                members.count > 1 || first.files.contains { $0.fileName.withoutEnding == first.id }
+                indices.count > 1 || first.files.contains { $0.fileName.withoutEnding == first.id }
             guard namesVideo else { continue }
-            for (index, suffix) in zip(members, Self.suffixes(of: members.map { samples[$0].moment })) {
+            for (index, suffix) in zip(indices, Self.suffixes(of: indices.map { samples[$0].moment })) {
                 suffixes[index] = suffix
             }
         }
@@ -76,18 +76,18 @@ struct SampleIDs {
     private func tellApart(_ samples: inout [Sample], paths: [String?], areFinished: Bool = false) throws {
         // Files of one name in several folders go by their paths.
         func namesakes() -> [[Int]] { samples.indices.twins { samples[$0].id } }
-        for members in namesakes() where members.allSatisfy({ paths[$0] != nil }) {
-            for index in members { samples[index].id = paths[index] ?? "" }
+        for indices in namesakes() where indices.allSatisfy({ paths[$0] != nil }) {
+            for index in indices { samples[index].id = paths[index] ?? "" }
         }
         // One picture may be asked for with several prompts.
-        for members in namesakes() {
+        for indices in namesakes() {
             // Several annotators may describe a moment in the same words.
-            let areMoments = members.allSatisfy { samples[$0].row.moment?.certainty ?? .faint > .faint }
+            let areMoments = indices.allSatisfy { samples[$0].row.moment?.certainty ?? .faint > .faint }
             let mayRepeat =
-                areMoments && !areFinished || Set(members.map { samples[$0].prompt }).count == members.count
-            let haveOneInput = !areFinished && Set(members.map { samples[$0].files }).count == 1
-            guard mayRepeat, haveOneInput || members.allSatisfy({ paths[$0] != nil }) else { continue }
-            for (number, index) in members.enumerated() { samples[index].id += Self.suffix(ofRow: number) }
+                areMoments && !areFinished || Set(indices.map { samples[$0].prompt }).count == indices.count
+            let haveOneInput = !areFinished && Set(indices.map { samples[$0].files }).count == 1
+            guard mayRepeat, haveOneInput || indices.allSatisfy({ paths[$0] != nil }) else { continue }
+            for (number, index) in indices.enumerated() { samples[index].id += Self.suffix(ofRow: number) }
         }
         // Several models may have a video of one sample.
         for index in namesakes().joined() {

@@ -105,8 +105,8 @@ struct TableJoin {
             described[samples[index].id] = [prompted[index]]
         }
 
-        let members = samples.indices.filter { entries[$0]?.record != nil }
-        let rows = members.compactMap { index in
+        let indices = samples.indices.filter { entries[$0]?.record != nil }
+        let rows = indices.compactMap { index in
             entries[index]?.record.map { TestSetTable.Row(file: samples[index].file ?? "", record: $0) }
         }
         guard !rows.isEmpty else { return }
@@ -114,7 +114,7 @@ struct TableJoin {
             var table = try TestSetTable(matched: rows, key: key, options: source.options)
             try table.locateFiles(
                 in: index(of: tree) ?? FileIndex(endings: []), keepsIDs: false, source.options)
-            var completed = try zip(members, table.rows).map { index, row in
+            var completed = try zip(indices, table.rows).map { index, row in
                 var sample = try table.sample(row, from: prompted[index])
                 sample.prompt = prompted[index].prompt
                 sample.promptSource = prompted[index].promptSource

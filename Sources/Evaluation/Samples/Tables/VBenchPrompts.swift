@@ -116,9 +116,9 @@ extension VideoSet {
         for index in samples.indices where samples[index].row.dimensions == nil {
             samples[index].category = VBenchPrompts.otherCategory
         }
-        for members in samples.indices.grouped(by: { samples[$0].category }) {
-            let category = samples[members[0]].category
-            let parts = members.grouped { Set(samples[$0].row.dimensions ?? []) }
+        for indices in samples.indices.grouped(by: { samples[$0].category }) {
+            let category = samples[indices[0]].category
+            let parts = indices.grouped { Set(samples[$0].row.dimensions ?? []) }
             let dimensions = parts.map { samples[$0[0]].row.dimensions ?? [] }
             let isFirstEnough = Set(dimensions.map(\.first)).count == parts.count
             for (part, own) in zip(parts, dimensions) {

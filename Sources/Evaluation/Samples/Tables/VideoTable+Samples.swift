@@ -40,13 +40,13 @@ extension VideoTable {
     mutating func gatherSamples(_ counts: inout FileCounts) -> [Sample] {
         var samples: [Sample] = []
         var doubtful: String?
-        for members in rows.indices.grouped(by: { rows[$0].sample.id }) {
-            let videos = members.map { rows[$0].found }
-            var sample = rows[members[0]].sample
+        for indices in rows.indices.grouped(by: { rows[$0].sample.id }) {
+            let videos = indices.map { rows[$0].found }
+            var sample = rows[indices[0]].sample
             sample.video = nil
             for video in videos { sample.complete(by: video) }
             let own = InputCell.all.filter { $0.values(in: videos).subtracting([nil]).count > 1 }
-            for index in members { rows[index].ownCells = own }
+            for index in indices { rows[index].ownCells = own }
 
             // Different pictures beside the videos may be their first frames. If all videos have the same, it is no guess.
             let pictured = sample.image == nil ? videos.filter { $0.image != nil } : []

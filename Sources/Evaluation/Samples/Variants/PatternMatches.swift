@@ -140,9 +140,9 @@ struct PatternMatches {
         func folder(of video: FolderContents.Item) -> String? {
             FileTree.folders(around: video.path).first { readings[$0] != nil }
         }
-        return videos.grouped(by: folder).compactMap { members in
-            folder(of: members[0]).map {
-                Candidate(path: String($0.dropLast()), readings: readings[$0] ?? [], videos: members)
+        return videos.grouped(by: folder).compactMap { items in
+            folder(of: items[0]).map {
+                Candidate(path: String($0.dropLast()), readings: readings[$0] ?? [], videos: items)
             }
         }
     }

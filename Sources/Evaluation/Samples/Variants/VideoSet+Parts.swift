@@ -90,7 +90,7 @@ extension VideoSet {
         /// The files or folders that it stands for.
         var found: [String]
         /// Positions in `samples`.
-        var members: [Int]
+        var indices: [Int]
         /// Whether the path has the field `{sample}`, so that it leads to the prompt or image itself.
         var isOfOneSample = false
     }
@@ -99,12 +99,12 @@ extension VideoSet {
     mutating func places(of path: String) throws -> [InputPlace] {
         guard let pattern = FieldPattern(path) else {
             let found = PathPattern.hasWildcards(path) ? try PathPattern.paths(path) : [path]
-            return [InputPlace(path: path, found: found, members: Array(samples.indices))]
+            return [InputPlace(path: path, found: found, indices: Array(samples.indices))]
         }
         let resolved = try samples.indices.map { try place(ofVideo: $0, in: pattern) }
         let all = resolved.grouped(by: \.path).map { alike in
             var place = alike[0]
-            place.members = alike.flatMap(\.members)
+            place.indices = alike.flatMap(\.indices)
             return place
         }
         let missing = all.filter(\.found.isEmpty)
@@ -130,7 +130,7 @@ extension VideoSet {
         }
 
         var place = InputPlace(
-            path: pattern.filled(with: values), found: [], members: [index],
+            path: pattern.filled(with: values), found: [], indices: [index],
             isOfOneSample: pattern.fields.contains(FieldPattern.sample))
         for name in (names + names.map(FileName.withoutSeed)).uniqued() where place.found.isEmpty {
             values[FieldPattern.sample] = name

@@ -103,7 +103,7 @@ extension ExtractorRecord {
 }
 
 /// A video of a set, as far as its features in the store are found by it.
-package struct SetMember: Sendable, Hashable, Codable {
+package struct SetVideo: Sendable, Hashable, Codable {
     /// SHA-256 of what was seen of the file.
     package var content: String
     package var metadata: VideoMetadata
@@ -124,61 +124,61 @@ package struct SetMember: Sendable, Hashable, Codable {
 /// The features of a set of videos, read from the store whenever they are wanted.
 package struct StoredFeatureSet: FeatureSet {
     package let name: String
-    package let members: [SetMember]
+    package let videos: [SetVideo]
     private let interruption: Interruption?
     private let cache: FeatureCache
     /// What counts as one: a video, or a single picture of an array of images.
-    private let places: [(member: Int, row: Int?)]
+    private let places: [(video: Int, row: Int?)]
     /// The array that was read last: its pictures are asked for one after another.
     private let recent = Recent()
 
     private final class Recent: Sendable {
-        let array = Mutex<(member: Int, key: FeatureKey, features: Tensor)?>(nil)
+        let array = Mutex<(video: Int, key: FeatureKey, features: Tensor)?>(nil)
     }
 
-    package init(name: String, members: [SetMember], cache: FeatureCache, interruption: Interruption? = nil) {
+    package init(name: String, videos: [SetVideo], cache: FeatureCache, interruption: Interruption? = nil) {
         self.interruption = interruption
-        (self.name, self.members, self.cache) = (name, members, cache)
-        places = members.enumerated().flatMap { index, member -> [(member: Int, row: Int?)] in
-            guard member.metadata.areImages == true else { return [(index, nil)] }
-            return (0..<(member.metadata.frames ?? 0)).map { (index, $0) }
+        (self.name, self.videos, self.cache) = (name, videos, cache)
+        places = videos.enumerated().flatMap { index, video -> [(video: Int, row: Int?)] in
+            guard video.metadata.areImages == true else { return [(index, nil)] }
+            return (0..<(video.metadata.frames ?? 0)).map { (index, $0) }
         }
     }
 
     package var count: Int { places.count }
 
-    package func metadata(of video: Int) -> VideoMetadata { members[places[video].member].metadata }
+    package func metadata(of video: Int) -> VideoMetadata { videos[places[video].video].metadata }
 
     package func sample(of video: Int) -> String? {
-        places[video].row == nil ? members[places[video].member].sample : nil
+        places[video].row == nil ? videos[places[video].video].sample : nil
     }
 
     package func weights(_ key: FeatureKey) -> String? { cache.weights(key) }
 
     package func checkInterruption() throws { try interruption?.check() }
 
-    package func replacing(members: [SetMember]) -> StoredFeatureSet {
-        StoredFeatureSet(name: name, members: members, cache: cache, interruption: interruption)
+    package func replacing(videos: [SetVideo]) -> StoredFeatureSet {
+        StoredFeatureSet(name: name, videos: videos, cache: cache, interruption: interruption)
     }
 
     package func features(_ key: FeatureKey, of video: Int) throws -> Tensor {
         try checkInterruption()
-        let (member, row) = places[video]
-        guard let row else { return try feature(key, of: members[member]) }
+        let (videoIndex, row) = places[video]
+        guard let row else { return try feature(key, of: videos[videoIndex]) }
         return try recent.array.withLock { recent in
-            let known = recent.flatMap { $0.member == member && $0.key == key ? $0.features : nil }
-            let features = try known ?? feature(key, of: members[member])
-            recent = (member, key, features)
+            let known = recent.flatMap { $0.video == videoIndex && $0.key == key ? $0.features : nil }
+            let features = try known ?? feature(key, of: videos[videoIndex])
+            recent = (videoIndex, key, features)
             return features[row..<row + 1]
         }
     }
 
     package func prompt(_ key: FeatureKey, of video: Int) throws -> Tensor {
-        try feature(key, of: members[places[video].member])
+        try feature(key, of: videos[places[video].video])
     }
 
-    private func feature(_ key: FeatureKey, of member: SetMember) throws -> Tensor {
-        guard let address = address(key, of: member) else {
+    private func feature(_ key: FeatureKey, of video: SetVideo) throws -> Tensor {
+        guard let address = address(key, of: video) else {
             throw MetricError.missingInput(sample: name, input: .prompt)
         }
         guard let record = try cache.store.feature(address) else {
@@ -188,15 +188,15 @@ package struct StoredFeatureSet: FeatureSet {
     }
 
     /// Where a feature is kept; nil for that of a prompt that the video does not have.
-    private func address(_ key: FeatureKey, of member: SetMember) -> FeatureRecord.Address? {
-        guard key.isText else { return cache.address(key, of: .frames(member.content, member.metadata)) }
-        return member.prompt.map { cache.address(key, of: .prompt($0)) }
+    private func address(_ key: FeatureKey, of video: SetVideo) -> FeatureRecord.Address? {
+        guard key.isText else { return cache.address(key, of: .frames(video.content, video.metadata)) }
+        return video.prompt.map { cache.address(key, of: .prompt($0)) }
     }
 
-    /// Members that lack one of the features, as after the cache was pruned.
-    package func lacking(_ keys: [FeatureKey]) throws -> [SetMember] {
-        try members.filter { member in
-            let addresses = Set(keys.compactMap { address($0, of: member) })
+    /// Videos that lack one of the features, as after the cache was pruned.
+    package func lacking(_ keys: [FeatureKey]) throws -> [SetVideo] {
+        try videos.filter { video in
+            let addresses = Set(keys.compactMap { address($0, of: video) })
             return try cache.store.present(Array(addresses)).count < addresses.count
         }
     }
@@ -204,7 +204,7 @@ package struct StoredFeatureSet: FeatureSet {
     /// Names the set's contents, whatever the videos' places.
     package var contentHash: String {
         SHA256.hex(
-            of: members.map { "\($0.content) \($0.metadata.framesPerSecond) \($0.prompt ?? "")" }
+            of: videos.map { "\($0.content) \($0.metadata.framesPerSecond) \($0.prompt ?? "")" }
                 .joined(separator: "\n").utf8)
     }
 }

@@ -10,7 +10,7 @@ package struct SetDetails: Codable {
     /// compared pair by pair.
     package var pairing: String?
     /// The videos of the reference that belong to no row, so that the value can be computed again from the store.
-    package var reference: [SetMember]?
+    package var reference: [SetVideo]?
     /// The samples that are left out of the set because they have no reference clip.
     package var omittedSamples: [String]?
     /// Paths of reference videos that were not used.

@@ -9,8 +9,8 @@ package struct SetDifference {
     package var kind: ScoreFact.Kind
     package var caution: SetValue.Caution
 
-    package static func all(of videos: [SetMember], from real: [SetMember]) -> [SetDifference] {
-        func formats(_ set: [SetMember]) -> [VideoHeader] {
+    package static func all(of videos: [SetVideo], from real: [SetVideo]) -> [SetDifference] {
+        func formats(_ set: [SetVideo]) -> [VideoHeader] {
             set.map(\.metadata).map {
                 VideoHeader(
                     width: $0.width, height: $0.height, frames: $0.areImages == true ? nil : $0.frames)

@@ -27,15 +27,15 @@ package struct SetScoreKey: Hashable {
     let referenceStatistics: String?
 
     init(
-        _ metric: MetricInfo, readsPrompts: Bool, videos: [SetMember], referenceVideos: [SetMember]?,
+        _ metric: MetricInfo, readsPrompts: Bool, videos: [SetVideo], referenceVideos: [SetVideo]?,
         referenceStatistics: String?
     ) {
         let samples = (videos + (referenceVideos ?? [])).compactMap(\.sample).uniqued()
         let groups = Dictionary(uniqueKeysWithValues: zip(samples, 0...))
-        func video(_ member: SetMember) -> Video {
+        func video(_ setVideo: SetVideo) -> Video {
             Video(
-                content: member.content, framesPerSecond: member.metadata.framesPerSecond,
-                prompt: readsPrompts ? member.prompt : nil, group: member.sample.flatMap { groups[$0] })
+                content: setVideo.content, framesPerSecond: setVideo.metadata.framesPerSecond,
+                prompt: readsPrompts ? setVideo.prompt : nil, group: setVideo.sample.flatMap { groups[$0] })
         }
         self.metric = metric.id
         version = metric.version

@@ -73,25 +73,25 @@ package struct VideoSets {
     package func set(of variantIndex: Int, _ metric: any SetMetric, without omitted: [String]? = nil)
         -> StoredFeatureSet
     {
-        let members = videos(of: variantIndex, metric.descriptor.id, without: omitted).compactMap {
-            video -> SetMember? in
+        let setVideos = videos(of: variantIndex, metric.descriptor.id, without: omitted).compactMap {
+            video -> SetVideo? in
             let prompt = video.inputs.map(\.values.prompt) ?? samples[video.sample]?.prompt
             guard let file = video.file else { return nil }
             let planned = plan.view(of: video)
             // A store that cannot be read fails with its reason when the features are loaded.
             let view =
                 (try? StoredFindings(store: cache.store).completed(planned, sha256: file.sha256)) ?? planned
-            return SetMember(
+            return SetVideo(
                 content: view.content(file.sha256), metadata: view.metadata(of: VideoMetadata(file)),
                 prompt: prompt, sample: video.sample)
         }
         return StoredFeatureSet(
-            name: plan.variants[variantIndex].id, members: members, cache: cache, interruption: interruption)
+            name: plan.variants[variantIndex].id, videos: setVideos, cache: cache, interruption: interruption)
     }
 
     /// A set of real videos.
-    package func reference(_ members: [SetMember]) -> StoredFeatureSet {
-        StoredFeatureSet(name: "reference videos", members: members, cache: cache, interruption: interruption)
+    package func reference(_ videos: [SetVideo]) -> StoredFeatureSet {
+        StoredFeatureSet(name: "reference videos", videos: videos, cache: cache, interruption: interruption)
     }
 
     /// The metric as the plan has it, if this program computes the same; nil otherwise.
@@ -114,8 +114,8 @@ package struct VideoSets {
     {
         let statistics = metric.isCompared && reference == nil ? plan.reference?.hash : nil
         return SetScoreKey(
-            planned, readsPrompts: !metric.descriptor.promptFeatures.isEmpty, videos: videos.members,
-            referenceVideos: reference?.members, referenceStatistics: statistics)
+            planned, readsPrompts: !metric.descriptor.promptFeatures.isEmpty, videos: videos.videos,
+            referenceVideos: reference?.videos, referenceStatistics: statistics)
     }
 }
 

@@ -21,7 +21,7 @@ extension ResolvedPlan {
                 title: plan.testSet.title, frames: plan.testSet.settings.frames,
                 width: plan.testSet.settings.width, height: plan.testSet.settings.height,
                 framesPerSecond: plan.testSet.settings.framesPerSecond),
-            samples: members, variants: plan.variants, encoding: plan.encoding,
+            samples: samples, variants: plan.variants, encoding: plan.encoding,
             arithmetic: plan.arithmetic, metrics: plan.metrics,
             codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))
     }

@@ -100,7 +100,7 @@ package struct ReuseDecision {
             Dictionary(
                 grouping: videos.filter { plan.variants[$0.variantIndex].id == variant.id }, by: \.sample)
         }
-        return work.plan.members.flatMap { sample in
+        return work.plan.samples.flatMap { sample in
             variant.seeds.map(\.stored).map { seed in
                 let key = GenerationKey(
                     generator: generator, sample: sample, seed: seed, encoding: plan.encoding)

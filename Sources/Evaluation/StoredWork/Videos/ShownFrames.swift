@@ -19,10 +19,10 @@ package final class ShownFrames: Sendable {
     /// Those that sheets show unless videos fail: the first of the first categories.
     private let samples: Set<String>
 
-    package init(_ members: [SampleRecord]) {
-        let groups = Dictionary(grouping: members, by: \.category)
+    package init(_ sampleRecords: [SampleRecord]) {
+        let groups = Dictionary(grouping: sampleRecords, by: \.category)
         samples = Set(
-            members.map(\.category).uniqued().prefix(Self.rowLimit).flatMap { category in
+            sampleRecords.map(\.category).uniqued().prefix(Self.rowLimit).flatMap { category in
                 groups[category, default: []].prefix(Self.categoryLimit).map(\.id)
             })
     }
