@@ -153,11 +153,11 @@ enum LaTeXText {
                 ? [option] : option.split(separator: " ").map(String.init)
         }
         var lines: [String] = []
-        for (place, text) in parts.enumerated() {
+        for (index, text) in parts.enumerated() {
             if let last = lines.last, last.count + text.count < lineLetters {
                 lines[lines.count - 1] = last + " " + text
             } else {
-                lines.append((place == 0 ? "" : "    ") + text)
+                lines.append((index == 0 ? "" : "    ") + text)
             }
         }
         return lines.joined(separator: " \\\n")

@@ -204,7 +204,7 @@ extension Table {
         guard rows.joined().contains(where: { $0.emphasis != .none }) else { return "" }
         let hasRunnersUp = rows.joined().contains { $0.emphasis == .runnerUp }
         return switch rule {
-        case .places: hasRunnersUp ? " Bold: best; underlined: second best." : " Bold: best."
+        case .ranks: hasRunnersUp ? " Bold: best; underlined: second best." : " Bold: best."
         case .best: " Bold: best; italics: not significantly worse." + untestedNote
         case .ties: " Bold: best, or not significantly worse." + untestedNote
         }

@@ -86,10 +86,10 @@ struct CaveatText {
             return
                 "Variants without T.Cond or S.Cond were not retrained: the component is only switched off at inference."
         }
-        let places = allVariants.filter { variants.contains($0.id) }.map {
+        let scopes = allVariants.filter { variants.contains($0.id) }.map {
             "\(Phrase.list($0.removedAtInference)) in “\($0.title)”"
         }
-        return "Not retrained, but only switched off at inference: \(places.joined(separator: "; "))."
+        return "Not retrained, but only switched off at inference: \(scopes.joined(separator: "; "))."
     }
 
     private func defects(_ alike: [Caveat], like first: ModelDefect) -> String {
@@ -109,8 +109,8 @@ struct CaveatText {
         var rule = ""
         for same in alike.grouped(by: { Caveat(kind: $0.kind, variants: $0.variants) }) {
             guard case .notRanked(let reason, let lacksSamples) = same[0].kind else { continue }
-            let place = same[0].metric == nil ? "" : " in \(Phrase.names(metrics(of: same)))"
-            entries.append("\(name(same[0].variants[0]))\(place) (\(reason))")
+            let scope = same[0].metric == nil ? "" : " in \(Phrase.names(metrics(of: same)))"
+            entries.append("\(name(same[0].variants[0]))\(scope) (\(reason))")
             if !lacksSamples { rule = " " + Self.rankingRule }
         }
         let start = context.report.ranked.isEmpty ? "Not ranked" : "Not ranked with the others"

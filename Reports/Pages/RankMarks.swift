@@ -22,7 +22,7 @@ struct RankMarks {
             guard !report.isNoise(metric) else { return }
             for variantID in shown where printed(variantID) == values[0] { emphases[variantID] = .best }
         }
-        if report.emphasisRule == .places {
+        if report.emphasisRule == .ranks {
             // The last place is no second best.
             guard values.count > 2 else { return }
             for variantID in shown where printed(variantID) == values[1] { emphases[variantID] = .runnerUp }
@@ -53,10 +53,10 @@ extension Report {
     enum EmphasisRule {
         case best, ties
         /// The best value and the second best, whatever the tests say.
-        case places
+        case ranks
     }
 
-    var emphasisRule: EmphasisRule { bold == .ties ? .ties : style.isPlain ? .places : .best }
+    var emphasisRule: EmphasisRule { bold == .ties ? .ties : style.isPlain ? .ranks : .best }
 }
 
 extension Leaders {
@@ -66,7 +66,7 @@ extension Leaders {
     package func emphasis(
         _ variantID: String, _ bold: Report.Bold = .best, printed: (String) -> String? = { $0 }
     ) -> Table.Emphasis {
-        guard let place = places[variantID] else { return .none }
-        return place < best || bold == .ties || printed(variantID) == printed(variantIDs[0]) ? .best : .second
+        guard let rank = ranks[variantID] else { return .none }
+        return rank < best || bold == .ties || printed(variantID) == printed(variantIDs[0]) ? .best : .second
     }
 }

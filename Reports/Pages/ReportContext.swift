@@ -276,13 +276,14 @@ extension ReportContext {
     }
 
     /// Names a number to `i2vbench explain`; nil where no single run has it.
-    func address(_ table: String, _ variant: Variant, _ metric: MetricInfo, _ place: String = "") -> String? {
+    func address(_ table: String, _ variant: Variant, _ metric: MetricInfo, _ suffix: String = "") -> String?
+    {
         // A run of its own knows nothing of the samples that variants of other runs lack.
         let isOfSeveral = content.sources != nil && grid.usesSharedSamples(variant.id, in: metric)
         guard !isOfSeveral || table == "videos", let source = content.source(of: variant, metric) else {
             return nil
         }
-        return "\(source.shownName):\(table):\(source.title)/\(metric.id)\(place)"
+        return "\(source.shownName):\(table):\(source.title)/\(metric.id)\(suffix)"
     }
 }
 

@@ -108,7 +108,7 @@ private final class DrawnTexts: NSObject, XMLParserDelegate {
             series: titles.enumerated().map { place, title in
                 let (intercept, slope) = (212.4 + 31 * Double(place), 41_000 - 6000 * Double(place))
                 return .init(
-                    title: title, place: place,
+                    title: title, index: place,
                     points: counts.enumerated().map { index, count in
                         .init(
                             count: count,
@@ -142,13 +142,13 @@ private final class DrawnTexts: NSObject, XMLParserDelegate {
     @Test func survivesSparseSeries() {
         let empty = ExtrapolationChart(
             title: "t", subtitle: "s", axisTitle: "a",
-            series: [.init(title: "flat", place: 0, points: [], intercept: 0, slope: 0)])
+            series: [.init(title: "flat", index: 0, points: [], intercept: 0, slope: 0)])
         #expect(!empty.svg.contains("NaN") && !empty.svg.contains("–\""))
         let single = ExtrapolationChart(
             title: "t", subtitle: "s", axisTitle: "a",
             series: [
                 .init(
-                    title: "one", place: 9, points: [.init(count: 3, value: 5)], intercept: -4, slope: 27)
+                    title: "one", index: 9, points: [.init(count: 3, value: 5)], intercept: -4, slope: 27)
             ])
         #expect(XMLParser(data: Data(single.svg.utf8)).parse())
     }

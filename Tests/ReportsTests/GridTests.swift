@@ -7,10 +7,10 @@ import Testing
 
 @Suite struct GridTests {
     @Test func theFrontHoldsWhatNothingBeats() {
-        #expect(ParetoFront.places([(1, 5), (2, 4), (1.5, 3), (3, 1), (2, 4)]) == [0, 1, 4, 3])
-        #expect(ParetoFront.places([(1, 1), (.nan, 9), (2, 2)]) == [2])
-        #expect(ParetoFront.places([(1, 2), (1, 3)]) == [1])
-        #expect(ParetoFront.places([]).isEmpty)
+        #expect(ParetoFront.order([(1, 5), (2, 4), (1.5, 3), (3, 1), (2, 4)]) == [0, 1, 4, 3])
+        #expect(ParetoFront.order([(1, 1), (.nan, 9), (2, 2)]) == [2])
+        #expect(ParetoFront.order([(1, 2), (1, 3)]) == [1])
+        #expect(ParetoFront.order([]).isEmpty)
     }
 
     @Test func theTableMarksTheFront() throws {

@@ -92,8 +92,8 @@ struct Case: Sendable, CustomTestStringConvertible {
         let matching = try SampleMatching(lists, for: use, by: choice)
         guard lists.count > 2 else { return (Set(matching.pairs.map { [$0, $1] }), matching) }
         var pairs: Set<[Int?]> = []
-        for sample in Set(matching.places.joined().map(\.sample)) {
-            let videos = matching.places.map { list in
+        for sample in Set(matching.matches.joined().map(\.sample)) {
+            let videos = matching.matches.map { list in
                 list.enumerated().filter { $0.element.sample == sample }
             }
             let seeds = Set(videos.joined().compactMap(\.element.seed))

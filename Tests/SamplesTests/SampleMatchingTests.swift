@@ -84,22 +84,22 @@ struct SeedTests {
         let names = ["cat", "cow", "dog"].flatMap { name in (0..<3).map { "\(name)_seed\($0)" } }
         let lists = [names.filter { !["cat_seed1", "cat_seed2"].contains($0) }, names]
         let matching = try SampleMatching(lists.map { $0.map { .init($0) } }, for: .models)
-        #expect(Set(matching.places.joined().map(\.sample)).count == 3)
+        #expect(Set(matching.matches.joined().map(\.sample)).count == 3)
     }
 
     @Test func seedsAreNumbers() {
-        let found = SampleMatching.places(inOneFolder: ["cat_seed42", "cat_seed07", "dog_seed42"])
+        let found = SampleMatching.matches(inOneFolder: ["cat_seed42", "cat_seed07", "dog_seed42"])
         #expect(found.map(\.sample) == [0, 0, 1])
         #expect(found.map(\.seed) == [42, 7, 42])
-        let formats = SampleMatching.places(inOneFolder: ["0.mp4", "0.gif", "1.mp4", "1.gif"])
+        let formats = SampleMatching.matches(inOneFolder: ["0.mp4", "0.gif", "1.mp4", "1.gif"])
         #expect(Set(formats.map(\.sample)).count == 4)
-        let folders = SampleMatching.places(inOneFolder: ["seed_1/cat", "seed_2/cat", "dog/seed=1"])
+        let folders = SampleMatching.matches(inOneFolder: ["seed_1/cat", "seed_2/cat", "dog/seed=1"])
         #expect(folders == [.init(sample: 0, seed: 1), .init(sample: 0, seed: 2), .init(sample: 1, seed: 1)])
     }
 
     @Test func table() {
         for row in Case.rows where row["use"] as? String == "seeds" {
-            let found = SampleMatching.places(inOneFolder: row["samples"] as? [String] ?? [])
+            let found = SampleMatching.matches(inOneFolder: row["samples"] as? [String] ?? [])
             let groups = Dictionary(grouping: found.indices) { found[$0].sample }.values
             #expect(Set(groups) == Set(row["pairs"] as? [[Int]] ?? []), "\(row["id"] ?? "")")
         }

@@ -153,8 +153,8 @@ struct I2VBenchLayout: DatasetLayout {
             ? [name] : DatasetFiles.videoEndings.map { "\(name).\($0)" }
         let inside = media == "." ? "" : "\(media)/"
         let folders = [stated, written?.text].compactMap(\.self).map { "\(inside)\($0)/" }
-        let places = (name.contains("/") ? [inside] + folders : folders + [inside]) + [""]
-        let paths = files.flatMap { file in places.map { $0 + file } }
+        let candidates = (name.contains("/") ? [inside] + folders : folders + [inside]) + [""]
+        let paths = files.flatMap { file in candidates.map { $0 + file } }
 
         var match = data.match(anyOf: paths)
         if match == .missing {
@@ -186,20 +186,20 @@ struct I2VBenchLayout: DatasetLayout {
         _ file: String, _ columns: [String], to entries: inout [DatasetEntry],
         _ set: (inout DatasetEntry, [String]) -> Void
     ) throws {
-        let places = Dictionary(grouping: entries.indices) { entries[$0].id.fileName }
+        let indicesByName = Dictionary(grouping: entries.indices) { entries[$0].id.fileName }
         let rows = try AnnotationRows.flattened(
             file, columns: [Columns.file, columns], holders: Columns.holders, text: columns[0])
         for row in rows {
             let name = try row.require(Columns.file).text
             let stem = Self.stem(name)
-            let found = (places[stem.fileName] ?? []).filter { index in
+            let found = (indicesByName[stem.fileName] ?? []).filter { index in
                 stem.parentFolder.isEmpty || entries[index].id.hasSuffix(stem)
             }
             guard found.count == 1 else {
                 throw TestSetError.unknownName(
                     file: file, line: row.line, kind: found.isEmpty ? "video" : "single video", name: name,
                     nearest: found.isEmpty
-                        ? NearestNames.nearest(to: stem.fileName, in: places.keys.sorted())
+                        ? NearestNames.nearest(to: stem.fileName, in: indicesByName.keys.sorted())
                         : found.map { entries[$0].id })
             }
             let words = try row.labels(columns)

@@ -64,7 +64,7 @@ package struct VBenchFiles: Sendable {
                 return (name, metric ?? (mode == .short ? shortMetric : nil))
             }
         }
-        return report.content.variants.enumerated().flatMap { place, variant in
+        return report.content.variants.enumerated().flatMap { index, variant in
             zip(modes, metrics).compactMap { mode, metrics -> Export? in
                 let values = metrics.compactMap { name, metric in
                     // Of all videos, also where tables leave out samples that other variants lack.
@@ -74,7 +74,7 @@ package struct VBenchFiles: Sendable {
                     }
                 }
                 guard !values.isEmpty else { return nil }
-                let stem = Self.name(place, variant) + (mode == .long ? "_long" : "")
+                let stem = Self.name(index, variant) + (mode == .long ? "_long" : "")
                 return Export(variant: variant, mode: mode, stem: stem, values: values)
             }
         }
@@ -142,8 +142,8 @@ package struct VBenchFiles: Sendable {
         return lines
     }
 
-    private static func name(_ place: Int, _ variant: Variant) -> String {
-        "vbench/\(place + 1)-\(FileSlug.text(variant.title))"
+    private static func name(_ index: Int, _ variant: Variant) -> String {
+        "vbench/\(index + 1)-\(FileSlug.text(variant.title))"
     }
 
     /// The videos under the names by which VBench's own scripts find them, `PROMPT-0.mp4`: paths below the report, with
@@ -151,7 +151,7 @@ package struct VBenchFiles: Sendable {
     package func officialNames() -> [(path: String, file: String)] {
         let prompts = samples.compactMapValues(\.prompt)
         let samples = Dictionary(grouping: prompts, by: \.value)
-        return report.content.variants.enumerated().flatMap { place, variant in
+        return report.content.variants.enumerated().flatMap { position, variant in
             let own = Dictionary(grouping: videos.filter { $0.key.variantID == variant.id }, by: \.key.sample)
             return own.sorted { $0.key < $1.key }.flatMap { sample, videos in
                 let prompt = prompts[sample].flatMap {
@@ -161,7 +161,7 @@ package struct VBenchFiles: Sendable {
                 return videos.sorted { $0.key < $1.key }.enumerated().map { index, video in
                     let ending = (video.value as NSString).pathExtension
                     let file = "\(name)-\(index)" + (ending.isEmpty ? "" : ".\(ending)")
-                    return ("\(Self.name(place, variant))/\(file)", video.value)
+                    return ("\(Self.name(position, variant))/\(file)", video.value)
                 }
             }
         }

@@ -25,14 +25,14 @@ package struct CSVRenderer: Sendable {
         let variantIndices = Dictionary(
             uniqueKeysWithValues: content.variants.enumerated().map { ($1.id, $0) })
         let metrics = Dictionary(uniqueKeysWithValues: content.metrics.enumerated().map { ($1.id, $0) })
-        func place(_ score: ReportContent.Score) -> (Int, Int, String, UInt64, String) {
+        func sortKey(_ score: ReportContent.Score) -> (Int, Int, String, UInt64, String) {
             (
                 variantIndices[score.video.variantID] ?? 0, metrics[score.metric] ?? 0, score.video.sample,
                 score.video.seed ?? 0, score.video.category
             )
         }
-        let places = content.scores.map(place)
-        return places.indices.sorted { places[$0] < places[$1] }.map { index -> [String] in
+        let sortKeys = content.scores.map(sortKey)
+        return sortKeys.indices.sorted { sortKeys[$0] < sortKeys[$1] }.map { index -> [String] in
             let score = content.scores[index]
             let variant = content.variants[variantIndices[score.video.variantID] ?? 0]
             let metric = content.metrics[metrics[score.metric] ?? 0]
@@ -115,9 +115,9 @@ extension TablesCSV {
         var lines = [["Table"] + columns.map(\.title)]
         for (index, table) in tables.enumerated() {
             let title = table.title.map(\.plain).joined()
-            let places = columns.map(headers[index].firstIndex)
+            let indices = columns.map(headers[index].firstIndex)
             for cells in parts[index].dropFirst() {
-                lines.append([title] + places.map { place in place.map { cells[$0] } ?? "" })
+                lines.append([title] + indices.map { position in position.map { cells[$0] } ?? "" })
             }
         }
         return CSVText.lines(lines)

@@ -23,8 +23,8 @@ enum ChartStyle {
         let arrow = text.hasSuffix(" ↑") || text.hasSuffix(" ↓") ? 2 : 0
         while rest.count - arrow > limit {
             let window = Array(rest.prefix(limit + 1))
-            let end = window.indices.last { place in
-                place > limit / 3 && (window[place] == " " || "-_/,@+:.".contains(window[place - 1]))
+            let end = window.indices.last { index in
+                index > limit / 3 && (window[index] == " " || "-_/,@+:.".contains(window[index - 1]))
             }
             let length = end ?? limit * 5 / 6
             lines.append(String(rest.prefix(length)).trimmingSpaces)

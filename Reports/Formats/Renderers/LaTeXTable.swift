@@ -22,7 +22,7 @@ struct LaTeXTable {
         self.label = label
         widest = table.width?.points ?? (label == nil ? 1.4 : 1.2) * Self.textWidth
         let rows = table.rows.indices.filter { !table.isTitle($0) }.map { table.rows[$0] }
-        columns = table.columns.enumerated().map { place, head in Column(head, rows.map { $0[place] }) }
+        columns = table.columns.enumerated().map { index, head in Column(head, rows.map { $0[index] }) }
     }
 
     var float: LaTeXRenderer.Float {
@@ -40,12 +40,12 @@ struct LaTeXTable {
         // With a star, a table is as wide as the page where an article has two columns.
         let points = width(Array(columns.indices), at: size)
         let kind = label != nil && min(points, widest) > PageWidth.column.points ? "table*" : "table"
-        let place = label == nil ? "H" : "t"
+        let placement = label == nil ? "H" : "t"
         let floats = parts(at: size).enumerated().map { number, tabulars in
             let isFirst = number == 0
             let name = label.map { "\n  \\label{tab:\($0)}" } ?? ""
             return """
-                \\begin{\(kind)}[\(place)]
+                \\begin{\(kind)}[\(placement)]
                   \\centering
                   \\caption{\(table.latexForms.title(otherwise: title))\(isFirst ? "" : " (continued)")}\(isFirst ? name : "")
                   \(size.command)\\setlength{\\tabcolsep}{\(Int(size.gap))pt}\\renewcommand{\\arraystretch}{1.15}
@@ -148,8 +148,8 @@ struct LaTeXTable {
     }
 
     /// Points that some columns take.
-    private func width(_ places: [Int], at size: Size) -> Double {
-        places.reduce(-2 * size.gap) {
+    private func width(_ indices: [Int], at size: Size) -> Double {
+        indices.reduce(-2 * size.gap) {
             $0 + (room($1, at: size) ?? columns[$1].width * size.em) + 2 * size.gap
         }
     }
@@ -200,11 +200,11 @@ struct LaTeXTable {
     // MARK: - Text
 
     /// Centred, so that what is a little wider than the text keeps to its middle.
-    private func tabular(_ places: [Int], _ rows: Range<Int>, at size: Size) -> String {
-        let specification = places.map { column in
+    private func tabular(_ indices: [Int], _ rows: Range<Int>, at size: Size) -> String {
+        let specification = indices.map { column in
             room(column, at: size).map { "p{\(Int($0.rounded(.up)))pt}" } ?? columns[column].alignment
         }.joined()
-        let header = places.map { column in
+        let header = indices.map { column in
             let lines = columns[column].heading.map { table.columns[column].latex ?? LaTeXText.escaped($0) }
             return lines.count == 1
                 ? lines[0]
@@ -213,10 +213,10 @@ struct LaTeXTable {
         let body = rows.map { row in
             let cells =
                 table.isTitle(row)
-                ? ["\\multicolumn{\(places.count)}{@{}l@{}}{\(Self.cell(table.rows[row][0]))}"]
-                : places.map { column in
+                ? ["\\multicolumn{\(indices.count)}{@{}l@{}}{\(Self.cell(table.rows[row][0]))}"]
+                : indices.map { column in
                     // The last column cannot say that its lines are not stretched.
-                    let isRagged = columns[column].text != nil && column != places.last
+                    let isRagged = columns[column].text != nil && column != indices.last
                     return (isRagged ? "\\raggedright " : "") + Self.cell(table.rows[row][column])
                 }
             let rule = table.groupStarts.contains(row) && row > rows.lowerBound ? "    \\midrule\n" : ""

@@ -33,7 +33,7 @@ struct Workbook {
                     .number(group.summary.mean), Cell(group.interval?.lower), Cell(group.interval?.upper),
                 ]
             })
-        let scores = Dictionary(uniqueKeysWithValues: content.scores.map { ($0.place, $0.value) })
+        let scores = Dictionary(uniqueKeysWithValues: content.scores.map { ($0.address, $0.value) })
         let scored = Set(content.scores.lazy.filter { $0.value != nil }.map(\.metric))
         let metrics = content.metrics.filter { scored.contains($0.id) }
         /// Spreadsheets keep 15 digits of a number.
@@ -72,24 +72,24 @@ struct Workbook {
         let office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
         let package = "http://schemas.openxmlformats.org/package/2006"
         let type = "application/vnd.openxmlformats-officedocument.spreadsheetml"
-        let places = sheets.indices.map { $0 + 1 }
+        let numbers = sheets.indices.map { $0 + 1 }
         func relation(_ id: Int, _ kind: String, _ target: String) -> String {
             "<Relationship Id=\"r\(id)\" Type=\"\(office)/\(kind)\" Target=\"\(target)\"/>"
         }
         func relations(_ content: String) -> String {
             "<Relationships xmlns=\"\(package)/relationships\">\(content)</Relationships>"
         }
-        let sheetTypes: String = places.map {
+        let sheetTypes: String = numbers.map {
             "<Override PartName=\"/sheet\($0).xml\" ContentType=\"\(type).worksheet+xml\"/>"
         }.joined()
         let types: String =
             "<Types xmlns=\"\(package)/content-types\"><Default Extension=\"rels\" "
             + "ContentType=\"application/vnd.openxmlformats-package.relationships+xml\"/>"
             + "<Override PartName=\"/workbook.xml\" ContentType=\"\(type).sheet.main+xml\"/>\(sheetTypes)</Types>"
-        let sheetNames: String = Swift.zip(places, sheets).map {
+        let sheetNames: String = Swift.zip(numbers, sheets).map {
             "<sheet name=\"\($1.title)\" sheetId=\"\($0)\" r:id=\"r\($0)\"/>"
         }.joined()
-        let sheetRelations: String = places.map { relation($0, "worksheet", "sheet\($0).xml") }.joined()
+        let sheetRelations: String = numbers.map { relation($0, "worksheet", "sheet\($0).xml") }.joined()
         let parts: [(String, String)] = [
             ("[Content_Types].xml", types),
             ("_rels/.rels", relations(relation(1, "officeDocument", "workbook.xml"))),
@@ -99,10 +99,11 @@ struct Workbook {
             ),
             ("_rels/workbook.xml.rels", relations(sheetRelations)),
         ]
-        let bodies: [(String, String)] = Swift.zip(places, sheets).map { place, sheet in
+        let bodies: [(String, String)] = Swift.zip(numbers, sheets).map { number, sheet in
             let rows: String = sheet.rows.map(Self.row).joined()
             return (
-                "sheet\(place).xml", "<worksheet xmlns=\"\(main)\"><sheetData>\(rows)</sheetData></worksheet>"
+                "sheet\(number).xml",
+                "<worksheet xmlns=\"\(main)\"><sheetData>\(rows)</sheetData></worksheet>"
             )
         }
         let declaration = "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n"

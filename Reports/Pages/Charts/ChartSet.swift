@@ -109,14 +109,14 @@ struct ChartSet {
 
     /// The values of sets over 1/N, with the lines that end at infinitely many videos.
     private mutating func extrapolation(_ metric: MetricInfo) -> Chart? {
-        let found = report.content.variants.enumerated().compactMap { place, variant in
-            report.content.set(variant.id, metric.id).map { (place: place, variant: variant, value: $0) }
+        let found = report.content.variants.enumerated().compactMap { index, variant in
+            report.content.set(variant.id, metric.id).map { (index: index, variant: variant, value: $0) }
         }
-        let series = found.compactMap { place, variant, value -> ExtrapolationChart.Series? in
+        let series = found.compactMap { index, variant, value -> ExtrapolationChart.Series? in
             guard !value.points.isEmpty else { return nil }
             let scale = metric.scale
             return .init(
-                title: variant.title, place: place,
+                title: variant.title, index: index,
                 points: value.points.map {
                     .init(count: $0.count, value: $0.value * scale, spread: $0.spread.map { $0 * scale })
                 }, intercept: value.limit.map { $0 * scale }, slope: value.slope.map { $0 * scale },

@@ -130,7 +130,7 @@ struct CostTradeOff {
                 name: labels[entry.variant.id], colour: role, shape: 0, x: entry.cost,
                 y: (mean ?? .nan) * metric.scale)
         }
-        let front = ParetoFront.places(points.map { (x: -$0.x, y: metric.sign * $0.y) })
+        let front = ParetoFront.order(points.map { (x: -$0.x, y: metric.sign * $0.y) })
         let weights = ChartSet.labels([metric.weights] + entries.map(\.variant.namedWeights))
         let description =
             "Points: \(unit) per video, \(metric.title). "

@@ -172,19 +172,19 @@ struct DriftChart: Drawing {
             (horizontal.position(point.time), vertical.position(value * panel.scale))
         }
         let series = panel.lines.map { line in variants.firstIndex { $0.id == line.variant } ?? 0 }
-        for (line, place) in zip(panel.lines, series)
+        for (line, index) in zip(panel.lines, series)
         where line.points.contains(where: { $0.interval != nil }) {
             let upper = line.points.map { position($0, band($0).upperBound) }
             let lower = line.points.map { position($0, band($0).lowerBound) }
-            canvas.area(upper + lower.reversed(), colour: place, opacity: 0.14)
+            canvas.area(upper + lower.reversed(), colour: index, opacity: 0.14)
         }
-        for (line, place) in zip(panel.lines, series) {
+        for (line, itemIndex) in zip(panel.lines, series) {
             let path = line.points.map { position($0, $0.mean) }
-            canvas.line(path, .curve(place))
+            canvas.line(path, .curve(itemIndex))
             // More markers would hide the line.
             let step = max(1, Int((Double(path.count) * 24 / (right - left)).rounded(.up)))
-            for (index, point) in path.enumerated() where index % step == place % step {
-                canvas.marker(series: place, x: point.x, y: point.y, radius: 3.6)
+            for (index, point) in path.enumerated() where index % step == itemIndex % step {
+                canvas.marker(series: itemIndex, x: point.x, y: point.y, radius: 3.6)
             }
         }
     }

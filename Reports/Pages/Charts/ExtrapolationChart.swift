@@ -6,7 +6,7 @@ package struct ExtrapolationChart: Drawing {
     package struct Series: Sendable, Equatable {
         package var title: String
         /// Index of the variant, which decides colour and marker.
-        package var place: Int
+        package var index: Int
         /// The distance at several sizes; spreads are drawn as error bars.
         package var points: [Statistics.SetValue.Point]
         /// The line: distance = intercept + slope / N; nil where no line holds.
@@ -15,11 +15,11 @@ package struct ExtrapolationChart: Drawing {
         package var interceptError: Double?
 
         package init(
-            title: String, place: Int, points: [Statistics.SetValue.Point], intercept: Double?,
+            title: String, index: Int, points: [Statistics.SetValue.Point], intercept: Double?,
             slope: Double?,
             interceptError: Double? = nil
         ) {
-            (self.title, self.place, self.points) = (title, place, points)
+            (self.title, self.index, self.points) = (title, index, points)
             (self.intercept, self.slope, self.interceptError) = (intercept, slope, interceptError)
         }
 
@@ -76,8 +76,8 @@ package struct ExtrapolationChart: Drawing {
         func x(_ inverse: Double) -> Double {
             Self.infinity + inverse * smallest * (width - 42 - Self.infinity)
         }
-        let names = (0...series.map(\.place).reduce(0, max)).map { place -> String in
-            guard let one = series.first(where: { $0.place == place }) else { return "" }
+        let names = (0...series.map(\.index).reduce(0, max)).map { index -> String in
+            guard let one = series.first(where: { $0.index == index }) else { return "" }
             return one.title + (limit(one).map { ": \($0) at N → ∞" } ?? "")
         }
         var plot = LinePlot(width: width, [Legend(names, width: width)])
@@ -98,29 +98,29 @@ package struct ExtrapolationChart: Drawing {
         plot.drawTick("∞", at: Self.infinity)
         var free = Self.infinity + 16
         for count in counts {
-            let (place, half) = (x(1 / Double(count)), ChartStyle.width(of: "\(count)") / 2)
-            guard place - half > free else { continue }
-            plot.drawTick("\(count)", at: place)
-            free = place + half + 6
+            let (offset, half) = (x(1 / Double(count)), ChartStyle.width(of: "\(count)") / 2)
+            guard offset - half > free else { continue }
+            plot.drawTick("\(count)", at: offset)
+            free = offset + half + 6
         }
         plot.drawHorizontalTitle("Videos, N (spaced by 1/N)")
         for one in series {
             func drawBar(_ value: Double, _ spread: Double?, at x: Double) {
                 guard let spread else { return }
                 plot.canvas.line(
-                    [value - spread, value + spread].map { (x, vertical.position($0)) }, .curve(one.place))
+                    [value - spread, value + spread].map { (x, vertical.position($0)) }, .curve(one.index))
             }
             if let intercept = one.intercept, let last = one.value(at: smallest) {
                 let start = (x: Self.infinity, y: vertical.position(intercept))
                 let end = (x: x(1 / smallest), y: vertical.position(last))
-                plot.canvas.line([start, end], .curve(one.place))
+                plot.canvas.line([start, end], .curve(one.index))
                 drawBar(intercept, one.interceptError, at: start.x)
             }
             for point in one.points {
-                let place = x(1 / Double(point.count))
-                drawBar(point.value, point.spread, at: place)
+                let offset = x(1 / Double(point.count))
+                drawBar(point.value, point.spread, at: offset)
                 plot.canvas.marker(
-                    series: one.place, x: place, y: vertical.position(point.value), radius: 3.6)
+                    series: one.index, x: offset, y: vertical.position(point.value), radius: 3.6)
             }
         }
         return plot.canvas

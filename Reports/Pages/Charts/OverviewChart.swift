@@ -110,13 +110,13 @@ extension OverviewChart {
 
     private static func row(_ metric: MetricInfo, _ report: Report) -> Row? {
         let content = report.content
-        var points = content.variants.enumerated().compactMap { place, variant -> Point? in
+        var points = content.variants.enumerated().compactMap { index, variant -> Point? in
             guard report.ranked.contains(variant.id),
                 let group = report.aggregates.group(variantID: variant.id, metric: metric.id)
             else { return nil }
             let mean = group.summary.mean
             return Point(
-                series: place, value: mean * metric.scale,
+                series: index, value: mean * metric.scale,
                 lower: (group.interval?.lower ?? mean) * metric.scale,
                 upper: (group.interval?.upper ?? mean) * metric.scale)
         }

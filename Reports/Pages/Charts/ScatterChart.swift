@@ -37,25 +37,25 @@ struct ScatterChart: Drawing {
             plot.drawTick(horizontal.label(tick), at: horizontal.position(tick))
         }
         plot.drawHorizontalTitle(horizontalTitle)
-        let places = points.map { (x: horizontal.position($0.x), y: vertical.position($0.y)) }
-        if front.count > 1 { plot.canvas.line(front.map { places[$0] }, .front) }
-        for (point, place) in zip(points, places) {
+        let positions = points.map { (x: horizontal.position($0.x), y: vertical.position($0.y)) }
+        if front.count > 1 { plot.canvas.line(front.map { positions[$0] }, .front) }
+        for (point, position) in zip(points, positions) {
             if shapes.isEmpty {
-                plot.canvas.marker(series: point.colour, x: place.x, y: place.y, radius: 5.5)
+                plot.canvas.marker(series: point.colour, x: position.x, y: position.y, radius: 5.5)
             } else {
                 plot.canvas.marker(
-                    shape: point.shape, colour: point.colour, x: place.x, y: place.y, radius: 5.5)
+                    shape: point.shape, colour: point.colour, x: position.x, y: position.y, radius: 5.5)
             }
         }
-        drawNames(places, on: &plot.canvas)
+        drawNames(positions, on: &plot.canvas)
         return plot.canvas
     }
 
     /// Points are named beside them, above or below where names would meet.
-    private func drawNames(_ places: [(x: Double, y: Double)], on canvas: inout Canvas) {
+    private func drawNames(_ positions: [(x: Double, y: Double)], on canvas: inout Canvas) {
         var taken: [(left: Double, right: Double, y: Double)] = []
         for index in named ?? front {
-            let (x, y) = places[index]
+            let (x, y) = positions[index]
             let width = ChartStyle.width(of: points[index].name, size: 11) + 4
             let isLate = x + 10 + width > canvas.width - 30
             let left = isLate ? x - 10 - width : x + 10

@@ -61,7 +61,7 @@ struct TradeOff {
             }
             return TradeOff(
                 motion: motion, consistency: consistency, entries: entries,
-                front: ParetoFront.places(entries.map { ($0.motion, $0.consistency) }))
+                front: ParetoFront.order(entries.map { ($0.motion, $0.consistency) }))
         }
     }
 
@@ -69,10 +69,10 @@ struct TradeOff {
     func chart(_ files: inout FileNames, _ report: Report) -> Chart {
         let names = FactorNames(report.content.variants, report.design)
         let factors = report.design.factors.filter { $0.kind == .setting }
-        func level(_ entry: Entry, _ place: Int, separator: String = " = ") -> String? {
-            guard place < factors.count else { return nil }
-            return report.design.level(of: entry.variant.id, in: factors[place]).map {
-                names.title(of: factors[place]) + separator + $0
+        func level(_ entry: Entry, _ index: Int, separator: String = " = ") -> String? {
+            guard index < factors.count else { return nil }
+            return report.design.level(of: entry.variant.id, in: factors[index]).map {
+                names.title(of: factors[index]) + separator + $0
             }
         }
         func name(_ entry: Entry) -> String {
@@ -83,7 +83,7 @@ struct TradeOff {
         }
         let colours = entries.map { level($0, 0) ?? $0.variant.title }.uniqued()
         let shapes = entries.compactMap { level($0, 1) }.uniqued()
-        let places = [colours, shapes].map { Dictionary(uniqueKeysWithValues: zip($0, 0...)) }
+        let indicesByLevel = [colours, shapes].map { Dictionary(uniqueKeysWithValues: zip($0, 0...)) }
         let labels = ChartSet.labels(
             [motion.weights, consistency.weights] + entries.map(\.variant.namedWeights))
         let legend = ChartSubtitle("the line is the Pareto front", labels: labels)
@@ -102,8 +102,8 @@ struct TradeOff {
             verticalTitle: consistency.titleWithUnit, description: description,
             points: entries.map { entry in
                 .init(
-                    name: name(entry), colour: places[0][level(entry, 0) ?? entry.variant.title] ?? 0,
-                    shape: level(entry, 1).flatMap { places[1][$0] } ?? shapes.count,
+                    name: name(entry), colour: indicesByLevel[0][level(entry, 0) ?? entry.variant.title] ?? 0,
+                    shape: level(entry, 1).flatMap { indicesByLevel[1][$0] } ?? shapes.count,
                     x: entry.motion * motion.scale, y: entry.consistency * consistency.scale)
             }, front: front, colours: colours, shapes: shapes, variants: entries.map(\.variant.id))
         return Chart(
@@ -116,7 +116,7 @@ struct TradeOff {
 package enum ParetoFront {
     /// Indices of the points on the front, by increasing x. Equal points are either all on the front or all off it.
     /// Points with NaN are off it.
-    package static func places(_ points: [(x: Double, y: Double)]) -> [Int] {
+    package static func order(_ points: [(x: Double, y: Double)]) -> [Int] {
         let sorted = points.indices.filter { points[$0].x.isFinite && points[$0].y.isFinite }
             .sorted { (points[$0].x, points[$0].y, $0) > (points[$1].x, points[$1].y, $1) }
         var front: [Int] = []

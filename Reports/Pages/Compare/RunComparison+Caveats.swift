@@ -40,8 +40,8 @@ extension RunComparison {
 
         let names = shown(pair)
         let name = motion < 0 ? names.variantID : names.baseline
-        let place =
+        let scope =
             names.variantID == names.baseline ? " in the \(motion < 0 ? "first" : "second") experiment" : ""
-        return "“\(name)” moves less\(place), which flatters \(Phrase.names(flattered))."
+        return "“\(name)” moves less\(scope), which flatters \(Phrase.names(flattered))."
     }
 }

@@ -129,12 +129,12 @@ package struct SampleChoice {
         let named = samples.filter { $0.role == nil }
         var sentences: [String] = []
         if !roles.isEmpty {
-            let places = roles.map { $0 == .typical ? "median" : $0.rawValue }
+            let roleNames = roles.map { $0 == .typical ? "median" : $0.rawValue }
             let subject =
                 "The \(Phrase.list(roles.map(\.rawValue))) sample\(roles.count > 1 ? "s have" : " has")"
 
             let measure = metrics.count == 1 ? Phrase.name(metrics[0]) : "rank in \(metrics.count) metrics"
-            let value = "\(Phrase.list(places)) \(measure)"
+            let value = "\(Phrase.list(roleNames)) \(measure)"
             let count = CountText.text(worstFirst.count, "sample")
             sentences.append(
                 "\(subject) the \(value) \(metrics.count == 1 ? "of" : "among") \(count)\(scope)."

@@ -166,11 +166,11 @@ struct CategoryResults {
         let metric = column.metric
         let mean = column.mean(in: category) ?? 0
         let overall = column.mean(in: nil) ?? 0
-        let place = category
+        let scope = category
         let name = testSet.name(metric)
         var title =
             "\(name.withCapital)\(testSet.competitorIDs.count > 1 ? " of \(testSet.labels[column.variantID])" : "") is "
-            + "\(mean < overall ? "low" : "high") in the category \(place):"
+            + "\(mean < overall ? "low" : "high") in the category \(scope):"
         if let change = column.change {
             let subject =
                 change.step?.component.map { "Removing \($0)" } ?? testSet.labels[change.variant]
@@ -183,8 +183,8 @@ struct CategoryResults {
             }
             title =
                 abs(mean) > abs(overall) || mean * overall < 0
-                ? "\(subject) \(verb) \(name) especially in the category \(place):"
-                : "\(subject) changes \(name) less in the category \(place):"
+                ? "\(subject) \(verb) \(name) especially in the category \(scope):"
+                : "\(subject) changes \(name) less in the category \(scope):"
         }
         return Finding(
             kind: .category, title: title,
@@ -391,9 +391,9 @@ extension CategoryResults {
                 .paragraph([.text("Even large gaps below may be chance: \(doubt)")]), .table(fitted(table)),
             ]
         }
-        let places = distinct.map { "\(testSet.name($0.metric)) in \(Phrase.list($0.distinct))" }
+        let scopes = distinct.map { "\(testSet.name($0.metric)) in \(Phrase.list($0.distinct))" }
         let verdict =
-            "Significantly different from the other categories: \(places.joined(separator: "; ")). Other gaps below may be chance."
+            "Significantly different from the other categories: \(scopes.joined(separator: "; ")). Other gaps below may be chance."
         return [.paragraph([.text(verdict)]), .list(distinct.map(extremes)), .table(fitted(table))]
     }
 
@@ -421,15 +421,15 @@ extension CategoryResults {
         guard ties.count > 1 else {
             return [title, .text(" \(text(column.mean(in: nil), in: column)) in every category.")]
         }
-        func place(_ tied: [String]) -> String {
+        func scope(_ tied: [String]) -> String {
             let names =
                 tied.count > 4
                 ? "\(tied.count) categories alike" : Phrase.list(tied)
             return "in \(names) (\(text(column.mean(in: tied[0]), in: column)))"
         }
 
-        let top = place(ties[ties.count - 1])
-        let bottom = place(ties[0])
+        let top = scope(ties[ties.count - 1])
+        let bottom = scope(ties[0])
         return [
             title,
             .text(

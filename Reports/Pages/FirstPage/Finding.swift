@@ -78,10 +78,10 @@ package struct Finding {
     var notes: [Note] = []
 
     var spans: [Span] {
-        let place = testSet.map { [Span.text($0 + ": ")] } ?? []
+        let prefix = testSet.map { [Span.text($0 + ": ")] } ?? []
         let rest = ([text, remark] + claims.compactMap(\.text)).filter { !$0.isEmpty }.joined(
             separator: " ")
-        return place + [.strong(title.withSingleFullStops)]
+        return prefix + [.strong(title.withSingleFullStops)]
             + (rest.isEmpty ? [] : [.text(" " + rest.withSingleFullStops)])
     }
 
@@ -184,14 +184,14 @@ extension Finding {
         var merged = alike[0]
         guard alike.count > 1 else { return merged }
         let metrics = Set(merged.leads.map(\.metric.id))
-        let places = alike.dropFirst().map { other in
+        let scopes = alike.dropFirst().map { other in
             let own = other.leads.map(\.metric).uniqued(by: \.id)
             let scope =
                 Set(own.map(\.id)) == metrics
                 ? "" : " (\(Phrase.list(own.map(Phrase.name), atMost: 2, of: "metric")))"
             return (other.testSet ?? "") + scope
         }
-        merged.text += " Likewise in \(Phrase.list(places, atMost: 3, of: "test set"))."
+        merged.text += " Likewise in \(Phrase.list(scopes, atMost: 3, of: "test set"))."
         if !merged.remark.isEmpty, Set(alike.map(\.remark)).count > 1 {
             merged.remark = "\(merged.testSet ?? ""): \(merged.remark)"
         }
@@ -221,7 +221,9 @@ extension PageTestSet {
             var facts = caveats(about: effect.leads)
             // Such a finding has said it in its title, and quotes the motion.
             if effect.kind == .motion, effect.factor?.kind == .component {
-                for place in facts.indices where facts[place].kind == .lessMotion { facts[place].text = nil }
+                for position in facts.indices where facts[position].kind == .lessMotion {
+                    facts[position].text = nil
+                }
             }
             effects[index].claims += facts
         }

@@ -279,11 +279,11 @@ extension MainTable {
             return nil
         }
         return variants.map { variant in
-            guard let place = testSet.competitorIDs.firstIndex(of: variant.id), place > 0,
-                let component = testSet.design.step(from: testSet.competitorIDs[place - 1], to: variant.id)?
+            guard let index = testSet.competitorIDs.firstIndex(of: variant.id), index > 0,
+                let component = testSet.design.step(from: testSet.competitorIDs[index - 1], to: variant.id)?
                     .component
             else { return heading(of: variant) }
-            return "\(place > 1 ? "also " : "")w/o \(component)"
+            return "\(index > 1 ? "also " : "")w/o \(component)"
         }
     }
 

@@ -124,7 +124,7 @@ extension PageTestSet {
         let owner = owners.count == 1 && content.variants.count > 1 ? ", all of \(labels[owners[0].id])" : ""
         let stages = Set(content.allFailures.map(\.stage))
         let metrics = content.metrics.filter { stages.contains($0.id) }
-        let place = lost.isEmpty ? " in \(names(metrics))" : ""
+        let scope = lost.isEmpty ? " in \(names(metrics))" : ""
         var sentences = ["The means leave them out."]
         if !lost.isEmpty, !lacking.isEmpty {
             sentences.append(
@@ -132,7 +132,7 @@ extension PageTestSet {
             )
         }
         return Finding(
-            kind: .failures, title: "\(fraction(videos.count)) failed\(place)\(owner).",
+            kind: .failures, title: "\(fraction(videos.count)) failed\(scope)\(owner).",
             text: (sentences + gaps).joined(separator: " "))
     }
 

@@ -46,7 +46,7 @@ struct PageTestSet {
     /// Whether it is limited to one of the report's blocks of variants that share samples.
     let isBlock: Bool
     /// The positions of `variants`, by id.
-    private let places: [String: Int]
+    private let variantIndices: [String: Int]
     /// By metric: the id of the variant with the best mean.
     private let bestVariants: [String: String]
 
@@ -65,14 +65,14 @@ struct PageTestSet {
         self.labels = labels
         variants = columns.compactMap { context.variantsByID[$0.id] }
         competitorIDs = variants.filter(\.competes).map(\.id)
-        let places = Dictionary(zip(competitorIDs, 0...)) { first, _ in first }
-        self.places = places
+        let variantIndices = Dictionary(zip(competitorIDs, 0...)) { first, _ in first }
+        self.variantIndices = variantIndices
         bestVariants = context.content.metrics.reduce(into: [:]) {
             $0[$1.id] = context.bestFirst(in: $1).first
         }
         let removals = Set(
             context.design.steps.filter { $0.component != nil }.map { [$0.baseline, $0.variant] })
-        let positions = columns.indices.filter { places[columns[$0].id] != nil }
+        let positions = columns.indices.filter { variantIndices[columns[$0].id] != nil }
         let isChain =
             zip(competitorIDs, competitorIDs.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
             && zip(positions, positions.dropFirst()).allSatisfy { $0 + 1 == $1 }
@@ -159,7 +159,7 @@ struct PageTestSet {
         }
     }
 
-    func hasVariant(_ id: String) -> Bool { places[id] != nil }
+    func hasVariant(_ id: String) -> Bool { variantIndices[id] != nil }
 
     func hasBest(in metric: MetricInfo) -> Bool { bestVariants[metric.id] != nil }
 
@@ -171,7 +171,7 @@ struct PageTestSet {
 
     /// The comparison behind the mark of a cell; nil for the reference itself.
     func change(to variant: String, in metric: MetricInfo) -> Change? {
-        guard let position = places[variant] else { return nil }
+        guard let position = variantIndices[variant] else { return nil }
         let baseline: String? =
             switch reference {
             case .previous: position > 0 ? competitorIDs[position - 1] : nil

@@ -83,7 +83,7 @@ struct SetUp {
         ]
     }
 
-    private func place(_ testSet: PageTestSet) -> String { testSet.name.map { " in \($0)" } ?? "" }
+    private func scope(_ testSet: PageTestSet) -> String { testSet.name.map { " in \($0)" } ?? "" }
 
     /// Which metrics were left out, and which the command below does not give on every machine.
     private var metrics: String {
@@ -97,13 +97,13 @@ struct SetUp {
             if !custom.isEmpty {
                 texts.append("\(Phrase.names(custom)) with custom weights, not the official files")
             }
-            return texts.map { $0 + place(testSet) }
+            return texts.map { $0 + scope(testSet) }
         }
         return listed(remarks)
     }
 
     private var referenceClips: String {
-        listed(testSets.flatMap { testSet in testSet.content.referenceCuts.map { $0 + place(testSet) } })
+        listed(testSets.flatMap { testSet in testSet.content.referenceCuts.map { $0 + scope(testSet) } })
     }
 
     private var videos: String {
@@ -113,14 +113,14 @@ struct SetUp {
                 guard let commonest = groups.first(where: { $0.videos.contains(where: videos.contains) })
                 else { return nil }
                 return
-                    "\(testSet.fraction(videos.count)) \(verb)\(place(testSet)) (\(Phrase.start(of: commonest.reason, words: 45)))"
+                    "\(testSet.fraction(videos.count)) \(verb)\(scope(testSet)) (\(Phrase.start(of: commonest.reason, words: 45)))"
             }
             let stopping = EarlyStopping(testSet.context.report)
             return [
                 count(testSet.failedVideos, "failed"), count(testSet.videosLackingScores, "lacked a score"),
                 testSet.pendingVideos > 0
-                    ? "\(testSet.fraction(testSet.pendingVideos)) are not scored yet\(place(testSet))" : nil,
-                stopping.map { "\($0.usedVideos) of \($0.totalVideos) were used\(place(testSet))" },
+                    ? "\(testSet.fraction(testSet.pendingVideos)) are not scored yet\(scope(testSet))" : nil,
+                stopping.map { "\($0.usedVideos) of \($0.totalVideos) were used\(scope(testSet))" },
             ].compactMap(\.self)
         }
         let absent = testSets.flatMap { testSet in
@@ -143,7 +143,7 @@ struct SetUp {
     private var costs: String {
         listed(
             testSets.filter(\.saving.isEmpty).compactMap { testSet in
-                testSet.context.costTradeOff.map { $0.summary { testSet.labels[$0.id] } + place(testSet) }
+                testSet.context.costTradeOff.map { $0.summary { testSet.labels[$0.id] } + scope(testSet) }
             })
     }
 

@@ -38,19 +38,19 @@ package struct Gallery: Sendable, Equatable {
 
     /// Adds the videos of another run over the same samples.
     package mutating func add(_ other: Gallery) {
-        let places = Dictionary(
+        let indicesBySample = Dictionary(
             items.enumerated().map { ($1.sample, $0) }, uniquingKeysWith: { first, _ in first })
         for item in other.items {
-            guard let place = places[item.sample] else {
+            guard let index = indicesBySample[item.sample] else {
                 items.append(item)
                 continue
             }
-            let known = items[place].clips
-            items[place].clips += item.clips.filter { clip in
+            let known = items[index].clips
+            items[index].clips += item.clips.filter { clip in
                 !known.contains { ($0.variantID, $0.seed) == (clip.variantID, clip.seed) }
             }
-            items[place].prompt = items[place].prompt ?? item.prompt
-            items[place].input = items[place].input ?? item.input
+            items[index].prompt = items[index].prompt ?? item.prompt
+            items[index].input = items[index].input ?? item.input
         }
     }
 }
@@ -73,13 +73,13 @@ extension Gallery {
         let positions = Dictionary(zip(variants.map(\.id), 0...)) { first, _ in first }
         let worstCases = report.worstCases
         func entry(_ clip: Clip, of item: Item) -> JSONObject? {
-            guard let place = positions[clip.variantID] else { return nil }
+            guard let index = positions[clip.variantID] else { return nil }
             let video = ReportContent.VideoKey(
                 sample: item.sample, category: item.category, variantID: clip.variantID, seed: clip.seed)
             let own = scores[video] ?? []
             return [
                 // Seeds have more digits than the script's numbers.
-                "system": place, "seed": clip.seed.map { "\($0)" }, "path": HTMLText.address(clip.path),
+                "system": index, "seed": clip.seed.map { "\($0)" }, "path": HTMLText.address(clip.path),
                 "values": metrics.map { metric in own.first { $0.metric == metric.id }?.value },
                 "marks": metrics.map {
                     isMixed ? Provenance.warning([$0.weights])?.mark ?? "" : ""
@@ -88,10 +88,10 @@ extension Gallery {
                 "timeline": timelines[video].map { GalleryTimeline($0, measures: measures) },
             ]
         }
-        let places = Dictionary(zip(categories, 0...)) { first, _ in first }
+        let indicesByCategory = Dictionary(zip(categories, 0...)) { first, _ in first }
         let entries = items.map { item -> JSONObject in
             [
-                "sample": item.sample, "category": places[item.category] ?? 0,
+                "sample": item.sample, "category": indicesByCategory[item.category] ?? 0,
                 "prompt": item.prompt, "input": item.input.map(HTMLText.address),
                 "clips": item.clips.compactMap { entry($0, of: item) },
             ]

@@ -83,7 +83,7 @@ package struct HTMLRenderer: DocumentRenderer {
     /// - Parameter firstPage: HTML that goes before the document.
     private func render(_ document: Document, after firstPage: String) -> String {
         let content = gallery == nil ? document.blocks : Self.foldingPictures(document.blocks)
-        let split = Self.galleryPlace(in: content)
+        let split = Self.galleryIndex(in: content)
         let videos = """
             <h2 id="gallery">\(Self.galleryTitle)</h2>\(previewRemark)
             <div id="gallery-controls" hidden></div>
@@ -94,7 +94,7 @@ package struct HTMLRenderer: DocumentRenderer {
         let firstSection = content.firstIndex { Self.sectionTitle($0) != nil } ?? 0
         let opening = min(firstSection, split)
         let body = [
-            part(Array(content[..<opening])), contents(of: content, galleryPlace: split),
+            part(Array(content[..<opening])), contents(of: content, galleryIndex: split),
             part(Array(content[opening..<split])), gallery == nil ? "" : videos,
             part(Array(content[split...])),
         ]
@@ -126,7 +126,7 @@ package struct HTMLRenderer: DocumentRenderer {
 
     /// The videos follow the summary table and its chart; in other documents, the first table. They can fill thousands of
     /// screens, so the worst cases and the drift of long videos come before them.
-    private static func galleryPlace(in blocks: [Block]) -> Int {
+    private static func galleryIndex(in blocks: [Block]) -> Int {
         let leading = [WorstCaseSection.title, DriftSection.title].map { Block.heading(2, $0) }
         if let last = blocks.lastIndex(where: leading.contains) {
             return blocks[(last + 1)...].firstIndex { sectionTitle($0) != nil } ?? blocks.count
@@ -150,7 +150,7 @@ package struct HTMLRenderer: DocumentRenderer {
     }
 
     /// The table of contents; nothing for a page with one or two sections.
-    private func contents(of blocks: [Block], galleryPlace: Int) -> String {
+    private func contents(of blocks: [Block], galleryIndex: Int) -> String {
         func link(_ title: String, _ id: String) -> String {
             "<li><a href=\"#\(id)\">\(HTMLText.escaped(title))</a></li>"
         }
@@ -158,8 +158,8 @@ package struct HTMLRenderer: DocumentRenderer {
             blocks.compactMap(Self.sectionTitle).map { link($0, Self.id($0)) }
         }
         let items =
-            links(blocks[..<galleryPlace]) + (gallery == nil ? [] : [link(Self.galleryTitle, "gallery")])
-            + links(blocks[galleryPlace...])
+            links(blocks[..<galleryIndex]) + (gallery == nil ? [] : [link(Self.galleryTitle, "gallery")])
+            + links(blocks[galleryIndex...])
         return items.count > 2 ? "<nav aria-label=\"Contents\"><ul>\(items.joined())</ul></nav>" : ""
     }
 
@@ -247,10 +247,10 @@ package struct HTMLRenderer: DocumentRenderer {
             let text = column.link.map { "<a href=\"\(target($0))\">\(title)</a>" } ?? title
             return "<th\(side)>\(text)</th>"
         }
-        let rows = table.rows.enumerated().map { place, row in
-            let start = table.groupStarts.contains(place) && place > 0 ? " class=\"group\"" : ""
+        let rows = table.rows.enumerated().map { index, row in
+            let start = table.groupStarts.contains(index) && index > 0 ? " class=\"group\"" : ""
             let cells =
-                table.isTitle(place)
+                table.isTitle(index)
                 ? ["<td colspan=\"\(row.count)\">\(cell(row[0]))</td>"]
                 : zip(row, sides).map { cell, side in "<td\(side)\(address(cell))>\(self.cell(cell))</td>" }
             return "<tr\(start)>\(cells.joined())</tr>"

@@ -44,14 +44,14 @@ package struct PaperDocument: Sendable {
 
     /// In the order of the papers.
     package var tables: [Table] {
-        func place(_ table: PublishedTable) -> (Int, Int) {
+        func sortKey(_ table: PublishedTable) -> (Int, Int) {
             (results.sources.firstIndex { $0.id == table.source } ?? 0, Int(table.number) ?? 0)
         }
         let relevant = runs.flatMap { run in
             results.relevant(
                 toTestSet: run.content.testSet.id, metrics: Set(run.aggregates.all.map(\.metric)))
         }
-        return results.tables.filter { relevant.contains($0.id) }.sorted { place($0) < place($1) }
+        return results.tables.filter { relevant.contains($0.id) }.sorted { sortKey($0) < sortKey($1) }
             .map {
                 PaperTable(
                     $0, of: results, runs: runs,

@@ -51,7 +51,7 @@ struct PaperTable {
 
     /// For a report, which adds the caveats.
     var layout: Table {
-        var layout = (table.metric.map(byCategory) ?? byModel).explained(rule == .places ? rule : nil)
+        var layout = (table.metric.map(byCategory) ?? byModel).explained(rule == .ranks ? rule : nil)
         layout.isPlain = style.isPlain
         layout.scope = ResultScope(variants: rows.flatMap(\.sources).map(\.variant.id), metrics: metrics)
         return layout
@@ -59,7 +59,7 @@ struct PaperTable {
 
     /// With the caveats of all its runs.
     var block: Table {
-        let runs = rows.flatMap(\.sources).grouped(by: \.place)
+        let runs = rows.flatMap(\.sources).grouped(by: \.index)
         let hasDistinctTestSets = Set(runs.map(\.[0].run.content.testSet.title)).count == runs.count
         let testSets = runs.map { sources -> TestSetSentences in
             let run = sources[0].run
@@ -97,7 +97,7 @@ struct PaperTable {
 
     /// One of our numbers from the report that most of them in a row or column come from; nil where none has the most.
     private static func main(_ found: [Measured?]) -> PaperRow.RowSource? {
-        let groups = Dictionary(grouping: found.compactMap { $0?.source }, by: \.place).values
+        let groups = Dictionary(grouping: found.compactMap { $0?.source }, by: \.index).values
             .sorted { $0.count > $1.count }
         guard let most = groups.first, groups.count < 2 || most.count > groups[1].count else { return nil }
         return most[0]
@@ -119,8 +119,8 @@ extension PaperTable {
             return isSelected && !isOurMemory
                 && (showsPublished || cells[column].contains { $0.plain != NumberFormat.missing })
         }
-        let ours = rows.indices.map { place in
-            [Table.Cell(rows[place].title)] + shown.map { cells[$0][place] }
+        let ours = rows.indices.map { index in
+            [Table.Cell(rows[index].title)] + shown.map { cells[$0][index] }
         }
         let theirs = showsPublished ? table.rows.map { published($0, columns: shown) } : []
         // The title of a table without data of its own names what it measures, which a part of its columns may not.
@@ -182,7 +182,7 @@ extension PaperTable {
     private func marked(_ found: [Measured?], category: String? = nil) -> [Table.Cell?] {
         let main = Self.main(found)
         func isRanked(_ measured: Measured?) -> Bool {
-            measured.map { $0.source.place == main?.place } ?? false
+            measured.map { $0.source.index == main?.index } ?? false
         }
         func text(_ variantID: String) -> String? {
             found.first { isRanked($0) && $0?.source.variant.id == variantID }??.text
@@ -206,10 +206,10 @@ extension PaperTable {
     ///
     /// - Parameter columns: our numbers that stand against each other, each list in the order of `rows`.
     private func rankingNote(_ columns: [[Measured?]]) -> [Span] {
-        let contested = columns.filter { Set($0.compactMap { $0?.source.place }).count > 1 }
+        let contested = columns.filter { Set($0.compactMap { $0?.source.index }).count > 1 }
         let apart = rows.indices.filter { row in
             contested.contains { column in
-                column[row] != nil && column[row]?.source.place != Self.main(column)?.place
+                column[row] != nil && column[row]?.source.index != Self.main(column)?.index
             }
         }
         guard !apart.isEmpty else { return [] }
@@ -317,7 +317,7 @@ extension PaperTable {
         }.uniqued()
         let sentences = [
             runs.isEmpty ? nil : runs.joined(separator: "; ") + ".",
-            rows.count > 1 && !measured.isEmpty && rule != .places
+            rows.count > 1 && !measured.isEmpty && rule != .ranks
                 ? "Bold: best of your models in a \(line)"
                     + (rule == .ties
                         ? ", or not significantly worse." : "; italics: not significantly worse.")
@@ -342,7 +342,7 @@ struct PaperRow {
     struct RowSource {
         var run: Report
         /// Of the run among all.
-        var place: Int
+        var index: Int
         var variant: Variant
 
         var cost: ReportContent.Cost? { run.content.costs.first { $0.variantID == variant.id } }
@@ -387,16 +387,16 @@ struct PaperRow {
         var rows: [PaperRow] = []
         for (number, run) in runs.enumerated() {
             for variant in run.content.variants {
-                let source = RowSource(run: run, place: number, variant: variant)
+                let source = RowSource(run: run, index: number, variant: variant)
                 let title = variant.withShownTitle.title
                 let namesakes = rows.indices.filter {
                     rows[$0].sources[0].variant.withShownTitle.title == title
                 }
-                let place = namesakes.first { place in
-                    !rows[place].sources.contains { $0.run.content.testSet.id == run.content.testSet.id }
+                let index = namesakes.first { index in
+                    !rows[index].sources.contains { $0.run.content.testSet.id == run.content.testSet.id }
                 }
-                if let place {
-                    rows[place].sources.append(source)
+                if let index {
+                    rows[index].sources.append(source)
                 } else {
                     let suffix = namesakes.isEmpty ? "" : " (\(run.name))"
                     rows.append(PaperRow(title: title + suffix, sources: [source]))

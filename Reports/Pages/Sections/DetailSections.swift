@@ -111,7 +111,7 @@ struct VideoSection: ReportSection {
     var blocks: [Block] {
         let categories = content.testSet.categories.map(\.name)
         let variantIDs = content.variants.map(\.id)
-        func place(_ key: ReportContent.VideoKey) -> (Int, String, Int, UInt64) {
+        func sortKey(_ key: ReportContent.VideoKey) -> (Int, String, Int, UInt64) {
             (
                 categories.firstIndex(of: key.category) ?? 0, key.sample,
                 variantIDs.firstIndex(of: key.variantID) ?? 0, key.seed ?? 0
@@ -122,7 +122,7 @@ struct VideoSection: ReportSection {
         }
         guard !scoredMetrics.isEmpty, !keys.isEmpty, keys.count <= Self.printedVideos else { return [] }
         let hasSeeds = content.variants.contains { $0.seeds.count > 1 }
-        let rows = keys.sorted { place($0) < place($1) }.map { key -> [Table.Cell] in
+        let rows = keys.sorted { sortKey($0) < sortKey($1) }.map { key -> [Table.Cell] in
             let variant = content.variants[variantIDs.firstIndex(of: key.variantID) ?? 0]
             let facts =
                 [Table.Cell([.code(key.sample)]), Table.Cell(key.category)]

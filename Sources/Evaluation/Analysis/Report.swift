@@ -146,9 +146,9 @@ public struct Report: Sendable {
         report.content = shown
         report.shownDesign = design.withShownNames(of: content.variants)
         let whole = withAllVariants
-        for (place, metric) in content.metrics.enumerated() {
+        for (index, metric) in content.metrics.enumerated() {
             report.videoDecimals[metric.id] = metric.decimals
-            report.content.metrics[place].decimals = whole.decimals(for: metric)
+            report.content.metrics[index].decimals = whole.decimals(for: metric)
         }
         return report
     }

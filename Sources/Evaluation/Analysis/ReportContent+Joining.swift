@@ -30,38 +30,38 @@ extension ReportContent {
             return (own ?? row.store).split(separator: "/").map(String.init)
         }
         var names = rows.map(\.variant.id)
-        func places(_ name: String) -> [Int] { names.indices.filter { names[$0] == name } }
+        func indices(_ name: String) -> [Int] { names.indices.filter { names[$0] == name } }
         func areDifferent(_ name: String) -> Bool {
-            let places = places(name)
-            return Set(places.compactMap { rows[$0].variant.contents }).count > 1
-                || places.contains { one in places.contains { one < $0 && !areScoredAlike(one, $0) } }
+            let indices = indices(name)
+            return Set(indices.compactMap { rows[$0].variant.contents }).count > 1
+                || indices.contains { one in indices.contains { one < $0 && !areScoredAlike(one, $0) } }
         }
         // The default name of a single variant of imported videos says nothing beside others.
         let unnamed = Variant.unnamed
         if Set(names).count > 1 || areDifferent(unnamed) {
-            for place in places(unnamed) { names[place] = folders[place].last ?? unnamed }
+            for index in indices(unnamed) { names[index] = folders[index].last ?? unnamed }
         }
         for name in Set(names).sorted() where areDifferent(name) {
-            let places = places(name)
-            let enough = (1...max(1, places.map { folders[$0].count }.max() ?? 1)).first { length in
-                Set(places.map { folders[$0].suffix(length) }).count == places.count
+            let indices = indices(name)
+            let enough = (1...max(1, indices.map { folders[$0].count }.max() ?? 1)).first { length in
+                Set(indices.map { folders[$0].suffix(length) }).count == indices.count
             }
-            let needsStore = Set(places.map { rows[$0].run }).count < places.count
-            let haveOneStore = Set(places.map { rows[$0].store }).count == 1
-            for place in places {
+            let needsStore = Set(indices.map { rows[$0].run }).count < indices.count
+            let haveOneStore = Set(indices.map { rows[$0].store }).count == 1
+            for index in indices {
                 // A model has one row, whatever runs its test sets have.
-                if enough == nil, haveOneStore, let experiment = rows[place].experiment {
-                    names[place] = "\(name) (\(rows[place].store.fileName)@\(experiment))"
+                if enough == nil, haveOneStore, let experiment = rows[index].experiment {
+                    names[index] = "\(name) (\(rows[index].store.fileName)@\(experiment))"
                     continue
                 }
                 // Two runs over the same folder differ in what it held, or in how it was scored.
                 if enough == nil, needsStore {
-                    names[place] = "\(folders[place].last ?? name) (\(rows[place].store):\(rows[place].run))"
+                    names[index] = "\(folders[index].last ?? name) (\(rows[index].store):\(rows[index].run))"
                     continue
                 }
-                let run = enough == nil ? ["run \(rows[place].run)"] : []
-                let folder = (folders[place].suffix(enough ?? 1) + run).joined(separator: "-")
-                names[place] = folders[place].last == name ? folder : "\(name) (\(folder))"
+                let run = enough == nil ? ["run \(rows[index].run)"] : []
+                let folder = (folders[index].suffix(enough ?? 1) + run).joined(separator: "-")
+                names[index] = folders[index].last == name ? folder : "\(name) (\(folder))"
             }
         }
         return names
@@ -126,25 +126,25 @@ extension ReportContent {
             alike.first { $0.contents != nil } ?? alike[0]
         }
         // A value goes before the lack of one, whichever run has it.
-        var places = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.place, $0) })
+        var indicesByAddress = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.address, $0) })
         for score in contents.dropFirst().lazy.flatMap(\.scores) {
-            if let known = places[score.place] {
+            if let known = indicesByAddress[score.address] {
                 if scores[known].value == nil, score.value != nil { scores[known] = score }
             } else {
-                places[score.place] = scores.count
+                indicesByAddress[score.address] = scores.count
                 scores.append(score)
             }
         }
-        let scored = Set(scores.lazy.filter { $0.value != nil }.map(\.place))
+        let scored = Set(scores.lazy.filter { $0.value != nil }.map(\.address))
         failures = contents.flatMap(\.failures).uniqued().filter {
-            !scored.contains(Place(video: $0.video, metric: $0.stage))
+            !scored.contains(ScoreAddress(video: $0.video, metric: $0.stage))
         }
         setValues = contents.flatMap { $0.setValues.map($0.withReference) }.uniqued {
             [$0.variantID, $0.metric]
         }
         setGaps = contents.flatMap(\.setGaps).uniqued().filter { set($0.variantID, $0.metric) == nil }
         costs = contents.flatMap(\.costs).uniqued(by: \.variantID)
-        curves = contents.flatMap(\.curves).uniqued { Place(video: $0.video, metric: $0.id) }
+        curves = contents.flatMap(\.curves).uniqued { ScoreAddress(video: $0.video, metric: $0.id) }
         timelines = Self.joinedTimelines(of: contents)
         reference = contents.lazy.compactMap(\.reference).first
         referenceHash = contents.lazy.compactMap(\.referenceHash).first

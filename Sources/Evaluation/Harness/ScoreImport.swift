@@ -95,16 +95,16 @@ package struct ScoreImport {
                 seeds: indices == [0] ? [] : indices.map(UInt64.init))
         }
         let scored = Set(table.entries.map(\.sample))
-        let places = testSet.samples.enumerated().filter { scored.contains($1.id) }
+        let numberedSamples = testSet.samples.enumerated().filter { scored.contains($1.id) }
         let plan = RunPlan(
-            testSet: try RunPlan.TestSetReference(testSet), selection: places.map(\.element.id),
+            testSet: try RunPlan.TestSetReference(testSet), selection: numberedSamples.map(\.element.id),
             variants: variants,
             seeds: [0], metrics: metrics.map(\.descriptor.info), weights: "none", encoding: "as found",
             arithmetic: "none",
             command: command, directory: FileManager.default.currentDirectoryPath)
         var resolved = ResolvedPlan(
             plan: plan, testSet: testSet,
-            samples: try places.map {
+            samples: try numberedSamples.map {
                 try SampleRecord($0.element, position: $0.offset, testSet: testSet, fromImage: true)
             },
             sources: variants.map { PlannedVariant($0, .files(VariantVideos($0.id, []))) }, metrics: [],
@@ -121,27 +121,27 @@ package struct ScoreImport {
         let entries = videos.map(resolved.ratings.entries)
         let decoder = try GuardedDecoder(store)
         let rate = resolved.plan.testSet.settings.framesPerSecond
-        let files = Parallel.map(videos.count) { place in
+        let files = Parallel.map(videos.count) { index in
             Result {
-                try entries[place].lazy.compactMap(\.file).first.map {
+                try entries[index].lazy.compactMap(\.file).first.map {
                     try Self.video($0, in: store, decoder, assumedRate: rate)
                 }
             }
         }
         try store.together {
-            for (place, video) in videos.enumerated() {
-                guard !entries[place].isEmpty else {
+            for (index, video) in videos.enumerated() {
+                guard !entries[index].isEmpty else {
                     let reason = Reason.noVideo(
                         variantID: resolved.plan.variants[video.variantIndex].id, number: video.seed)
                     try store.fail(video: video.id, cause: reason)
                     continue
                 }
-                if case .failure(let error) = files[place] {
+                if case .failure(let error) = files[index] {
                     note(
                         Note("scores imported, but their video cannot be read: \(error.readableDescription)"))
                 }
                 let scored = ScoredVideo(
-                    file: try? files[place].get(), scores: resolved.ratings.scores(of: video))
+                    file: try? files[index].get(), scores: resolved.ratings.scores(of: video))
                 try store.finish(scoring: video.id, scored, origin: Origin(run: run))
             }
             try store.finish(run: run, state: .finished)

@@ -53,8 +53,8 @@ package struct DatasetOutline: TestSet {
     package func start(inClipOf sample: Sample) throws -> Int { 0 }
 
     package var warning: String {
-        let place = path.map { "is not at \($0)" } ?? "was not given with --data"
-        return "the dataset \(title) \(place), so the counts are those of its release; "
+        let problem = path.map { "is not at \($0)" } ?? "was not given with --data"
+        return "the dataset \(title) \(problem), so the counts are those of its release; "
             + "see `i2vbench suite fetch \(id)`"
     }
 }

@@ -77,11 +77,14 @@ public struct PlanResolver: Sendable {
     }
 
     private func samples(of sources: RunSources, for variants: [PlannedVariant]) throws -> [SampleRecord] {
-        try PlanningProgress.map(sources.selection.places, "reading input image") { place in
-            let input = sources.readInput.map { InputImage(of: place.sample, in: sources.testSet, read: $0) }
-            if let input { for variant in variants { try variant.check(input, of: place.sample) } }
+        try PlanningProgress.map(sources.selection.numberedSamples, "reading input image") { numberedSample in
+            let input = sources.readInput.map {
+                InputImage(of: numberedSample.sample, in: sources.testSet, read: $0)
+            }
+            if let input { for variant in variants { try variant.check(input, of: numberedSample.sample) } }
             return try SampleRecord(
-                place.sample, position: place.position, testSet: sources.testSet, input: input)
+                numberedSample.sample, position: numberedSample.position, testSet: sources.testSet,
+                input: input)
         }
     }
 

@@ -11,7 +11,7 @@ import Media
 package struct PlannedInputs {
     private let resolved: ResolvedPlan
     private let samples: [String: SampleRecord]
-    private let own: [VideoPlace: Sample]
+    private let own: [PlannedVideoKey: Sample]
     private let clips: VideoPairs?
 
     /// - Parameter clips: takes the place of the plan's, which has them only if one of its metrics reads them.
@@ -32,19 +32,19 @@ package struct PlannedInputs {
 
     /// The sample as this video has it.
     package func sample(of video: RunVideo) -> Sample {
-        own[resolved.plan.place(of: video)] ?? sampleRecord(video.sample).sample
+        own[resolved.plan.key(of: video)] ?? sampleRecord(video.sample).sample
     }
 
     package func video(_ video: RunVideo) -> VideoPairs.Video {
         VideoPairs.Video(
-            sample: sample(of: video), place: resolved.plan.place(of: video), address: .init(video),
+            sample: sample(of: video), key: resolved.plan.key(of: video), address: .init(video),
             frames: video.file?.frames, rate: video.file?.framesPerSecond)
     }
 
     package func inputs(of runVideo: RunVideo) -> RecordedInputs {
         let shared = sampleRecord(runVideo.sample)
         let sample = sample(of: runVideo)
-        let place = resolved.plan.place(of: runVideo)
+        let key = resolved.plan.key(of: runVideo)
         var values = VideoInputs()
         values.prompt = sample.prompt
         values.image =
@@ -56,7 +56,7 @@ package struct PlannedInputs {
         values.movement = sample.requestedMovement
         values.clip = clips?.identity(of: video(runVideo))
 
-        let clip = clips?.file(at: place)
+        let clip = clips?.file(at: key)
         var inputs = RecordedInputs(
             values, imagePath: sample.image.map(Self.fullPath), clipPath: clip.map(Self.fullPath))
         // Among finished videos, `video` is the one that is scored.
@@ -125,9 +125,9 @@ package struct PlannedInputs {
 
 extension TestSet {
     /// The samples as each of their finished videos has them; empty for a test set of inputs.
-    func finishedVideos(of samples: [Sample]) -> [VideoPlace: Sample] {
+    func finishedVideos(of samples: [Sample]) -> [PlannedVideoKey: Sample] {
         let rows = finished?.table.completed(by: samples).rows ?? []
-        return Dictionary(rows.map { (VideoPlace($0), $0.sample) }) { first, _ in first }
+        return Dictionary(rows.map { (PlannedVideoKey($0), $0.sample) }) { first, _ in first }
     }
 }
 

@@ -8,7 +8,7 @@ package enum SampleOrder {
     /// It depends on the seed and on the names of samples and categories, not on how they are listed.
     package static func of(_ samples: [Sample], seed: UInt64) -> [String] {
         func draw(_ name: String) -> UInt64 { SampleSeed.derive(planSeed: seed, sampleID: name) }
-        let places = Dictionary(grouping: samples, by: \.category).flatMap { category, categorySamples in
+        let spread = Dictionary(grouping: samples, by: \.category).flatMap { category, categorySamples in
             let offset = Double(draw("category order/\(category)") >> 11) * 0x1p-53
             // A sample is `cats/tom` in a folder and `tom` in a manifest, and must have the same place in both.
             let shuffled =
@@ -16,9 +16,9 @@ package enum SampleOrder {
                 .map { (id: $0.id, key: draw("sample order/\($0.id.trimmingPrefix(category + "/"))")) }
                 .sorted { ($0.key, $0.id) < ($1.key, $1.id) }
             return shuffled.enumerated().map { rank, sample in
-                (id: sample.id, place: (Double(rank) + offset) / Double(categorySamples.count))
+                (id: sample.id, position: (Double(rank) + offset) / Double(categorySamples.count))
             }
         }
-        return places.sorted { ($0.place, $0.id) < ($1.place, $1.id) }.map(\.id)
+        return spread.sorted { ($0.position, $0.id) < ($1.position, $1.id) }.map(\.id)
     }
 }

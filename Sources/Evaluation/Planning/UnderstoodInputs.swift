@@ -78,7 +78,7 @@ package struct UnderstoodInputs: Sendable {
         for video in videos {
             let selection = plan.hashed.frames?.selection(of: video.address) ?? FrameSelection()
             guard selection.crop == nil, selection.referenceCrop == nil, selection.referenceFit == nil,
-                let path = clips.file(at: video.place), let sample = samples[video.address.sample],
+                let path = clips.file(at: video.key), let sample = samples[video.address.sample],
                 !clips.isPreparedByTestSet(sample),
                 let own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
                 let theirs = try reader.header(of: path), own.size != theirs.size

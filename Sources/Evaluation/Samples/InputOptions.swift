@@ -92,11 +92,11 @@ public struct InputOptions: Sendable, Hashable {
     }
 
     /// The error for patterns that leave nothing.
-    package func nothingSelected(in place: String, of excluded: [Sample]) -> TestSetError {
+    package func nothingSelected(in path: String, of excluded: [Sample]) -> TestSetError {
         let patterns = include.map { "--include \($0)" } + exclude.map { "--exclude \($0)" }
-        let example = excluded.first?.file ?? place
+        let example = excluded.first?.file ?? path
         return .definition(
-            file: place,
+            file: path,
             reason: "\(patterns.joined(separator: " ")) leaves none of the "
                 + "\(CountText.text(excluded.count, "file")), such as \(example); change the patterns")
     }

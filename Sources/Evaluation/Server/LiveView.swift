@@ -65,8 +65,8 @@ public final class LiveView: Sendable {
         guard !folder.hasSuffix(".sqlite") else { return [folder].filter(exists) }
         let names = FolderAlias.otherNames(in: folder)
         return ([folder] + names.map { "\(folder)/\($0)" })
-            .filter { place in
-                ["store.sqlite", "shards", "slurm/jobs.json"].contains { exists("\(place)/\($0)") }
+            .filter { path in
+                ["store.sqlite", "shards", "slurm/jobs.json"].contains { exists("\(path)/\($0)") }
             }
             .map { $0 + "/store.sqlite" }
     }
@@ -118,16 +118,16 @@ public final class LiveView: Sendable {
     private func html(_ name: String, _ query: [String: String]) throws -> String? {
         switch name {
         case "": try overview()
-        case "run": try place(query["run"]).map(run)
-        case "report": try place(query["run"]).map(report)
-        case "sweep": try place(query["run"]).flatMap(sweep)
+        case "run": try shownRun(query["run"]).map(run)
+        case "report": try shownRun(query["run"]).map(report)
+        case "sweep": try shownRun(query["run"]).flatMap(sweep)
         case "compare": try comparison(query["first"], query["second"])
         default: nil
         }
     }
 
     /// A run as pages name it: `0:3` is run 3 of the first store.
-    private struct Place {
+    private struct ShownRun {
         var store: Store
         var run: Int64
         var name: String
@@ -136,7 +136,7 @@ public final class LiveView: Sendable {
         var note: String?
     }
 
-    private func place(_ name: String?) throws -> Place? {
+    private func shownRun(_ name: String?) throws -> ShownRun? {
         let numbers = (name ?? "").split(separator: ":").compactMap { Int64($0) }
         // The name stands in links, so nothing else may be in it.
         guard let name, numbers.count == 2, name == "\(numbers[0]):\(numbers[1])",
@@ -146,7 +146,7 @@ public final class LiveView: Sendable {
         guard let results = try results(at: path),
             try results.store.runs().contains(where: { $0.id == numbers[1] })
         else { return nil }
-        return Place(
+        return ShownRun(
             store: results.store, run: numbers[1], name: name,
             folder: path.parentFolder,
             note: results.shards?.note)
@@ -155,22 +155,22 @@ public final class LiveView: Sendable {
     /// `video-0-3-17.mp4` is video 17 of run 3 of the first store.
     private func video(_ page: String) throws -> WebResponse {
         let numbers = page.dropFirst("video-".count).prefix { $0 != "." }.split(separator: "-")
-        guard numbers.count == 3, let place = try place("\(numbers[0]):\(numbers[1])"),
-            let id = Int64(numbers[2]), let path = try place.store.path(ofVideo: id, run: place.run),
+        guard numbers.count == 3, let shown = try shownRun("\(numbers[0]):\(numbers[1])"),
+            let id = Int64(numbers[2]), let path = try shown.store.path(ofVideo: id, run: shown.run),
             let type = Self.mediaType(of: path), FileManager.default.fileExists(atPath: path),
-            let file = try place.store.outcome(video: id).file, try !place.store.isOverwritten(file)
+            let file = try shown.store.outcome(video: id).file, try !shown.store.isOverwritten(file)
         else { return .notFound }
         return .file(URL(fileURLWithPath: path), type: type)
     }
 
     /// Only letters that stand for themselves in any address.
-    private static func address(_ place: Place, _ video: Int64, _ path: String) -> String {
-        "video-\(place.name.replacing(":", with: "-"))-\(video).\((path as NSString).pathExtension)"
+    private static func address(_ shown: ShownRun, _ video: Int64, _ path: String) -> String {
+        "video-\(shown.name.replacing(":", with: "-"))-\(video).\((path as NSString).pathExtension)"
     }
 
-    private static func status(_ place: Place, withPeople: Bool = false) throws -> RunStatus {
-        try RunStatus(store: place.store, run: place.run, withPeople: withPeople) { id, path in
-            mediaType(of: path) == nil ? path : address(place, id, path)
+    private static func status(_ shown: ShownRun, withPeople: Bool = false) throws -> RunStatus {
+        try RunStatus(store: shown.store, run: shown.run, withPeople: withPeople) { id, path in
+            mediaType(of: path) == nil ? path : address(shown, id, path)
         }
     }
 }
@@ -229,8 +229,8 @@ extension LiveView {
             """)
     }
 
-    private func run(_ place: Place) throws -> String {
-        let status = try Self.status(place)
+    private func run(_ shown: ShownRun) throws -> String {
+        let status = try Self.status(shown)
         let stages = status.stages.map { stage in
             let end = stage.failed > 0 ? "" : "done"
             let left =
@@ -239,7 +239,7 @@ extension LiveView {
             return "<tr><td>\(stage.name)</td><td>\(bar)</td><td>\(left)</td></tr>"
         }
         let videos = status.newest.map { video in
-            let address = Self.address(place, video.id, video.path)
+            let address = Self.address(shown, video.id, video.path)
             let picture =
                 switch Self.mediaType(of: video.path) {
                 case nil: "<div class=\"none\">Browsers cannot play this format.</div>"
@@ -261,7 +261,7 @@ extension LiveView {
                     "\(group.stages.joined(separator: ", ")) of \(group.variantID): \(group.reason)\(videos)")
             ]
         }
-        let renderer = try HTMLRenderer(title: "", anchors: "report?run=\(place.name)")
+        let renderer = try HTMLRenderer(title: "", anchors: "report?run=\(shown.name)")
         let summary = renderer.part(
             Document(status.report.overview).marked(status.report.content.provenance.testSetStatus).blocks)
         let record = status.record
@@ -270,31 +270,31 @@ extension LiveView {
             Self.testSetTitle(of: record),
             """
             <p><a href="./">All runs</a></p><h1>\(HTMLText.escaped(Self.testSetTitle(of: record)))</h1>
-            <p>\(HTMLText.escaped(Self.reference(place)))</p>
-            <div data-live><p>\(Self.state(of: record, isUnmerged: place.note != nil)), started \(HTMLText.escaped(record.started))\
-            \(place.note.map { ". " + HTMLText.escaped($0) } ?? ended + ".")</p>
+            <p>\(HTMLText.escaped(Self.reference(shown)))</p>
+            <div data-live><p>\(Self.state(of: record, isUnmerged: shown.note != nil)), started \(HTMLText.escaped(record.started))\
+            \(shown.note.map { ". " + HTMLText.escaped($0) } ?? ended + ".")</p>
             <table><tbody>\(stages.joined())</tbody></table></div>
             <h2>Newest videos</h2><div class="row" data-live>\(videos.joined(separator: "\n"))</div>
             <h2>Scores so far</h2><div data-live>\(summary)</div>
             <div data-live>\(renderer.part(problems.isEmpty ? [] : [.heading(2, "Failures"), .list(problems)]))</div>
-            <p><a href="report?run=\(place.name)">Full report</a></p>
+            <p><a href="report?run=\(shown.name)">Full report</a></p>
             """)
     }
 
-    private func report(_ place: Place) throws -> String {
-        let status = try Self.status(place, withPeople: true)
+    private func report(_ shown: ShownRun) throws -> String {
+        let status = try Self.status(shown, withPeople: true)
         return try ReportPages(status.report).html(gallery: status.gallery)
     }
 
     /// All test sets of the sweep that a store holds; nil if it holds none.
-    private func sweep(_ place: Place) throws -> String? {
-        let results = try ExperimentResults(in: place.store)
+    private func sweep(_ shown: ShownRun) throws -> String? {
+        let results = try ExperimentResults(in: shown.store)
         guard results.isSweep else { return nil }
-        let store = place.name.prefix { $0 != ":" }
+        let store = shown.name.prefix { $0 != ":" }
         let document = try results.document { ReportPages(try $0.report().report()) }.details { name in
-            "report?run=\(store):\(results.runs.first { $0.name == name }?.id ?? place.run)"
+            "report?run=\(store):\(results.runs.first { $0.name == name }?.id ?? shown.run)"
         }
-        let note = place.note.map { [Block.paragraph([.text($0)])] } ?? []
+        let note = shown.note.map { [Block.paragraph([.text($0)])] } ?? []
         let body = try HTMLRenderer(title: "").part(note + document.blocks)
         return Self.page(results.title, "<p><a href=\"./\">All runs</a></p><div data-live>\(body)</div>")
     }
@@ -306,7 +306,7 @@ extension LiveView {
     }
 
     private func comparison(_ first: String?, _ second: String?) throws -> String? {
-        guard let one = try place(first), let other = try place(second) else { return nil }
+        guard let one = try shownRun(first), let other = try shownRun(second) else { return nil }
         let title = "Comparison of \(Self.reference(one)) with \(Self.reference(other))"
         var blocks: [Block] = []
         do {
@@ -318,8 +318,8 @@ extension LiveView {
         } catch let error as ReportError {
             // Numbers that cannot be tested against each other can still be looked at.
             blocks = [.paragraph([.strong("Not tested against each other:"), .text(" \(error)")])]
-            for place in [one, other] {
-                blocks += [.heading(2, Self.reference(place))] + (try Self.status(place).report.overview)
+            for shown in [one, other] {
+                blocks += [.heading(2, Self.reference(shown))] + (try Self.status(shown).report.overview)
             }
         }
         return Self.page(
@@ -343,8 +343,8 @@ extension LiveView {
 
     private static let mostPairs = 12
 
-    private static func reference(_ place: Place) -> String {
-        "\(place.folder):\(place.run)"
+    private static func reference(_ shown: ShownRun) -> String {
+        "\(shown.folder):\(shown.run)"
     }
 
     private static func page(_ title: String, _ body: String) -> String {

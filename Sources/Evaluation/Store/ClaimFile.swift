@@ -19,7 +19,7 @@ final class ClaimFile: Sendable {
 
     }
 
-    private struct Place {
+    private struct Slot {
         var descriptor: Int32
         var index: Int64
         var record = Record()
@@ -30,7 +30,7 @@ final class ClaimFile: Sendable {
     private let path: String
     /// Whether the records of processes that died while decoding stay in the file, for a store that is opened later.
     private let keepsDeaths: Bool
-    private let place: Mutex<Place>
+    private let slot: Mutex<Slot>
 
     private static let recordSize: Int64 = 4096
     /// A record begins with the number of the signal that its process crashed with, in two digits.
@@ -54,10 +54,10 @@ final class ClaimFile: Sendable {
                 throw StoreError.notWritable(path: store, found: String(cString: strerror(errno)))
             }
             do {
-                if let index = try Self.takePlace(
+                if let index = try Self.takeSlot(
                     descriptor, path: path, store: store, keepsDeaths: keepsDeaths)
                 {
-                    place = Mutex(Place(descriptor: descriptor, index: index))
+                    slot = Mutex(Slot(descriptor: descriptor, index: index))
                     break
                 }
             } catch {
@@ -73,7 +73,7 @@ final class ClaimFile: Sendable {
     deinit { leave() }
 
     /// The first free record; nil where the file was removed meanwhile.
-    private static func takePlace(_ descriptor: Int32, path: String, store: String, keepsDeaths: Bool) throws
+    private static func takeSlot(_ descriptor: Int32, path: String, store: String, keepsDeaths: Bool) throws
         -> Int64?
     {
         let trouble = cprocess_check_locks(descriptor, trial)
@@ -125,16 +125,16 @@ extension ClaimFile {
     ///
     /// - Throws: `StoreError.usedElsewhere`.
     func join(store: String) throws -> [Death] {
-        try place.withLock { place in
+        try slot.withLock { slot in
             var deaths: [Death] = []
-            for index in 0..<Self.count(place) {
-                let isOwn = index == place.index
+            for index in 0..<Self.count(slot) {
+                let isOwn = index == slot.index
                 let isFree =
                     isOwn
-                    || cprocess_lock(place.descriptor, index * Self.recordSize, Self.recordSize) == 0
-                let (signal, record) = Self.read(place.descriptor, index)
+                    || cprocess_lock(slot.descriptor, index * Self.recordSize, Self.recordSize) == 0
+                let (signal, record) = Self.read(slot.descriptor, index)
                 guard isFree else {
-                    if let process = record?.process, !process.isOnMachine(of: place.record.process) {
+                    if let process = record?.process, !process.isOnMachine(of: slot.record.process) {
                         throw StoreError.usedElsewhere(path: store, by: process)
                     }
                     continue
@@ -144,39 +144,39 @@ extension ClaimFile {
                     Death(
                         content: $0, signal: contents.count == 1 ? signal : nil, code: record?.code ?? "")
                 }
-                if !keepsDeaths || contents.isEmpty { Self.write(Self.empty, place.descriptor, index) }
+                if !keepsDeaths || contents.isEmpty { Self.write(Self.empty, slot.descriptor, index) }
                 if !isOwn {
-                    cprocess_unlock(place.descriptor, index * Self.recordSize, Self.recordSize)
+                    cprocess_unlock(slot.descriptor, index * Self.recordSize, Self.recordSize)
                 }
             }
-            Self.write(place)
-            place.note = cprocess_note_crashes(place.descriptor, place.index * Self.recordSize)
+            Self.write(slot)
+            slot.note = cprocess_note_crashes(slot.descriptor, slot.index * Self.recordSize)
             return deaths
         }
     }
 
     /// Tells other processes that this one works on the last experiment, until it leaves.
     func joinExperiment() {
-        place.withLock { _ = cprocess_lock($0.descriptor, Self.firstParticipant + $0.index, 1) }
+        slot.withLock { _ = cprocess_lock($0.descriptor, Self.firstParticipant + $0.index, 1) }
     }
 
     /// Whether another process works on the last experiment.
-    var hasOtherParticipants: Bool { place.withLock { Self.hasOtherParticipants($0.descriptor) } }
+    var hasOtherParticipants: Bool { slot.withLock { Self.hasOtherParticipants($0.descriptor) } }
 
     func claim(_ video: Int64) -> Bool {
-        place.withLock { place in
-            guard cprocess_lock(place.descriptor, Self.firstVideo + video, 1) == 0 else { return false }
-            place.record.videos.insert(video)
-            Self.write(place)
+        slot.withLock { slot in
+            guard cprocess_lock(slot.descriptor, Self.firstVideo + video, 1) == 0 else { return false }
+            slot.record.videos.insert(video)
+            Self.write(slot)
             return true
         }
     }
 
     func release(_ video: Int64) {
-        place.withLock { place in
-            guard place.record.videos.remove(video) != nil else { return }
-            Self.write(place)
-            cprocess_unlock(place.descriptor, Self.firstVideo + video, 1)
+        slot.withLock { slot in
+            guard slot.record.videos.remove(video) != nil else { return }
+            Self.write(slot)
+            cprocess_unlock(slot.descriptor, Self.firstVideo + video, 1)
         }
     }
 
@@ -188,22 +188,22 @@ extension ClaimFile {
     }
 
     private func note(_ content: String, isReading: Bool, code: String) {
-        place.withLock { place in
+        slot.withLock { slot in
             if isReading {
-                place.record.reading.insert(content)
+                slot.record.reading.insert(content)
             } else {
-                place.record.reading.remove(content)
+                slot.record.reading.remove(content)
             }
-            place.record.code = code
-            Self.write(place)
+            slot.record.code = code
+            Self.write(slot)
         }
     }
 
     /// Who works on a video; nil when nobody does any more.
     func holder(of video: Int64) -> WorkingProcess? {
-        place.withLock { place in
-            for index in 0..<Self.count(place) where index != place.index {
-                let record = Self.read(place.descriptor, index).record
+        slot.withLock { slot in
+            for index in 0..<Self.count(slot) where index != slot.index {
+                let record = Self.read(slot.descriptor, index).record
                 if let record, record.videos.contains(video) { return record.process }
             }
             return nil
@@ -211,18 +211,18 @@ extension ClaimFile {
     }
 
     func leave() {
-        place.withLock { place in
-            guard place.descriptor >= 0 else { return }
-            cprocess_forget_crashes(place.note)
-            Self.write(Self.empty, place.descriptor, place.index)
+        slot.withLock { slot in
+            guard slot.descriptor >= 0 else { return }
+            cprocess_forget_crashes(slot.note)
+            Self.write(Self.empty, slot.descriptor, slot.index)
             // To the end of all files: possible only where no other process has a place.
-            if cprocess_lock(place.descriptor, 0, 0) == 0 {
+            if cprocess_lock(slot.descriptor, 0, 0) == 0 {
                 removeSuperJournals()
-                let hasDeaths = (0..<Self.count(place)).contains { Self.wasDecoding(place.descriptor, $0) }
+                let hasDeaths = (0..<Self.count(slot)).contains { Self.wasDecoding(slot.descriptor, $0) }
                 if !(keepsDeaths && hasDeaths) { unlink(path) }
             }
-            close(place.descriptor)
-            place.descriptor = -1
+            close(slot.descriptor)
+            slot.descriptor = -1
         }
     }
 
@@ -236,10 +236,10 @@ extension ClaimFile {
         }
     }
 
-    private static func count(_ place: Place) -> Int64 {
+    private static func count(_ slot: Slot) -> Int64 {
         var status = stat()
-        guard fstat(place.descriptor, &status) == 0 else { return 0 }
-        return max(place.index + 1, (Int64(status.st_size) + recordSize - 1) / recordSize)
+        guard fstat(slot.descriptor, &status) == 0 else { return 0 }
+        return max(slot.index + 1, (Int64(status.st_size) + recordSize - 1) / recordSize)
     }
 
     private static func wasDecoding(_ descriptor: Int32, _ index: Int64) -> Bool {
@@ -255,13 +255,13 @@ extension ClaimFile {
         return (signal, try? JSONDecoder().decode(Record.self, from: Data(json.utf8)))
     }
 
-    private static func write(_ place: Place) {
-        var record = place.record
+    private static func write(_ slot: Slot) {
+        var record = slot.record
         // So many numbers fit; the locks hold for all.
         if record.videos.count > 100 { record.videos = Set(record.videos.sorted().prefix(100)) }
         if record.reading.count > 32 { record.reading = Set(record.reading.sorted().prefix(32)) }
         let json = (try? JSONEncoder().encode(record)).map { String(decoding: $0, as: UTF8.self) } ?? ""
-        write(empty + json + "\n", place.descriptor, place.index)
+        write(empty + json + "\n", slot.descriptor, slot.index)
     }
 
     /// What cannot be written is missing in messages only.

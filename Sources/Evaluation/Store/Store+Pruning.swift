@@ -90,7 +90,7 @@ extension Store {
             WHERE path IS NOT NULL
             """
         ) { $0[0] }
-        return recorded.flatMap { $0.hasPrefix("/") ? [$0] + placesAfterMove(of: $0) : [absolute($0)] }
+        return recorded.flatMap { $0.hasPrefix("/") ? [$0] + pathsAfterMove(of: $0) : [absolute($0)] }
     }
 
     /// A text for every finished video and score, which is the same in each store that has it.

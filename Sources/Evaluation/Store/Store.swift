@@ -208,9 +208,9 @@ extension Database {
         or conflict: ConflictResolution = .abort, into table: String, _ row: Columns, _ clause: String = ""
     ) throws {
         let names = row.map(\.key).joined(separator: ", ")
-        let places = row.map { _ in "?" }.joined(separator: ", ")
+        let placeholders = row.map { _ in "?" }.joined(separator: ", ")
         try run(
-            "INSERT OR \(conflict.rawValue) INTO \(table) (\(names)) VALUES (\(places)) \(clause)",
+            "INSERT OR \(conflict.rawValue) INTO \(table) (\(names)) VALUES (\(placeholders)) \(clause)",
             StatementArguments(row.map(\.value)))
     }
 
@@ -244,11 +244,11 @@ extension Store {
 
     /// The file that lies beside this store as a recorded one lay beside it in a former folder; nil if there is none.
     private func moved(_ path: String) -> String? {
-        placesAfterMove(of: path).first(where: FileManager.default.fileExists)
+        pathsAfterMove(of: path).first(where: FileManager.default.fileExists)
     }
 
     /// Where a path would be if it had moved with the store, from each of its former folders.
-    package func placesAfterMove(of path: String) -> [String] {
+    package func pathsAfterMove(of path: String) -> [String] {
         formerFolders.compactMap { RelativePath.moved(path, with: $0, to: folder) }
     }
 

@@ -72,12 +72,12 @@ package struct StudyResults {
         var (failed, answered) = (0, 0)
         for (task, answer) in zip(tasks, answers) {
             guard let answer else { continue }
-            if let good = task.check, let place = task.clips.firstIndex(of: good) {
+            if let good = task.check, let index = task.clips.firstIndex(of: good) {
                 answered += 1
                 let isPassed = answer.choices.values.allSatisfy { choice in
                     study.form == .scale
-                        ? choice.indices.allSatisfy { $0 == place || choice[$0] < choice[place] }
-                        : choice == [place]
+                        ? choice.indices.allSatisfy { $0 == index || choice[$0] < choice[index] }
+                        : choice == [index]
                 }
                 if !isPassed { failed += 1 }
             } else if let earlier = task.repeats, let first = answers[earlier] {
@@ -136,12 +136,12 @@ package struct StudyResults {
     }
 
     private func judgements(of rater: Int, _ task: BlindStudy.Task, _ choice: [Int]) -> [Judgement] {
-        let shown = task.clips.enumerated().compactMap { place, number -> Judgement? in
+        let shown = task.clips.enumerated().compactMap { index, number -> Judgement? in
             let clip = study.clips[number]
             guard let variantIndex = study.variantIDs.firstIndex(where: { $0 == clip.variantID }),
                 let sample = samples[clip.sample]
             else { return nil }
-            let value = study.form == .scale ? Double(choice[place]) : choice.contains(place) ? 1 : 0
+            let value = study.form == .scale ? Double(choice[index]) : choice.contains(index) ? 1 : 0
             return Judgement(rater: rater, sample: sample, variantIndex: variantIndex, value: value)
         }
         guard study.form == .pairs else { return shown }

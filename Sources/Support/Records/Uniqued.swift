@@ -7,13 +7,13 @@ extension Sequence {
 
     /// The elements that share a key, in the order of the first ones.
     package func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
-        var (places, groups): ([Key: Int], [[Element]]) = ([:], [])
+        var (indices, groups): ([Key: Int], [[Element]]) = ([:], [])
         for element in self {
             let key = key(element)
-            if let place = places[key] {
-                groups[place].append(element)
+            if let index = indices[key] {
+                groups[index].append(element)
             } else {
-                places[key] = groups.count
+                indices[key] = groups.count
                 groups.append([element])
             }
         }

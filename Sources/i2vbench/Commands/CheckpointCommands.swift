@@ -36,8 +36,8 @@ struct InspectCommand: AsyncParsableCommand, ExampleCommand {
         do {
             let checkpoint = try Checkpoint.open(file)
             try checkpoint.verify()
-            let places = try places(in: checkpoint)
-            print(json ? try jsonText(Self.json(checkpoint, places)) : Self.text(checkpoint, places))
+            let bindings = try bindings(in: checkpoint)
+            print(json ? try jsonText(Self.json(checkpoint, bindings)) : Self.text(checkpoint, bindings))
         } catch let error as CheckpointError {
             if json { print(try jsonText(["file": file, "refused": error.description])) }
             throw error
@@ -46,20 +46,20 @@ struct InspectCommand: AsyncParsableCommand, ExampleCommand {
 
     /// What the network asks for, and the tensor of the file that answers. None where the file has the network's names,
     /// nil where nobody asked.
-    private typealias Places = [(name: String, tensor: String)]?
+    private typealias Bindings = [(name: String, tensor: String)]?
 
-    private func places(in checkpoint: Checkpoint) throws -> Places {
+    private func bindings(in checkpoint: Checkpoint) throws -> Bindings {
         guard let network else { return nil }
         let found = try NetworkRegistry.network(network).places(weights: CheckpointWeights(checkpoint)) ?? [:]
-        return found.sorted { $0.key < $1.key }.map { name, place in
-            switch place {
+        return found.sorted { $0.key < $1.key }.map { name, binding in
+            switch binding {
             case .tensor(let tensor): (name, tensor)
             case .ones(let shape): (name, "ones \(shape)")
             }
         }
     }
 
-    private static func json(_ checkpoint: Checkpoint, _ places: Places) -> JSONObject {
+    private static func json(_ checkpoint: Checkpoint, _ bindings: Bindings) -> JSONObject {
         // A tensor's path tells where it is in the file, where that differs from its name.
         let tensors = checkpoint.tensors.map { tensor -> JSONObject in
             [
@@ -74,22 +74,22 @@ struct InspectCommand: AsyncParsableCommand, ExampleCommand {
             "element_count": checkpoint.tensors.reduce(0) { $0 + $1.count },
             "tensor_bytes": checkpoint.tensors.reduce(0) { $0 + $1.byteCount },
             "file_bytes": checkpoint.fileByteCount, "other_value_count": checkpoint.values.count,
-            "places": places?.map { ["name": $0.name, "tensor": $0.tensor] },
+            "places": bindings?.map { ["name": $0.name, "tensor": $0.tensor] },
         ]
     }
 
-    private static func text(_ checkpoint: Checkpoint, _ places: Places) -> String {
+    private static func text(_ checkpoint: Checkpoint, _ boundNames: Bindings) -> String {
         let tensors = checkpoint.tensors
         let list = ConsoleTable(
             ["name", "dtype", "shape", "bytes"],
             tensors.map { [$0.name, $0.type.rawValue, "\($0.shape)", "\($0.byteCount)"] }, numbers: [3])
         let bindings =
-            places.map { places in
-                places.isEmpty
+            boundNames.map { boundNames in
+                boundNames.isEmpty
                     ? "\n\nThe file uses the network's own names."
                     : "\n\n"
                         + ConsoleTable(
-                            ["network's tensor", "file's tensor"], places.map { [$0.name, $0.tensor] }
+                            ["network's tensor", "file's tensor"], boundNames.map { [$0.name, $0.tensor] }
                         ).text
             } ?? ""
         return """

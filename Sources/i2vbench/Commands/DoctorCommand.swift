@@ -93,8 +93,8 @@ private struct Diagnosis {
             "has_token": downloads.token != nil, "offline": downloads.offlineVariable, "bytes": bytes,
         ]
         let weights = files.map { file, path -> JSONObject in
-            let place = locator.cache.appendingPathComponent(file.location).path
-            return ["id": file.id, "networks": file.networks, "found": path, "place": place]
+            let expectedPath = locator.cache.appendingPathComponent(file.location).path
+            return ["id": file.id, "networks": file.networks, "found": path, "place": expectedPath]
         }
         let store = store.map { store -> JSONObject in
             [

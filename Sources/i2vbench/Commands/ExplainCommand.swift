@@ -102,11 +102,11 @@ struct CellReference: ExpressibleByArgument {
     init?(argument: String) {
         // The folder of a run may hold colons, so the table is looked for from the left by its name.
         let parts = argument.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-        let places = Array(parts.indices.dropFirst().dropLast())
-        for place in places.filter({ CellAddress.TableName(rawValue: parts[$0]) != nil }) + places {
-            let rest = parts[place...].joined(separator: ":")
+        let indices = Array(parts.indices.dropFirst().dropLast())
+        for index in indices.filter({ CellAddress.TableName(rawValue: parts[$0]) != nil }) + indices {
+            let rest = parts[index...].joined(separator: ":")
             guard let address = CellAddress(rest), Int64(address.table) == nil,
-                let run = RunReference(argument: parts[..<place].joined(separator: ":"))
+                let run = RunReference(argument: parts[..<index].joined(separator: ":"))
             else { continue }
             (self.run, self.address) = (run, address)
             return

@@ -139,7 +139,7 @@ struct ImportScoresCommand: ExampleCommand {
 
     func run() throws {
         let choice = try own.choice(named: suite, data: data)
-        let folder = choice.files.map(FieldPattern.place).flatMap {
+        let folder = choice.files.map(FieldPattern.root).flatMap {
             PathKind(at: $0) == .folder ? $0.standardizedPath.fileName : nil
         }
         var options = InputOptions()

@@ -66,15 +66,15 @@ extension Listed {
     fileprivate init(_ network: NetworkDescriptor) throws {
         let file = network.file
         let (source, licence) = (file?.source ?? "no published weights", file?.licence ?? "")
-        let (place, citation) = (file?.location ?? "none published", file?.citation ?? "")
+        let (location, citation) = (file?.location ?? "none published", file?.citation ?? "")
         let configuration = String(decoding: try network.defaultConfiguration(), as: UTF8.self)
         json = [
             "id": network.id, "title": network.title, "parameters": network.parameters, "source": source,
-            "licence": licence, "expected_file": place, "citation": citation, "inputs": network.inputs,
+            "licence": licence, "expected_file": location, "citation": citation, "inputs": network.inputs,
             "outputs": network.outputs, "configuration": configuration,
         ]
         let size = String(format: "%.1f M", Double(network.parameters) / 1e6)
-        cells = [network.id, network.title, size, licence, place]
+        cells = [network.id, network.title, size, licence, location]
         details =
             ["source: \(source)"] + (citation.isEmpty ? [] : ["citation: \(citation)"])
             + network.inputs.map { "input \($0.name): \($0.layout)" }

@@ -81,15 +81,15 @@ struct ReproduceCommand: ExampleCommand {
 
     /// Selects a cell of ours, or a group such as `vbench`. A paper's number cannot be made again.
     private static func select(_ cell: CellReference, in reproduction: inout Reproduction) throws {
-        var place = (row: "", metrics: [String]())
+        var selection = (row: "", metrics: [String]())
         for answer in try CellExplainer(store: reproduction.store, run: reproduction.run).explainAll(
             cell.address)
         {
             switch answer {
             case .measured(let explanation):
-                place.row = explanation.generator.variantID
-                place.metrics.append(explanation.metric.id)
-            case .total(let total): place = (total.variantID, total.terms.map(\.metric))
+                selection.row = explanation.generator.variantID
+                selection.metrics.append(explanation.metric.id)
+            case .total(let total): selection = (total.variantID, total.terms.map(\.metric))
             case .published(let published):
                 throw RunnerError.option(
                     "cell", expected: "a number that the experiment computed",
@@ -97,7 +97,7 @@ struct ReproduceCommand: ExampleCommand {
                     advice: "`i2vbench explain` shows its source.")
             }
         }
-        try reproduction.select(place.metrics, of: place.row)
+        try reproduction.select(selection.metrics, of: selection.row)
     }
 
     private static func text(_ check: ReproductionCheck) -> String {
@@ -110,10 +110,11 @@ struct ReproduceCommand: ExampleCommand {
             lines.append("the plans differ: `i2vbench compare` lists the changes")
         }
         lines += check.differences.prefix(20).map { difference in
-            let place = [difference.variantID, difference.metric, difference.sample].compactMap { $0 }
+            let address = [difference.variantID, difference.metric, difference.sample].compactMap { $0 }
             let found = difference.found.map { "\($0)" } ?? "no value"
             let seed = difference.seed.map { " seed \($0)" } ?? ""
-            return "  \(place.joined(separator: "/"))\(seed): expected \(difference.expected), found \(found)"
+            return
+                "  \(address.joined(separator: "/"))\(seed): expected \(difference.expected), found \(found)"
         }
         let rest = check.differences.count - 20
         return (lines + (rest > 0 ? ["  … and \(rest) more; --json lists them"] : [])).joined(separator: "\n")

@@ -116,10 +116,10 @@ struct RunsCommand: ExampleCommand {
             isLast || testSet.status != .current ? "\(testSet.name) (\(testSet.status.label))" : testSet.name
         }
         let changes = step.allChanges
-        let place = step.results.experiment?.folder ?? "another folder"
+        let resultsFolder = step.results.experiment?.folder ?? "another folder"
         let started = step.results.experiment.map { ", started \($0.started)" } ?? ""
         return "\(folder)@\(step.number)  \(testSets.joined(separator: ", "))"
-            + (place == "." ? "" : " in \(place)") + started
+            + (resultsFolder == "." ? "" : " in \(resultsFolder)") + started
             + (changes.isEmpty ? "" : "\n  \(changes.summary)")
     }
 

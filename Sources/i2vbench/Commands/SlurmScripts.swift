@@ -146,8 +146,8 @@ struct SlurmScripts {
 
     /// What starts the program.
     ///
-    /// - Parameter place: one more folder for the container, in the shell's words.
-    private func command(binding place: String? = nil) -> String {
+    /// - Parameter path: one more folder for the container, in the shell's words.
+    private func command(binding path: String? = nil) -> String {
         guard let image else { return ShellText.quoted(program) }
         // The weights lie in folders of their own.
         let weights = [WeightLocator.standard.cache, WeightLocator.standard.hub.folder].map(\.path)
@@ -155,7 +155,7 @@ struct SlurmScripts {
         let folders = Set(
             [URL(fileURLWithPath: plan).deletingLastPathComponent().path, directory, folder.path] + datasets
                 + submit.options.own.folders + weights)
-        let bound = folders.sorted().map(ShellText.quoted) + [place].compactMap(\.self)
+        let bound = folders.sorted().map(ShellText.quoted) + [path].compactMap(\.self)
         return
             (["apptainer run"] + (usesGPU ? ["--nv"] : []) + bound.map { "--bind \($0)" }
             + [ShellText.quoted(image)]).joined(separator: " ")

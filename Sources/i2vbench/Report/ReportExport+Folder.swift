@@ -27,7 +27,7 @@ extension ReportExport {
         if !options.paper, let joined = try JoinedReport(runs, withPublished: options.withPublished) {
             try writer(formats).write(joined, to: folder)
             try removeLeftovers()
-            return printPlace(folder, formats)
+            return printLocation(folder, formats)
         }
         try Report.write(
             try paperDocument(testSetsOfPaper(runs)), to: folder,
@@ -67,7 +67,7 @@ extension ReportExport {
         return try jsonText(summary)
     }
 
-    private func printPlace(_ folder: URL, _ formats: Set<ReportFormat>) {
+    private func printLocation(_ folder: URL, _ formats: Set<ReportFormat>) {
         print(
             "report: \((formats.contains(.markdown) ? folder.appendingPathComponent("report.md") : folder).relativePath)"
         )
@@ -78,11 +78,11 @@ extension ReportExport {
         let byName = results.flatMap(\.testSets).grouped(by: \.name)
         let testSets = try byName.map { entries in
             let name = entries[0].name
-            let place = ExperimentResults.subfolder(ofTestSet: name, in: folder)
+            let subfolder = ExperimentResults.subfolder(ofTestSet: name, in: folder)
             let runs = entries.compactMap(\.run)
             guard !runs.isEmpty else { return SweepDocument.TestSet(name, nil) }
             let joined = try joined(runs)
-            return SweepDocument.TestSet(name, try writer(formats).write(joined, to: place))
+            return SweepDocument.TestSet(name, try writer(formats).write(joined, to: subfolder))
         }
 
         try removeLeftovers()
@@ -116,6 +116,6 @@ extension ReportExport {
             return status == .current ? testSet.name : "\(testSet.name) (\(status.label))"
         }
         print("test sets: \(names.joined(separator: ", "))".withoutControlCharacters)
-        printPlace(folder, formats)
+        printLocation(folder, formats)
     }
 }

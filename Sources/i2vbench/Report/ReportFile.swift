@@ -64,9 +64,9 @@ struct ReportFile {
 
         var message = "Wrote \(path)" + (trial.map { " (\($0))" } ?? "")
         if let first = pictures.first {
-            let place = file.url.relativePath.resolving(first.path)
+            let path = file.url.relativePath.resolving(first.path)
             let count = CountText.text(pictures.count, "picture")
-            message += first.path.contains("/") ? " and \(count) in \(place.parentFolder)/" : " and \(place)"
+            message += first.path.contains("/") ? " and \(count) in \(path.parentFolder)/" : " and \(path)"
         }
         announce(message.withoutControlCharacters)
     }

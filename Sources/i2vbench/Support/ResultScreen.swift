@@ -113,9 +113,9 @@ extension OutputOptions {
 
     private static func paths(of folder: URL, store: String? = nil, hasReport: Bool) -> String {
         let here = FileManager.default.currentDirectoryPath + "/"
-        let place = folder.relativePath.trimmingPrefix(here)
-        let database = store?.trimmingPrefix(here) ?? place + "/store.sqlite"
-        return "database: \(database)\n" + (hasReport ? "report: \(place)/report.md" : "results: \(place)")
+        let path = folder.relativePath.trimmingPrefix(here)
+        let database = store?.trimmingPrefix(here) ?? path + "/store.sqlite"
+        return "database: \(database)\n" + (hasReport ? "report: \(path)/report.md" : "results: \(path)")
     }
 
     /// Prints the first page of a sweep, and where its report and the paper's tables are.

@@ -70,8 +70,8 @@ struct StoreLocation {
         throws -> String
     {
         let folders = sequence(first: report.path) { $0 == "/" ? nil : $0.parentFolder }
-        let places = folders.map { name.hasPrefix("/") ? name : "\($0)/\(name)" }
-        let named = places.map { PathKind(at: $0) == .folder ? $0 + "/store.sqlite" : $0 }.filter {
+        let candidates = folders.map { name.hasPrefix("/") ? name : "\($0)/\(name)" }
+        let named = candidates.map { PathKind(at: $0) == .folder ? $0 + "/store.sqlite" : $0 }.filter {
             PathKind(at: $0) != nil
         }
         let enclosing = folders.map { $0 + "/store.sqlite" }.filter { PathKind(at: $0) != nil }

@@ -141,10 +141,10 @@ struct SummaryTable {
     private func series(_ layout: Layout) -> [Series] {
         let isByCategory = [.categoryColumns, .categoryRows].contains(layout)
         let headings = (isDetailed ? nil : main.headingsOfChain) ?? variants.map(main.heading)
-        return variants.enumerated().flatMap { place, variant -> [Series] in
+        return variants.enumerated().flatMap { index, variant -> [Series] in
             let cells = measures.map { cell($0, variant, withInterval: layout == .withIntervals) }
             guard isByCategory, variant.competes else {
-                let title = layout == .numbered && variant.competes ? "\(place + 1)" : headings[place]
+                let title = layout == .numbered && variant.competes ? "\(index + 1)" : headings[index]
                 return [
                     Series(
                         title: variants.count == 1 && layout != .variantRows ? "value" : title, cells: cells)
@@ -155,7 +155,7 @@ struct SummaryTable {
             }
             // Beside a control, the model needs its name.
             let hasControl = variants.contains { $0.isControl == true }
-            return [Series(title: hasControl ? headings[place] : "all", cells: cells)] + ofCategories
+            return [Series(title: hasControl ? headings[index] : "all", cells: cells)] + ofCategories
         }
     }
 

@@ -18,7 +18,7 @@ extension TestSetOptions {
         if known == nil, let data, PathKind(at: name) == .file {
             return Choice(id: "folder", files: data, table: name)
         }
-        guard known != name, !isDataset, data == nil, PathKind(at: FieldPattern.place(ofTestSet: name)) != nil
+        guard known != name, !isDataset, data == nil, PathKind(at: FieldPattern.root(ofTestSet: name)) != nil
         else {
             return Choice(id: known ?? name, files: data)
         }

@@ -298,7 +298,7 @@ struct FolderScanTests {
         let set = try scanned()
         #expect(set.samples.map(\.id) == ["generated/a", "generated/b"])
         #expect((set.counts.seen, set.counts.used, set.counts.samples) == (4, 2, 2))
-        #expect(set.counts.leftOut.map(\.reason) == [.real] && set.counts.leftOut[0].places == ["gt/"])
+        #expect(set.counts.leftOut.map(\.reason) == [.real] && set.counts.leftOut[0].paths == ["gt/"])
         #expect(try scanned("gt").samples.map(\.id) == ["a", "b"])
         #expect(try VideoSet(references: [folder.path]).samples.count == 4)
     }

@@ -142,7 +142,7 @@ struct PromptTests {
             #expect(set.samples.map(\.prompt) == ["a red fox", "a lake", "a cow", nil])
             #expect(set.counts.notes.isEmpty)
         }
-        #expect(try VideoSet(paths: [folder.path]).counts.leftOut.map(\.places) == [["d.json"]])
+        #expect(try VideoSet(paths: [folder.path]).counts.leftOut.map(\.paths) == [["d.json"]])
     }
 
     /// Windows and old systems write names in capitals; many `.jsonl` files are one list.

@@ -50,7 +50,7 @@ struct VideoSetTests {
             #expect(set.samples.map(\.id) == ["a", "b"])
             #expect(set.samples.map(\.image) == [path + "/a.png", nil])
             #expect(set.samples.map(\.prompt) == ["a cat", nil])
-            #expect(set.counts.leftOut.contains { $0.reason == .picture && $0.places == ["poster.png"] })
+            #expect(set.counts.leftOut.contains { $0.reason == .picture && $0.paths == ["poster.png"] })
         }
         #expect(try VideoSet(paths: [path + "/*.png"]).samples.count == 2)
     }

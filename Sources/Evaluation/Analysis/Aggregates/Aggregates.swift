@@ -10,25 +10,25 @@ public struct Aggregates: Sendable {
     public private(set) var all: [Aggregate] = []
     /// By metric: who is ranked, and on which samples.
     package let common: [String: CommonSamples]
-    private var places: [Place: Aggregate] = [:]
+    private var byKey: [Key: Aggregate] = [:]
     /// Those with a value, by variant and metric, sorted by video.
-    private let scores: [Place: [ReportContent.Score]]
-    private let sets: [Place: ReportContent.SetValue]
+    private let scores: [Key: [ReportContent.Score]]
+    private let sets: [Key: ReportContent.SetValue]
     /// Where those of each category are among them: every video may have a category of its own.
-    private let categories: [Place: [String: [Int]]]
+    private let categories: [Key: [String: [Int]]]
     /// How many videos no run has scored yet.
-    private let unscored: [Place: Int]
+    private let unscored: [Key: Int]
     /// Why values of sets have no interval.
-    private var missingErrors: [Place: MissingEstimate] = [:]
+    private var missingErrors: [Key: MissingEstimate] = [:]
     private let bootstrap: ClusterBootstrap
     /// As in ``ReportContent/sampleGroups``.
     let sampleGroups: [String: String]
     let flaws: VideoFlaws
     package let defects: [ModelDefect]
     /// The values that a confound keeps out of the ranking. They follow from the tests, which need the other fields.
-    private var unranked: Set<Place> = []
+    private var unranked: Set<Key> = []
 
-    private struct Place: Hashable {
+    private struct Key: Hashable {
         var variantID: String
         var metric: String
         var category: String?
@@ -45,14 +45,14 @@ public struct Aggregates: Sendable {
         flaws = VideoFlaws(content)
         defects = ModelDefect.all(in: content, flaws)
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
-            Place(variantID: $0.video.variantID, metric: $0.metric)
+            Key(variantID: $0.video.variantID, metric: $0.metric)
         }.mapValues { $0.sorted { $0.video < $1.video } }
         unscored = content.scores.reduce(into: [:]) { counts, score in
             guard case .unscored? = score.cause else { return }
-            counts[Place(variantID: score.video.variantID, metric: score.metric), default: 0] += 1
+            counts[Key(variantID: score.video.variantID, metric: score.metric), default: 0] += 1
         }
         categories = scores.mapValues { all in Dictionary(grouping: all.indices) { all[$0].video.category } }
-        sets = Dictionary(content.setValues.map { (Place(variantID: $0.variantID, metric: $0.metric), $0) }) {
+        sets = Dictionary(content.setValues.map { (Key(variantID: $0.variantID, metric: $0.metric), $0) }) {
             first, _ in first
         }
         for variant in content.variants {
@@ -67,7 +67,7 @@ public struct Aggregates: Sendable {
                             samples: content.testSet.samples, summary: summary,
                             interval: value.result.interval(bootstrap)?.clamped(to: metric)))
                     if all.last?.interval == nil {
-                        missingErrors[Place(variantID: variant.id, metric: metric.id)] =
+                        missingErrors[Key(variantID: variant.id, metric: metric.id)] =
                             value.result.missingError ?? .notEstimated
                     }
                     continue
@@ -82,11 +82,11 @@ public struct Aggregates: Sendable {
         }
         // Variants with samples of their own lack none of the others'.
         if content.scoredSamples.areDisjoint {
-            for place in all.indices { all[place].expectedVideos = all[place].summary.count }
+            for index in all.indices { all[index].expectedVideos = all[index].summary.count }
         }
-        places = Dictionary(
+        byKey = Dictionary(
             uniqueKeysWithValues: all.map {
-                (Place(variantID: $0.variantID, metric: $0.metric, category: $0.category), $0)
+                (Key(variantID: $0.variantID, metric: $0.metric, category: $0.category), $0)
             })
     }
 
@@ -115,7 +115,7 @@ public struct Aggregates: Sendable {
         guard let group = group(variantID: variantID, metric: metric), group.interval == nil else {
             return nil
         }
-        return missingErrors[Place(variantID: variantID, metric: metric)] ?? .singleSample
+        return missingErrors[Key(variantID: variantID, metric: metric)] ?? .singleSample
     }
 
     /// Standard error of the mean over all videos, clustered by sample or group; nil for fewer than two of them.
@@ -130,26 +130,26 @@ public struct Aggregates: Sendable {
     ///
     /// - Parameter category: nil for the value over all videos.
     package func isUnranked(_ variantID: String, in metric: MetricInfo, category: String? = nil) -> Bool {
-        unranked.contains(Place(variantID: variantID, metric: metric.id, category: category))
+        unranked.contains(Key(variantID: variantID, metric: metric.id, category: category))
     }
 
     /// Takes the suspects of some confounds out of the ranking.
     mutating func unrank(_ pairs: [ConfoundedPair], in metric: MetricInfo, allowed: Allowances) {
         for variantID in pairs.withoutCommonRanking(bestFirst: bestFirst(in: metric).map(\.variantID)) {
-            unranked.insert(Place(variantID: variantID, metric: metric.id))
+            unranked.insert(Key(variantID: variantID, metric: metric.id))
         }
         for pair in pairs {
             for confound in pair.confounds where !allowed.contains(confound.kind) {
                 for variantID in pair.suspects(of: confound) {
                     if pair.withholding.contains(confound.kind) {
-                        unranked.insert(Place(variantID: variantID, metric: metric.id))
+                        unranked.insert(Key(variantID: variantID, metric: metric.id))
                     }
                     // A result that holds for all videos can still be explained within a category.
                     guard confound.difference.effect(on: metric) != .slight else { continue }
                     let touched = all(variantID, metric.id).filter { confound.touches($0.video.sample) }
                     unranked.formUnion(
                         touched.map {
-                            Place(variantID: variantID, metric: metric.id, category: $0.video.category)
+                            Key(variantID: variantID, metric: metric.id, category: $0.video.category)
                         })
                 }
             }
@@ -163,13 +163,13 @@ public struct Aggregates: Sendable {
 
     /// Whether a mean is that of a trial: it comes from a run over half of the videos or fewer.
     func isTrial(_ variantID: String, _ metric: String) -> Bool {
-        unscored[Place(variantID: variantID, metric: metric)].map { $0 >= all(variantID, metric).count }
+        unscored[Key(variantID: variantID, metric: metric)].map { $0 >= all(variantID, metric).count }
             ?? false
     }
 
     /// The value of a distribution metric, without a search through those of all variants.
     package func set(_ variantID: String, _ metric: String) -> ReportContent.SetValue? {
-        sets[Place(variantID: variantID, metric: metric)]
+        sets[Key(variantID: variantID, metric: metric)]
     }
 
     /// The scores behind a mean.
@@ -184,14 +184,14 @@ public struct Aggregates: Sendable {
     /// All scores with a value, sorted by video.
     package func all(_ variantID: String, _ metric: String, category: String? = nil) -> [ReportContent.Score]
     {
-        let place = Place(variantID: variantID, metric: metric)
-        let all = scores[place] ?? []
-        return category.map { (categories[place]?[$0] ?? []).map { all[$0] } } ?? all
+        let key = Key(variantID: variantID, metric: metric)
+        let all = scores[key] ?? []
+        return category.map { (categories[key]?[$0] ?? []).map { all[$0] } } ?? all
     }
 
     /// The group with this variant, metric and category (nil for all videos), if it has a value.
     package func group(variantID: String, metric: String, category: String? = nil) -> Aggregate? {
-        places[Place(variantID: variantID, metric: metric, category: category)]
+        byKey[Key(variantID: variantID, metric: metric, category: category)]
     }
 
     private func interval(_ metric: MetricInfo, _ clusters: [[ReportContent.Score]]) -> Interval? {

@@ -121,11 +121,11 @@ extension Comparisons.Pair {
 /// The pairs of a report's rows that may be compared: each a row and one above it.
 struct RowPairs {
     private let rows: [Variant]
-    private let places: [String: Int]
+    private let indicesByMetric: [String: Int]
 
     init(_ variants: [Variant]) {
         rows = variants.filter(\.competes)
-        places = Dictionary(rows.enumerated().map { ($1.id, $0) }) { first, _ in first }
+        indicesByMetric = Dictionary(rows.enumerated().map { ($1.id, $0) }) { first, _ in first }
     }
 
     var all: [Comparisons.Pair] {
@@ -141,7 +141,7 @@ struct RowPairs {
     /// Those of some pairs that are among `all`, once each and in its order.
     func ordered(_ pairs: [Comparisons.Pair]) -> [Comparisons.Pair] {
         let indices = pairs.map {
-            [places[$0.variantID], places[$0.baseline]].compactMap(\.self).sorted(by: >)
+            [indicesByMetric[$0.variantID], indicesByMetric[$0.baseline]].compactMap(\.self).sorted(by: >)
         }
         return Set(indices.filter { $0.count == 2 && $0[0] != $0[1] }).sorted {
             $0.lexicographicallyPrecedes($1)

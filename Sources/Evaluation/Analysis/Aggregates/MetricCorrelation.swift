@@ -41,8 +41,8 @@ package struct MetricCorrelation: Sendable, Codable, Equatable {
 
     /// The values minus the mean of their group; exactly 0 for a group of equal values.
     private static func centred(_ values: [Double], by names: [String]) -> [Double] {
-        let groups = Dictionary(grouping: values.indices) { names[$0] }.mapValues { places in
-            let groupValues = places.map { values[$0] }
+        let groups = Dictionary(grouping: values.indices) { names[$0] }.mapValues { indices in
+            let groupValues = indices.map { values[$0] }
             let isConstant = groupValues.allSatisfy { $0 == groupValues[0] }
             return isConstant ? groupValues[0] : groupValues.reduce(0, +) / Double(groupValues.count)
         }

@@ -130,7 +130,7 @@ package struct Leaders: Sendable {
     /// Ids of the variants that are marked, the best one first.
     package private(set) var variantIDs: [String] = []
     /// Their positions, by id.
-    package private(set) var places: [String: Int] = [:]
+    package private(set) var ranks: [String: Int] = [:]
     /// How many of them have the best mean.
     package private(set) var best = 0
     package private(set) var undecided: Undecided?
@@ -176,7 +176,7 @@ package struct Leaders: Sendable {
         // Only a test can earn the mark for "not significantly worse".
         let tied = zip(order.dropFirst(), leads).filter { $1.isTested && !$1.verdict.isDifference }.map(\.0)
         variantIDs = (order[..<best] + tied).map(\.variantID).uniqued()
-        places = Dictionary(uniqueKeysWithValues: zip(variantIDs, 0...))
+        ranks = Dictionary(uniqueKeysWithValues: zip(variantIDs, 0...))
         untested = Set(zip(order.dropFirst(), leads).filter { !$1.isTested }.map(\.0.variantID))
     }
 

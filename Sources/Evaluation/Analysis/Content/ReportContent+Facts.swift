@@ -364,12 +364,12 @@ extension ReportContent {
             try require(curve.video, "the curve “\(curve.id)”")
             try requireFinite(curve.values, curve.id, curve.video.sample)
         }
-        var places: Set<Place> = []
+        var addresses: Set<ScoreAddress> = []
         for score in scores {
             let sample = score.video.sample
             try require("metric", score.metric, in: known, "the score of sample “\(sample)”")
             try require(score.video, "a score of “\(score.metric)”")
-            guard places.insert(score.place).inserted else {
+            guard addresses.insert(score.address).inserted else {
                 throw ReportError.duplicate(
                     kind: "score of \(score.metric) for \(score.video.variantID)", id: sample)
             }

@@ -189,7 +189,7 @@ extension ReportContent {
         }
     }
 
-    package struct Place: Hashable {
+    package struct ScoreAddress: Hashable {
         package var video: VideoKey
         package var metric: String
 
@@ -218,7 +218,7 @@ extension ReportContent {
         /// What it was computed from. Files do not have it.
         package var basis = ScoreBasis()
 
-        package var place: Place { Place(video: video, metric: metric) }
+        package var address: ScoreAddress { ScoreAddress(video: video, metric: metric) }
 
         private enum CodingKeys: String, CodingKey {
             case video, metric, status, value, cause = "reason", terms, movements, clips
@@ -351,11 +351,11 @@ extension ReportContent {
     public var allFailures: [Failure] {
         let known = Set(metrics.map(\.id))
         let whole = Set(failures.filter { !known.contains($0.stage) }.map(\.video))
-        let listed = Set(failures.map { Place(video: $0.video, metric: $0.stage) })
+        let listed = Set(failures.map { ScoreAddress(video: $0.video, metric: $0.stage) })
         return failures
             + scores.filter { score in
                 score.status == .failed && !whole.contains(score.video)
-                    && !listed.contains(score.place)
+                    && !listed.contains(score.address)
             }.map {
                 Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "no reason given")
             }
@@ -383,13 +383,13 @@ extension [Variant] {
     /// folders of their videos. No name stands for two.
     fileprivate var names: [(name: String, id: String)] {
         let variants = self
-        let places = variants.indices
+        let indices = variants.indices
         let short = variants.withShortTitles
         let names: [(String?, Int)] =
-            places.flatMap { [(variants[$0].title, $0), (short[$0].title, $0)] }
-            + places.map { (variants[$0].id, $0) } + places.map { ("\($0 + 1)", $0) }
-            + places.map { (variants[$0].folderName, $0) }
-        return names.compactMap { name, place in name.map { (name: $0, id: variants[place].id) } }
+            indices.flatMap { [(variants[$0].title, $0), (short[$0].title, $0)] }
+            + indices.map { (variants[$0].id, $0) } + indices.map { ("\($0 + 1)", $0) }
+            + indices.map { (variants[$0].folderName, $0) }
+        return names.compactMap { name, index in name.map { (name: $0, id: variants[index].id) } }
             .uniqued(by: \.name)
     }
 

@@ -54,7 +54,7 @@ package struct Design: Sendable {
     package private(set) var titles: [String: String] = [:]
     /// The names of the factors that a selection gives no column.
     package private(set) var hiddenFactors: Set<String> = []
-    private var places: [String: Int]
+    private var indicesByID: [String: Int]
     /// Ids of the variants that take part in a planned comparison.
     private var compared: Set<String> = []
     private var stepsByPair: [Comparisons.Pair: Step] = [:]
@@ -64,7 +64,7 @@ package struct Design: Sendable {
         let reading = LevelReading(competing)
         variants = reading.variants
         factors = reading.factors
-        places = Dictionary(variants.enumerated().map { ($1.id, $0) }) { first, _ in first }
+        indicesByID = Dictionary(variants.enumerated().map { ($1.id, $0) }) { first, _ in first }
         factorials = Factorial.all(of: variants, allVariants: competing, components: factors.components)
         families = PlannedComparisons(variants, factors, factorials: factorials).families
         steps = Array(families.joined())
@@ -92,7 +92,8 @@ package struct Design: Sendable {
             }
             return renamed
         }
-        design.places = Dictionary(design.variants.enumerated().map { ($1.id, $0) }) { first, _ in first }
+        design.indicesByID = Dictionary(design.variants.enumerated().map { ($1.id, $0) }) { first, _ in first
+        }
         for (index, factor) in factors.enumerated() {
             let used = design.variants.compactMap { design.level(of: $0.id, in: factor) }.uniqued()
             let levels = factor.levels.map {
@@ -116,7 +117,7 @@ package struct Design: Sendable {
         stepsByPair[Comparisons.Pair(variantID: variant, baseline: baseline)]
     }
 
-    package func variant(_ id: String) -> DesignedVariant? { places[id].map { variants[$0] } }
+    package func variant(_ id: String) -> DesignedVariant? { indicesByID[id].map { variants[$0] } }
 
     /// The level of a variant in a factor; nil if it has none.
     package func level(of id: String, in factor: Factor) -> String? {
@@ -319,7 +320,9 @@ extension Array {
         var ordered = self
         for indices in movable.indices.grouped(by: { reading.variants[$0].model }) {
             let sorted = indices.sorted { ranks[$0].lexicographicallyPrecedes(ranks[$1]) }
-            for (place, index) in zip(indices, sorted) { ordered[movable[place]] = self[movable[index]] }
+            for (position, index) in zip(indices, sorted) {
+                ordered[movable[position]] = self[movable[index]]
+            }
         }
         return ordered
     }

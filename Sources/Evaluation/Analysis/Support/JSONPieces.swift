@@ -20,8 +20,8 @@ package enum JSONPieces {
         guard let range = text.range(of: start + (depth == nil ? "" : "\n") + end) else {
             preconditionFailure("the text holds an empty array “\(key)”")
         }
-        let parts = try stride(from: 0, to: elements.count, by: together).map { place in
-            let part = Array(elements[place..<min(place + together, elements.count)])
+        let parts = try stride(from: 0, to: elements.count, by: together).map { index in
+            let part = Array(elements[index..<min(index + together, elements.count)])
             let encoded = String(decoding: try encoder.encode(part), as: UTF8.self)
             // Without the brackets of the part, which have lines of their own in text of several.
             return depth == nil

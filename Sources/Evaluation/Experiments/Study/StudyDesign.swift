@@ -44,17 +44,17 @@ struct StudyDesign {
     }
 
     private func pages(of rater: Int, _ own: [Int], _ random: inout SplitMix64) -> [BlindStudy.Task] {
-        var pages = random.permutation(own.count).map { place in
-            BlindStudy.Task(clips: Self.shuffled(items[own[place]], &random))
+        var pages = random.permutation(own.count).map { index in
+            BlindStudy.Task(clips: Self.shuffled(items[own[index]], &random))
         }
         guard !pages.isEmpty else { return [] }
         let repeats = checksPerRater / 4
         for number in 0..<checksPerRater - repeats where !checks.isEmpty {
             let check = checks[(rater + number) % checks.count]
             // Never the first page, on which people still find their way.
-            let place = 1 + random.index(below: pages.count)
+            let index = 1 + random.index(below: pages.count)
             pages.insert(
-                BlindStudy.Task(clips: Self.shuffled(check, &random), check: check[0]), at: place)
+                BlindStudy.Task(clips: Self.shuffled(check, &random), check: check[0]), at: index)
         }
         for _ in 0..<repeats {
             // An early page comes again at the end, with its videos in another order.

@@ -160,23 +160,23 @@ package struct StudyMaker {
 extension StoredRun {
     /// Lets the run's report find a study that lies elsewhere.
     fileprivate func linkStudy(to folder: URL) {
-        let (files, place) = (FileManager.default, Self.studyFolder(store: store, run: record.id))
-        guard !files.fileExists(atPath: place.path) else { return }
+        let (files, link) = (FileManager.default, Self.studyFolder(store: store, run: record.id))
+        guard !files.fileExists(atPath: link.path) else { return }
         // A link to a study that was deleted.
-        if (try? files.destinationOfSymbolicLink(atPath: place.path)) != nil {
-            try? files.removeItem(at: place)
+        if (try? files.destinationOfSymbolicLink(atPath: link.path)) != nil {
+            try? files.removeItem(at: link)
         }
         // A results folder that cannot be written to keeps its report.
-        try? files.createSymbolicLink(at: place, withDestinationURL: folder.standardizedFileURL)
+        try? files.createSymbolicLink(at: link, withDestinationURL: folder.standardizedFileURL)
     }
 
     /// The run as a study in `folder` names it.
     fileprivate func source(home: URL, from folder: URL) -> BlindStudy.Source {
-        func place(_ url: URL) -> String {
+        func relativePath(_ url: URL) -> String {
             RelativePath.text(to: url.standardizedFileURL.path, from: folder.standardizedFileURL.path)
         }
         return BlindStudy.Source(
-            store: place(URL(fileURLWithPath: store.path)), run: record.id, home: place(home))
+            store: relativePath(URL(fileURLWithPath: store.path)), run: record.id, home: relativePath(home))
     }
 }
 

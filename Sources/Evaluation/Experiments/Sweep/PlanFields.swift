@@ -60,8 +60,8 @@ struct PlanFields {
             return isAbsent ? nil : (name.string, line, value)
         }
         for field in fields where !known.contains(field.name) {
-            if let place = Self.properPlace(of: field.name, among: known, isSetting: what == "options") {
-                problems.add("“\(field.name)” belongs \(place)", at: field.line)
+            if let section = Self.properSection(of: field.name, among: known, isSetting: what == "options") {
+                problems.add("“\(field.name)” belongs \(section)", at: field.line)
             } else {
                 problems.addUnknown("field", field.name, known, at: field.line)
             }
@@ -69,7 +69,7 @@ struct PlanFields {
     }
 
     /// Where a key is valid that this record does not take; nil if it is only misspelt.
-    private static func properPlace(of name: String, among known: [String], isSetting: Bool) -> String? {
+    private static func properSection(of name: String, among known: [String], isSetting: Bool) -> String? {
         guard known.spelt(like: name) == nil, isSetting || known.contains("options") else { return nil }
         if let key = SweepPlanReader.keys.spelt(like: name) {
             return "at the top of the plan, as in “\(key): …”"

@@ -40,7 +40,7 @@ package struct PlanSource: Sendable {
     /// Names the results folder, and is where relative paths start.
     private var file: String {
         guard kind == .testSet else { return name }
-        let url = URL(fileURLWithPath: FieldPattern.place(ofTestSet: name)).standardizedFileURL
+        let url = URL(fileURLWithPath: FieldPattern.root(ofTestSet: name)).standardizedFileURL
         return (PathKind(at: name) == .file ? url.deletingPathExtension() : url).lastPathComponent + ".yaml"
     }
 

@@ -187,14 +187,14 @@ public struct ShardMerge {
                 matching.first { known[$0].1.invocation.reportFolder == plan.invocation.reportFolder }
                 ?? matching.first
             let named = known.firstIndex { $0.1.invocation.reportFolder == plan.invocation.reportFolder }
-            guard let place = own ?? named ?? known.firstIndex(where: { $0.1.testSet.id == plan.testSet.id })
+            guard let index = own ?? named ?? known.firstIndex(where: { $0.1.testSet.id == plan.testSet.id })
             else {
                 throw RunnerError.unlike(
                     planFile, folder.path, what: "the test sets",
                     first: plans.map(\.testSet.id).joined(separator: ", "),
                     second: known.reversed().map(\.1.testSet.id).uniqued().joined(separator: ", "))
             }
-            let (record, found) = known[place]
+            let (record, found) = known[index]
             if found.testSet.hash != plan.testSet.hash,
                 let today = zip(plans, inputs).first(where: { $0.0 == plan })?.1
             {

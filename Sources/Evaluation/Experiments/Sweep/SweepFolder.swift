@@ -81,26 +81,26 @@ extension SweepFolder {
     func setVideosAside(unlikeThoseOf other: SweepFolder) throws {
         for name in videoDirectory.files
         where VideoDirectory.differ("\(videos)/\(name)", "\(other.videos)/\(name)") {
-            let place = try freePlace(for: "videos/\(name)")
+            let target = try freePath(for: "videos/\(name)")
             do {
-                try FileManager.default.moveItem(atPath: "\(videos)/\(name)", toPath: place)
+                try FileManager.default.moveItem(atPath: "\(videos)/\(name)", toPath: target)
             } catch {
-                throw RunnerError.unwritable(path: place, found: error.systemReason)
+                throw RunnerError.unwritable(path: target, found: error.systemReason)
             }
         }
     }
 
     /// Copies the store to `replaced/` before it is overwritten. Returns the path of the copy.
     func setStoreAside() throws -> String {
-        let place = try freePlace(for: "store.sqlite")
+        let target = try freePath(for: "store.sqlite")
         let original = try Store(path: store, access: .readOnly)
         defer { try? original.close() }
-        try original.copy(to: place)
-        return place
+        try original.copy(to: target)
+        return target
     }
 
     /// The first of `replaced/1/NAME`, `replaced/2/NAME` … that does not exist. Its folder is made.
-    private func freePlace(for name: String) throws -> String {
+    private func freePath(for name: String) throws -> String {
         var number = 1
         while PathKind(at: "\(path)/replaced/\(number)/\(name)") != nil { number += 1 }
         let place = "\(path)/replaced/\(number)/\(name)"

@@ -41,11 +41,11 @@ extension SweepPlanReader {
     /// The end of each path in a list of weights, with as many folders as tell it from the other lists.
     private static func label(ofWeights text: String, among all: [String]) -> String {
         func label(_ text: String, folders: Int) -> String {
-            WeightChoice(text).entries.enumerated().map { place, source in
+            WeightChoice(text).entries.enumerated().map { index, source in
                 let parts = source.description.split(separator: "/")
                 // Every checkpoint has `unet` or `unet_ema`, and files of the same names in them.
                 let common = parts.suffix(2).firstIndex { $0.hasPrefix("unet") }.map { parts.count - $0 } ?? 0
-                return parts.suffix(1 + common + (place == 0 ? folders : 0)).joined(separator: "/")
+                return parts.suffix(1 + common + (index == 0 ? folders : 0)).joined(separator: "/")
             }.joined(separator: ",")
         }
         let depth = text.count { $0 == "/" }

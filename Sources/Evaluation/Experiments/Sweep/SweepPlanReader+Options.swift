@@ -190,9 +190,9 @@ extension SweepPlanReader {
             do {
                 try generator.choice.bundled?.check(resolver.winners(for: generator.choice))
             } catch {
-                let place = generator.optionsLine ?? line
-                if !problems.list.contains(where: { $0.line == place }) {
-                    problems.add("options: \(error)", at: place)
+                let optionsLine = generator.optionsLine ?? line
+                if !problems.list.contains(where: { $0.line == optionsLine }) {
+                    problems.add("options: \(error)", at: optionsLine)
                 }
             }
         }

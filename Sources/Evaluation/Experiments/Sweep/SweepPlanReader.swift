@@ -202,13 +202,13 @@ extension SweepPlanReader {
         var name = id
         var data = fields?.text("data")
         var annotations = fields?.text("annotations")
-        let place = FieldPattern.place(ofTestSet: path(id))
-        if !testSetRegistry.ids.contains(id), data == nil || PathKind(at: place) == .file, !id.isEmpty,
-            PathKind(at: place) != nil || place != path(id),
+        let root = FieldPattern.root(ofTestSet: path(id))
+        if !testSetRegistry.ids.contains(id), data == nil || PathKind(at: root) == .file, !id.isEmpty,
+            PathKind(at: root) != nil || root != path(id),
             testSetRegistry.ids.spelt(like: id).map(isDataset) != true
         {
             // A folder or manifest of the user's is a test set by itself.
-            let url = URL(fileURLWithPath: place).standardizedFileURL
+            let url = URL(fileURLWithPath: root).standardizedFileURL
             name = (PathKind(at: url.path) == .folder ? url : url.deletingPathExtension()).lastPathComponent
             if data == nil { data = given } else { annotations = annotations ?? given }
             id = "folder"
@@ -258,13 +258,13 @@ extension SweepPlanReader {
         if !needsData {
             problems.add("the test set “\(definition.id)” has its own samples; remove “data”", at: data.line)
         }
-        let place =
-            definition.source == .user ? FieldPattern.place(ofTestSet: path(data.value)) : path(data.value)
-        guard PathKind(at: place) == nil, !(mayBeMissing && isOfPaper)
+        let root =
+            definition.source == .user ? FieldPattern.root(ofTestSet: path(data.value)) : path(data.value)
+        guard PathKind(at: root) == nil, !(mayBeMissing && isOfPaper)
         else { return }
         guard isOfPaper, definition.source == .dataset else {
             return problems.add(
-                "data: \(place) does not exist"
+                "data: \(root) does not exist"
                     + (isImplied ? "" : " (paths are relative to the plan)"), at: data.line)
         }
         let advice = (try? DatasetRelease(testSetFolder: testSetRegistry.folder(of: definition)))?.advice(
@@ -484,13 +484,13 @@ extension SweepPlanReader {
         _ importedModels: [Imported], to entries: inout [Plan.PlannedTestSet], comparison: String?
     ) {
         for (file, importedModel, line) in importedModels {
-            let places = entries.indices.filter { entries[$0].id == importedModel.testSet }
-            if places.isEmpty {
+            let indices = entries.indices.filter { entries[$0].id == importedModel.testSet }
+            if indices.isEmpty {
                 problems.add(
                     "models: “\(importedModel.name)” was imported for the test set “\(importedModel.testSet)”, which is not "
                         + "in the plan", at: line)
             }
-            for place in places { entries[place].importedModels.append(file) }
+            for index in indices { entries[index].importedModels.append(file) }
         }
         let rules = importedModels.map { $0.model.comparison ?? Variant.nativeProtocol }
         for (named, rule) in zip(importedModels, rules) where rule != comparison ?? rules[0] {

@@ -96,10 +96,11 @@ package struct UnusedFiles {
     /// The databases in `runs/` and beside the results folder, with those of their shards.
     private var otherStores: [String] {
         let home = Self.resolved(root.path)
-        let places = [home.parentFolder, Self.resolved(ResultFolder.root)].uniqued()
-        let folders = places.flatMap { place in FolderAlias.otherNames(in: place).map { "\(place)/\($0)" } }
+        let parents = [home.parentFolder, Self.resolved(ResultFolder.root)].uniqued()
+        let folders = parents.flatMap { parent in FolderAlias.otherNames(in: parent).map { "\(parent)/\($0)" }
+        }
         let shards = folders.filter { $0 != home }.map { $0 + "/shards" }
-        return (places + shards).flatMap(Store.paths(in:)).filter { $0.parentFolder != home }
+        return (parents + shards).flatMap(Store.paths(in:)).filter { $0.parentFolder != home }
     }
 
     private func videos(_ videos: [Store.OwnVideo], notGivenTo store: Store) throws -> [Store.OwnVideo] {

@@ -27,19 +27,19 @@ private struct PlannedCheck {
         let choices = [.official, configuration.generatorWeights.map { WeightChoice($0) } ?? choice]
         return KnownAnswer.all.flatMap { answer -> [PlannedCheck] in
             // A generator lists its U-Net, VAE and text encoder, then those of the model that makes its first frames.
-            let places: Range<Int>
+            let indices: Range<Int>
             switch answer.subject {
             case .metric(let key):
                 return networks.filter { $0.extractor == key.extractor }.prefix(1).map {
                     PlannedCheck(answer: answer, weights: [$0.weights], choices: [choice])
                 }
-            case .consistI2V: places = 0..<3
-            case .autoencoder: places = 1..<2
-            case .textEncoder: places = 2..<3
-            case .stableDiffusion: places = 3..<6
+            case .consistI2V: indices = 0..<3
+            case .autoencoder: indices = 1..<2
+            case .textEncoder: indices = 2..<3
+            case .stableDiffusion: indices = 3..<6
             }
-            return generators.filter { $0.weights.count >= places.upperBound }.map {
-                Array($0.weights[places])
+            return generators.filter { $0.weights.count >= indices.upperBound }.map {
+                Array($0.weights[indices])
             }.uniqued().map {
                 PlannedCheck(answer: answer, weights: $0, choices: choices)
             }

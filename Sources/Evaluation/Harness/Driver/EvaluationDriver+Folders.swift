@@ -33,7 +33,7 @@ extension EvaluationDriver {
         switch configuration.task {
         case .score(let videos, _, let images): inputs += videos + [images].compactMap(\.self)
         case .generate(_, let files):
-            testSet = files.map(FieldPattern.place)
+            testSet = files.map(FieldPattern.root)
             outputs.append((home.path + "/videos").realFolder)
         }
 

@@ -112,13 +112,13 @@ package struct EvaluationDriver: Sendable {
     }
 
     private func waitForOtherExperiment(_ observer: any RunObserver, _ interruption: Interruption) throws {
-        let place = RelativePath.text(
+        let path = RelativePath.text(
             to: (context.store ?? context.folder.path).standardizedPath,
             from: FileManager.default.currentDirectoryPath)
         let advice = context.store == nil ? "folder with --out" : "database"
         observer.report(
             .warning(
-                "waiting for another experiment in \(place) to end. "
+                "waiting for another experiment in \(path) to end. "
                     + "To run both at once, stop this command and name another \(advice)."))
         while Store.hasRunningExperiment(at: context.storePath) {
             try interruption.check()

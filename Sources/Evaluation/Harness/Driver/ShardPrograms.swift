@@ -97,15 +97,15 @@ package final class ShardPrograms {
                 guard code.isSameVariant(as: record) else { continue }
                 run.pairs += codes.map { Pair(code: $0, record: record) }
             }
-            guard let place = run.plan.variants.firstIndex(where: { $0.id == former.user }),
+            guard let position = run.plan.variants.firstIndex(where: { $0.id == former.user }),
                 var settings = plan.variants.first(where: { $0.id == former.user })?.generator?.settings
             else { continue }
             let promptKey = GeneratorIdentity.negativePromptKey
-            settings[promptKey] = run.plan.variants[place].generator?.settings[promptKey]
-            run.plan.variants[place].generator?.settings = settings
+            settings[promptKey] = run.plan.variants[position].generator?.settings[promptKey]
+            run.plan.variants[position].generator?.settings = settings
             run.plan.inputs.programs?[index] = planned
             run.records[former.key] = code.record
-            run.variants.append(run.plan.variants[place])
+            run.variants.append(run.plan.variants[position])
         }
         return run
     }

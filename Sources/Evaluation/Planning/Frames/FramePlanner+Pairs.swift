@@ -116,7 +116,7 @@ extension FramePlanner {
                 continue
             }
             // A test set's protocol has chosen the frames of its clips already.
-            guard let path = clips.file(at: video.place), let sample = samplesByID[video.address.sample],
+            guard let path = clips.file(at: video.key), let sample = samplesByID[video.address.sample],
                 !clips.isPreparedByTestSet(sample)
             else { continue }
 

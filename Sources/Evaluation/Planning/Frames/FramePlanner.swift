@@ -10,7 +10,7 @@ struct FramePlanner: Sendable {
     /// A video of the plan.
     struct Video: Sendable {
         var address: PlannedFrames.Address
-        var place: VideoPlace
+        var key: PlannedVideoKey
         var variant: Variant
         /// nil for a video that is yet to be generated.
         var path: String?
@@ -94,7 +94,7 @@ struct FramePlanner: Sendable {
                 rate: planned.framesPerSecond ?? settings.framesPerSecond)
             return samples.map {
                 Video(
-                    address: .init(variantIndex: position, sample: $0), place: VideoPlace(sample: $0),
+                    address: .init(variantIndex: position, sample: $0), key: PlannedVideoKey(sample: $0),
                     variant: variant,
                     expected: header, modelStride: planned.abilities?.frameStride,
                     isCustom: planned.custom != nil,
@@ -106,7 +106,7 @@ struct FramePlanner: Sendable {
         return files.readable(of: samples).map {
             Video(
                 address: .init(variantIndex: position, sample: $0.sample, seed: $0.index),
-                place: VideoPlace(sample: $0.sample, variantID: name, seed: $0.index), variant: variant,
+                key: PlannedVideoKey(sample: $0.sample, variantID: name, seed: $0.index), variant: variant,
                 path: $0.file)
         }
     }

@@ -41,8 +41,8 @@ extension ResolvedPlan {
                 .content(video.sha256)
                 found[content] = PictureFindings.key(of: content)
                 guard let pairs else { continue }
-                let place = VideoPlace(sample: video.sample, variantID: name, seed: video.index)
-                let partner = VideoPairs.Video(sample: sample, place: place, address: address)
+                let key = PlannedVideoKey(sample: video.sample, variantID: name, seed: video.index)
+                let partner = VideoPairs.Video(sample: sample, key: key, address: address)
                 // A clip that cannot be read fails with its reason when the video is scored.
                 guard pairs.hasClip(partner),
                     let pair = try? pairs.content(of: partner, hash: content, clip: pairs.clip(of: partner))

@@ -3,9 +3,9 @@ import Benchmarks
 /// Gives each video of a test set the file of `--reference` that has its name, or that of its row or input image.
 struct ClipMatching {
     /// All videos of the test set.
-    let places: [VideoPlace]
-    private(set) var files: [VideoPlace: Result<String, Reason>] = [:]
-    private(set) var origins: [VideoPlace: VideoRow.Origin] = [:]
+    let keys: [PlannedVideoKey]
+    private(set) var files: [PlannedVideoKey: Result<String, Reason>] = [:]
+    private(set) var origins: [PlannedVideoKey: VideoRow.Origin] = [:]
     /// All files, also those that no video has.
     let given: [String]
     /// How clips were matched, or why they were not.
@@ -18,57 +18,57 @@ struct ClipMatching {
         var samples = samples
         // The moments of the test set's own videos say nothing about other files.
         for index in samples.indices where samples[index].video != nil { samples[index].row.moment = nil }
-        let group = Group(places: samples.map { VideoPlace(sample: $0.id) }, videos: samples)
+        let group = Group(keys: samples.map { PlannedVideoKey(sample: $0.id) }, videos: samples)
         try self.init(given, [group], configuration)
     }
 
     /// With the videos of each model.
     init(_ given: [Sample], with table: VideoTable, _ configuration: RunConfiguration) throws {
         let groups = table.rows.grouped(by: \.model).map { rows in
-            Group(places: rows.map { VideoPlace($0) }, videos: rows.map(\.found))
+            Group(keys: rows.map { PlannedVideoKey($0) }, videos: rows.map(\.found))
         }
         try self.init(given, groups, configuration)
     }
 
     private init(_ given: [Sample], _ groups: [Group], _ configuration: RunConfiguration) throws {
         self.given = given.compactMap(\.video)
-        places = groups.flatMap(\.places)
+        keys = groups.flatMap(\.keys)
         files = match(given.filter { $0.video != nil }, to: groups, configuration)
         for group in groups { try selectMoments(of: group) }
     }
 
     /// A row's start also holds for the file that was matched with it, unless the row names a real video itself.
     private mutating func selectMoments(of group: Group) throws {
-        var rows = zip(group.places, group.videos).map { place, video in
+        var rows = zip(group.keys, group.videos).map { key, video in
             var row = video
-            row.reference = video.reference == nil ? try? files[place]?.get() : nil
+            row.reference = video.reference == nil ? try? files[key]?.get() : nil
             return row
         }
         let placement = try MomentPlacement(in: &rows, fields: [\.reference])
         warnings = (warnings + placement.warnings).uniqued()
         guard placement.hasMoments else { return }
-        for (place, row) in zip(group.places, rows) {
-            if let reference = row.reference { files[place] = .success(reference) }
+        for (key, row) in zip(group.keys, rows) {
+            if let reference = row.reference { files[key] = .success(reference) }
         }
     }
 
     /// Videos that are matched together.
     private struct Group {
-        var places: [VideoPlace]
+        var keys: [PlannedVideoKey]
         var videos: [Sample]
     }
 
     /// The file that has a video's name, or why that cannot be told.
     private mutating func match(_ clips: [Sample], to groups: [Group], _ configuration: RunConfiguration)
-        -> [VideoPlace: Result<String, Reason>]
+        -> [PlannedVideoKey: Result<String, Reason>]
     {
         guard !clips.isEmpty else { return [:] }
         let (files, names) = (clips.compactMap(\.video), clips.map { $0.matchingNames[0] })
         let given = configuration.reference
         let folder = given.count > 3 ? "\(given[0]) …" : given.joined(separator: " ")
-        var matched: [VideoPlace: Result<String, Reason>] = [:]
+        var matched: [PlannedVideoKey: Result<String, Reason>] = [:]
         var reports: [MatchReport] = []
-        for group in groups where !group.places.isEmpty {
+        for group in groups where !group.keys.isEmpty {
             let ids = group.videos.map { $0.matchingNames[0] }
             let byName = Result { () throws(SampleMatching.Failure) in
                 try SampleMatching(group.videos, with: names, for: .clips, by: configuration.match)
@@ -80,9 +80,9 @@ struct ClipMatching {
                 let partners = Self.partners(ofSamplesIn: group, among: names),
                 partners.count(where: { $0 != nil }) >= named?.partners.count(where: { !$0.isEmpty }) ?? 0
             {
-                for case (let place, let partner?) in zip(group.places, partners) {
-                    matched[place] = .success(files[partner.file])
-                    origins[place] = partner.origin
+                for case (let key, let partner?) in zip(group.keys, partners) {
+                    matched[key] = .success(files[partner.file])
+                    origins[key] = partner.origin
                 }
                 notes =
                     (notes + ["\(folder): reference videos are matched with the videos' rows or input images"])
@@ -91,25 +91,25 @@ struct ClipMatching {
             }
             do {
                 let matching = try byName.get()
-                for (place, partners) in zip(group.places, matching.partners) where !partners.isEmpty {
+                for (key, partners) in zip(group.keys, matching.partners) where !partners.isEmpty {
                     let first = files[partners[0]]
-                    matched[place] =
+                    matched[key] =
                         partners.count == 1
                         ? .success(first) : .failure(.severalClips(first, files[partners[1]]))
                 }
                 let found = matching.origins(of: ids.map { $0.path ?? "" }, by: configuration.match)
-                origins.merge(zip(group.places, found)) { first, _ in first }
+                origins.merge(zip(group.keys, found)) { first, _ in first }
                 reports.append(
                     MatchReport(
-                        matching, place: folder, use: .clips, videos: ids.map { $0.path ?? "" },
+                        matching, source: folder, use: .clips, videos: ids.map { $0.path ?? "" },
                         files: names.map { $0.path ?? "" }))
             } catch {
                 let text = error.text(folder, .clips)
-                for place in group.places { matched[place] = .failure(.other(text)) }
+                for key in group.keys { matched[key] = .failure(.other(text)) }
                 if !notes.contains(text) { notes.append(text) }
             }
         }
-        notes += [places.first?.model == nil ? reports.first?.text : MatchReport.text(of: reports)]
+        notes += [keys.first?.model == nil ? reports.first?.text : MatchReport.text(of: reports)]
             .compactMap(\.self)
         return matched
     }

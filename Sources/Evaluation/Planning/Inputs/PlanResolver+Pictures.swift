@@ -13,7 +13,7 @@ extension PlanResolver {
     ///
     /// - Returns: what was decided, in words.
     func settlePictures(
-        of selection: inout [Place], _ task: RunConfiguration.Task, in testSet: any TestSet
+        of selection: inout [NumberedSample], _ task: RunConfiguration.Task, in testSet: any TestSet
     ) throws -> [String] {
         let plain = selection.indices.filter { selection[$0].sample.imageGuess == .sameName }
         let named = selection.indices.filter { selection[$0].sample.imageGuess == .firstFrame }
@@ -33,17 +33,17 @@ extension PlanResolver {
             return sample.image.flatMap { image in video(of: sample).map { (image, $0) } }
         }
         let pictureFolders = pairs.map(\.0.parentFolder).uniqued()
-        var place = "the videos"
+        var subject = "the videos"
         var folder = pictureFolders.count == 1 ? pictureFolders[0] : "FOLDER"
         if case .score(let videos, _, _) = task {
-            place = videos.joined(separator: " ")
-            if videos.count == 1 { folder = place }
+            subject = videos.joined(separator: " ")
+            if videos.count == 1 { folder = subject }
         }
         if try arePreviews(pairs) {
             for index in plain { selection[index].sample.image = nil }
             let count = CountText.text(plain.count, "picture")
             return [
-                "\(place): \(count) beside the videos may be inputs or previews and \(plain.count == 1 ? "is" : "are") not "
+                "\(subject): \(count) beside the videos may be inputs or previews and \(plain.count == 1 ? "is" : "are") not "
                     + "used; to use \(plain.count == 1 ? "it" : "them"), add --images \(folder)"
             ]
         }
@@ -52,7 +52,7 @@ extension PlanResolver {
             (($0 ?? "") as NSString).lastPathComponent
         }
         return [
-            "\(place): \(CountText.text(plain.count + named.count, "picture")) beside the videos, such as \(names[0]) for "
+            "\(subject): \(CountText.text(plain.count + named.count, "picture")) beside the videos, such as \(names[0]) for "
                 + "\(names[1]), \(plain.count + named.count == 1 ? "is" : "are") used as input images; to leave them out, add --images none"
         ]
     }

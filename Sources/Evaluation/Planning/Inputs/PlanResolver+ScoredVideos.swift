@@ -54,9 +54,9 @@ extension PlanResolver {
             "--metrics", to: (computed + (configuration.metrics ?? [])).uniqued().joined(separator: ","))
         let isElsewhere = plan.directory.map { $0.standardizedPath != ".".standardizedPath } ?? false
         command.set("--out", to: isElsewhere ? folder.standardizedPath : folder)
-        let place = isElsewhere ? " in \(plan.directory ?? "")" : ""
+        let scope = isElsewhere ? " in \(plan.directory ?? "")" : ""
         return
-            "this is a results folder. To add metrics, repeat its command\(place), which reuses the videos: \(command.text)"
+            "this is a results folder. To add metrics, repeat its command\(scope), which reuses the videos: \(command.text)"
     }
 
     private struct CheckedVideos {
@@ -165,9 +165,9 @@ extension PlanResolver {
             if row.sample.imageGuess == .sameName, !hasSettledPictures {
                 table.rows[index].sample.image = nil
             }
-            let place = VideoPlace(row)
-            if let file = try? clips?.files[place]?.get() {
-                table.rows[index].sample.link(.reference, to: file, clips?.origins[place])
+            let key = PlannedVideoKey(row)
+            if let file = try? clips?.files[key]?.get() {
+                table.rows[index].sample.link(.reference, to: file, clips?.origins[key])
             }
         }
         return table

@@ -6,7 +6,7 @@ import Metrics
 /// The metrics and samples that were asked for.
 struct SampleSelection {
     var metrics: [any Metric]
-    var places: [PlanResolver.Place]
+    var numberedSamples: [PlanResolver.NumberedSample]
     /// What was decided about samples and input images.
     var notes: [Note] = []
     var stopping: StoppingPlanner?
@@ -15,7 +15,7 @@ struct SampleSelection {
     /// The metrics that the user has asked for by their own names, and not as members of a group.
     var namedMetrics: [NamedMetric] = []
 
-    var samples: [Sample] { places.map(\.sample) }
+    var samples: [Sample] { numberedSamples.map(\.sample) }
 
     /// What the metrics need of each video's own sample.
     var partners: Set<MetricInput> {
@@ -26,7 +26,7 @@ struct SampleSelection {
 }
 
 extension PlanResolver {
-    typealias Place = (position: Int, sample: Sample)
+    typealias NumberedSample = (position: Int, sample: Sample)
 
     func selection(_ configuration: RunConfiguration, in testSet: any TestSet) throws -> SampleSelection {
         let usual = configuration.metrics ?? testSet.definition.metrics
@@ -44,7 +44,7 @@ extension PlanResolver {
         }
         let isWhole =
             configuration.limit == nil && configuration.skip == nil && configuration.categories.isEmpty
-        if isWhole, testSet.finished != nil, chosen.places.count < testSet.samples.count {
+        if isWhole, testSet.finished != nil, chosen.numberedSamples.count < testSet.samples.count {
             chosen.notes.append(
                 .routine("the list of prompts assigns the other videos to dimensions that were not requested")
             )
@@ -53,10 +53,11 @@ extension PlanResolver {
             configuration.task.isGenerating, all.contains(where: Self.readsInputImage)
         )
         if readsImages {
-            chosen.notes += try settlePictures(of: &chosen.places, configuration.task, in: testSet).map(
-                Note.routine)
+            chosen.notes += try settlePictures(of: &chosen.numberedSamples, configuration.task, in: testSet)
+                .map(
+                    Note.routine)
         }
-        if !isGenerating, !ofImages.isEmpty, chosen.places.allSatisfy({ $0.sample.image == nil }) {
+        if !isGenerating, !ofImages.isEmpty, chosen.numberedSamples.allSatisfy({ $0.sample.image == nil }) {
             chosen.metrics = try metrics(usual, configuration)
         }
         if isGenerating || readsImages {
@@ -132,38 +133,42 @@ extension PlanResolver {
                     + "\(Set(listed.values.joined()).sorted().joined(separator: ", ")); choose one of them with --metrics, "
                     + "or remove the dimensions from the list")
         }
-        var places: [Place] = testSet.samples.enumerated().map { ($0, $1) }
-        places.removeAll { !used.contains($0.sample.category) }
-        let total = places.count
+        var numberedSamples: [NumberedSample] = testSet.samples.enumerated().map { ($0, $1) }
+        numberedSamples.removeAll { !used.contains($0.sample.category) }
+        let total = numberedSamples.count
         let skip = configuration.skip ?? 0
-        guard places.isEmpty || skip < places.count else {
+        guard numberedSamples.isEmpty || skip < numberedSamples.count else {
             throw RunnerError.option(
                 "--skip",
-                expected: "fewer than the \(CountText.text(places.count, "sample")) of the test set",
+                expected: "fewer than the \(CountText.text(numberedSamples.count, "sample")) of the test set",
                 found: "\(skip)", advice: "No sample is left; add new ones to confirm a result.")
         }
         if configuration.limit != nil || skip > 0 {
             if let recorded = try host.reproducedSamples().map(Set.init) {
-                places.removeAll { !recorded.contains($0.sample.id) }
+                numberedSamples.removeAll { !recorded.contains($0.sample.id) }
             } else {
-                places = Self.part(of: places, skip: skip, limit: configuration.limit ?? places.count)
+                numberedSamples = Self.part(
+                    of: numberedSamples, skip: skip, limit: configuration.limit ?? numberedSamples.count)
             }
         }
-        guard !places.isEmpty else {
+        guard !numberedSamples.isEmpty else {
             throw RunnerError.noSamples(
                 testSet: testSet.id,
                 found: "\(CountText.text(testSet.samples.count, "sample")) before --limit and --categories",
                 categories: names)
         }
-        let subset = ScoreFact.Kind.subset(samples: places.count, total: total)
-        return SampleSelection(metrics: metrics, places: places, subset: places.count < total ? subset : nil)
+        let subset = ScoreFact.Kind.subset(samples: numberedSamples.count, total: total)
+        return SampleSelection(
+            metrics: metrics, numberedSamples: numberedSamples,
+            subset: numberedSamples.count < total ? subset : nil)
     }
 
     /// A random part with the categories in the proportions of the whole, listed in the test set's order.
-    private static func part(of places: [Place], skip: Int, limit: Int) -> [Place] {
+    private static func part(of numberedSamples: [NumberedSample], skip: Int, limit: Int) -> [NumberedSample]
+    {
         // The plan's seeds must not choose the samples, or `--skip` would overlap a `--limit` with other seeds.
-        let order = SampleOrder.of(places.map(\.sample), seed: 0)
+        let order = SampleOrder.of(numberedSamples.map(\.sample), seed: 0)
         let chosen = Set(order.dropFirst(skip).prefix(limit))
-        return places.filter { chosen.contains($0.sample.id) }
+        return numberedSamples.filter { chosen.contains($0.sample.id) }
     }
 }

@@ -13,15 +13,15 @@ extension RunPlan.Hashed {
 
     /// Fills in what follows from the other fields: the seeds and weights of each variant, and the identity of each metric.
     mutating func complete() {
-        for place in variants.indices {
-            if variants[place].kind == .generated { variants[place].seeds = seeds }
-            variants[place].weights = .worst(variants[place].generator?.weights ?? [])
+        for index in variants.indices {
+            if variants[index].kind == .generated { variants[index].seeds = seeds }
+            variants[index].weights = .worst(variants[index].generator?.weights ?? [])
         }
-        for place in metrics.indices {
-            let components = metrics[place].components ?? []
+        for index in metrics.indices {
+            let components = metrics[index].components ?? []
             // Stored plans may name the same weights by another file of theirs.
-            metrics[place].weights = .worst(components.map(\.weights.current))
-            metrics[place].identity = identity(of: metrics[place])
+            metrics[index].weights = .worst(components.map(\.weights.current))
+            metrics[index].identity = identity(of: metrics[index])
         }
     }
 

@@ -35,8 +35,8 @@ extension RunPlan {
         inputs.movementsInPaths?[sample.id] ?? sample.requestedMovement
     }
 
-    func place(of video: RunVideo) -> VideoPlace {
-        VideoPlace(sample: video.sample, variantID: folderName(of: video.variantIndex), seed: video.seed)
+    func key(of video: RunVideo) -> PlannedVideoKey {
+        PlannedVideoKey(sample: video.sample, variantID: folderName(of: video.variantIndex), seed: video.seed)
     }
 
     /// The name under which a variant's videos were found. A report of several runs may have given it another id.
@@ -65,7 +65,7 @@ extension RunPlan {
         guard let gaps = inputs.clipGaps?[sample.id], metric.neededInputs.contains(.realClip) else {
             return nil
         }
-        return (gaps[""] ?? video.flatMap { gaps[place(of: $0).video] }).flatMap { Reason(parts: $0) }
+        return (gaps[""] ?? video.flatMap { gaps[key(of: $0).video] }).flatMap { Reason(parts: $0) }
     }
 
     /// A video with a generated first frame has nothing to do with its sample's input image or reference video.
@@ -86,9 +86,9 @@ extension RunPlan {
     /// - Parameter asked: names of metrics and groups.
     mutating func waiveWeights(unusedBy samples: [SampleRecord], asked: [String]) {
         let named = asked.filter { !MetricRegistry.isGroup($0) }.flatMap(MetricRegistry.ids)
-        for (place, metric) in metrics.enumerated()
+        for (index, metric) in metrics.enumerated()
         where metric.unavailable != nil && !named.contains(metric.id) {
-            if samples.allSatisfy({ lack(of: metric, on: $0) != nil }) { metrics[place].unavailable = nil }
+            if samples.allSatisfy({ lack(of: metric, on: $0) != nil }) { metrics[index].unavailable = nil }
         }
     }
 }

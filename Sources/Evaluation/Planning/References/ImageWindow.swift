@@ -63,7 +63,7 @@ extension FramePlanner {
         let own = testSet.finishedVideos(of: sampleRecords.map(\.sample))
         var images: [String: InputImage] = [:]
         func imageSize(of video: Video) -> ReferenceWindow.Size? {
-            let listed = own[video.place].flatMap { $0.image == nil ? nil : $0 }
+            let listed = own[video.key].flatMap { $0.image == nil ? nil : $0 }
             guard let sample = listed ?? samples[video.address.sample] else { return nil }
             let name = sample.image ?? sample.id
             images[name] =

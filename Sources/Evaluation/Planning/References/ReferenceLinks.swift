@@ -49,8 +49,8 @@ struct ReferenceLinks {
     }
 
     private var namesakes: [String: String] {
-        let named = sources.matching.files.map { place, file in
-            var sample = Sample(id: place.sample, category: Manifest.defaultCategory)
+        let named = sources.matching.files.map { key, file in
+            var sample = Sample(id: key.sample, category: Manifest.defaultCategory)
             sample.reference = try? file.get()
             return sample
         }

@@ -19,7 +19,7 @@ public struct PairFitting: Sendable, Hashable {
 }
 
 /// A video of a plan, as real clips are matched to it.
-package struct VideoPlace: Hashable, Sendable {
+package struct PlannedVideoKey: Hashable, Sendable {
     let sample: String
     /// Tells it from the sample's other videos; empty for all of them.
     var video: String { model.map { "\($0) \(seed)" } ?? "" }
@@ -42,17 +42,17 @@ package struct VideoPairs: Sendable {
     package struct Video {
         /// As this video has it.
         package var sample: Sample
-        package var place: VideoPlace
+        package var key: PlannedVideoKey
         var address: PlannedFrames.Address
         /// nil until it has been generated or read.
         var frames: Int?
         var rate: Double?
     }
 
-    private var files: [VideoPlace: String] = [:]
+    private var files: [PlannedVideoKey: String] = [:]
     /// What the files hold, as far as they can be read, in the plan's order.
     private var pairs: [(sample: String, content: String)] = []
-    /// The parts of the reasons why videos have no clip, by sample and `VideoPlace.video`.
+    /// The parts of the reasons why videos have no clip, by sample and `PlannedVideoKey.video`.
     private(set) var gaps: [String: [String: [String]]] = [:]
     /// How clips were matched, or why they were not.
     private(set) var notes: [String] = []
@@ -95,22 +95,22 @@ package struct VideoPairs: Sendable {
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
         var reasons: [String: [(video: String, parts: [String]?)]] = [:]
         let finished = testSet.finishedVideos(of: samples)
-        for place in matching.places {
-            guard let sample = finished[place] ?? chosen[place.sample] else { continue }
+        for key in matching.keys {
+            guard let sample = finished[key] ?? chosen[key.sample] else { continue }
             var reason: Reason?
-            let linked = own == nil ? try? matched[place]?.get() : own?.files[sample.id]
+            let linked = own == nil ? try? matched[key]?.get() : own?.files[sample.id]
             if let file = linked ?? sample.reference {
-                files[place] = file
+                files[key] = file
                 if let content = try? FileHash.of(file) {
                     let clip = testSet.publishedClip(of: sample).map { "-\($0.id)" } ?? ""
                     pairs.append((sample.id, content.prefix(16) + clip))
                 }
-            } else if case .failure(let doubt)? = matched[place] {
+            } else if case .failure(let doubt)? = matched[key] {
                 reason = doubt
             } else if !areRendered {
                 reason = .lacks(.realClip)
             }
-            reasons[sample.id, default: []].append((place.video, reason?.parts))
+            reasons[sample.id, default: []].append((key.video, reason?.parts))
         }
         gaps = reasons.compactMapValues { videos in
             videos.allSatisfy { $0.parts == videos[0].parts }
@@ -120,11 +120,13 @@ package struct VideoPairs: Sendable {
         try askQuestions(about: frames) { finished[$0] ?? chosen[$0.sample] }
     }
 
-    private mutating func askQuestions(about planner: FramePlanner, sample: (VideoPlace) -> Sample?) throws {
+    private mutating func askQuestions(about planner: FramePlanner, sample: (PlannedVideoKey) -> Sample?)
+        throws
+    {
         let videos = planner.videos.compactMap { video in
-            sample(video.place).map {
+            sample(video.key).map {
                 ClipQuestions.Video(
-                    pair: Video(sample: $0, place: video.place, address: video.address), path: video.path)
+                    pair: Video(sample: $0, key: video.key, address: video.address), path: video.path)
             }
         }
         var found = ClipQuestions(among: planner.variants)
@@ -141,14 +143,14 @@ package struct VideoPairs: Sendable {
         var strides: [String: Double] = [:]
         for video in videos {
             guard case .byTime(let stride) = alignment[video.address].pace, stride > 1,
-                let path = file(at: video.place)
+                let path = file(at: video.key)
             else { continue }
             strides[path] = stride
         }
         return strides
     }
 
-    func hasClip(_ video: Video) -> Bool { areRendered || file(at: video.place) != nil }
+    func hasClip(_ video: Video) -> Bool { areRendered || file(at: video.key) != nil }
 
     /// What identifies the real clips of each sample, for runs that are joined. Several videos of a sample may have several.
     var contents: [String: String] {
@@ -163,16 +165,16 @@ package struct VideoPairs: Sendable {
             pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
             + unanswered.map { "\($0.key) unanswered" }.sorted()
         let stride = prescribed == nil ? "" : " at stride \(testSet.definition.clipStride ?? 1)"
-        for place in columns.indices where columns[place].neededInputs.contains(.realClip) {
-            columns[place].counterpart =
+        for index in columns.indices where columns[index].neededInputs.contains(.realClip) {
+            columns[index].counterpart =
                 "real clips \(fitting.label)\(areRendered ? " \(hash)" : "")\(stride)"
-            columns[place].pairing = lines.isEmpty ? nil : SHA256.hex(of: lines.joined(separator: "\n").utf8)
-            if fitting.matchesSize { columns[place].title += ", real clips scaled" }
+            columns[index].pairing = lines.isEmpty ? nil : SHA256.hex(of: lines.joined(separator: "\n").utf8)
+            if fitting.matchesSize { columns[index].title += ", real clips scaled" }
         }
     }
 
-    package func file(at place: VideoPlace) -> String? {
-        files[place] ?? files[VideoPlace(sample: place.sample)]
+    package func file(at key: PlannedVideoKey) -> String? {
+        files[key] ?? files[PlannedVideoKey(sample: key.sample)]
     }
 
     package func pairing(of video: Video) -> FramePairing {
@@ -210,7 +212,7 @@ package struct VideoPairs: Sendable {
             clip.resampler = .published(format, otherwise: fit)
         }
         // A file from --reference has a length of its own. If it is a clip already, all its frames are used.
-        if file(at: video.place) != sample.reference { clip.published?.videoLength = nil }
+        if file(at: video.key) != sample.reference { clip.published?.videoLength = nil }
         if clip.published == nil, testSet.definition.conditioningFrame != .first {
             clip.inputFrame = try testSet.start(inClipOf: sample)
         }
@@ -218,7 +220,7 @@ package struct VideoPairs: Sendable {
     }
 
     package func reader(of clip: ClipSpec, for video: Video) throws -> ClipReader {
-        if let file = file(at: video.place) { return try ClipReader(clip, in: VideoReader(path: file)) }
+        if let file = file(at: video.key) { return try ClipReader(clip, in: VideoReader(path: file)) }
         guard var drawn = try testSet.referenceFrames(of: video.sample)?[...] else {
             throw MetricError.missingInput(sample: video.sample.id, input: .realClip)
         }
@@ -240,7 +242,7 @@ extension VideoPairs {
     ///
     /// - Parameter digest: `FrameView.content` of the video.
     package func content(of video: Video, hash digest: String, clip: ClipSpec) throws -> String {
-        let real = try file(at: video.place).map(FileHash.of) ?? "\(hash) \(video.sample.id)"
+        let real = try file(at: video.key).map(FileHash.of) ?? "\(hash) \(video.sample.id)"
         let start = clip.inputFrame == 0 ? "" : " from \(clip.inputFrame)"
         let frames = prescribedClip(of: video.sample).map { " \($0.storedID)" } ?? start
         let selection = pairing(of: video).id + windowID(of: video.address)
@@ -249,7 +251,7 @@ extension VideoPairs {
 
     private func sourceID(of video: Video) -> String? {
         let sample = video.sample
-        guard let file = file(at: video.place) else {
+        guard let file = file(at: video.key) else {
             return areRendered ? "rendered \(hash) \(sample.id)" : nil
         }
         let content = (try? FileHash.of(file)) ?? "unreadable"

@@ -8,7 +8,7 @@ struct ModelVariants {
         var level: SettingLevels.Level
     }
 
-    private struct Place: Hashable {
+    private struct Combination: Hashable {
         var choices: [Choice]
         var row: Ablation
     }
@@ -120,13 +120,13 @@ struct ModelVariants {
             }
         }
         // Variants without some factor are the same for all its levels, and follow the others.
-        variants = variants.uniqued { Place(choices: $0.choices, row: $0.row) }
+        variants = variants.uniqued { Combination(choices: $0.choices, row: $0.row) }
             .grouped(by: \.choices.count).sorted { $0[0].choices.count > $1[0].choices.count }.flatMap(\.self)
         let ownTitle = titles.count == 1 ? nil : choice.bundled?.descriptor.title
         let model = choice.name ?? ownTitle ?? titles.compactMap(\.self).min() ?? choice.id
         var planned = Planned(warnings: warnings.uniqued() + levelsWithoutEffect(in: variants, of: model))
         // An option may have switched off what a row of the ablation switches off.
-        for alike in variants.grouped(by: { Place(choices: $0.choices, row: ablation(of: $0)) }) {
+        for alike in variants.grouped(by: { Combination(choices: $0.choices, row: ablation(of: $0)) }) {
             planned.variants.append(variant(alike[0], of: model, defaults))
             planned.warnings += alike.dropFirst().map {
                 "the row “\($0.row.label ?? "full")” of “\(model)” is left out: with its options and weights, it is the same "
@@ -144,8 +144,9 @@ struct ModelVariants {
     private func levelsWithoutEffect(in variants: [VariantDraft], of model: String) -> [String] {
         let inactive = variants.map(\.built.generator.abilities.inactiveSettings)
         return factors.map(\.setting.name).compactMap { name -> String? in
-            func otherLevels(_ index: Int) -> Place {
-                Place(choices: variants[index].choices.filter { $0.factor != name }, row: variants[index].row)
+            func otherLevels(_ index: Int) -> Combination {
+                Combination(
+                    choices: variants[index].choices.filter { $0.factor != name }, row: variants[index].row)
             }
             let twins = variants.indices.filter { inactive[$0][name] != nil }.grouped(by: otherLevels)
                 .filter { $0.count > 1 }

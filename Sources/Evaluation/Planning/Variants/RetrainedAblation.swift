@@ -33,9 +33,9 @@ struct RetrainedAblation {
     private func isAblation(_ indices: [Int]) -> Bool {
         let ablated = indices.map { variants[$0] }
         let checkpoints = ablated.uniqued(by: \.weightsSetting)
-        let places = ablated.uniqued { [$0.variant.toggles?.removed ?? [], $0.levels] }
+        let distinct = ablated.uniqued { [$0.variant.toggles?.removed ?? [], $0.levels] }
         return checkpoints.count > 1 && Set(checkpoints.map(\.trainedWithout)).count == checkpoints.count
-            && places.count == ablated.count
+            && distinct.count == ablated.count
     }
 
     private mutating func join(_ indices: [Int], as model: String) {

@@ -34,7 +34,7 @@ package struct BundleWriter {
     }
 
     /// The folder of each database. Reports of several experiments name their models after these.
-    private var places: [String] {
+    private var databaseFolders: [String] {
         guard results.count > 1 else { return ["."] }
         let names = results.map(\.folder.standardizedFileURL.lastPathComponent)
         let numbered = zip(names, results).map { name, results in
@@ -48,7 +48,7 @@ package struct BundleWriter {
 
     /// The paths of the databases, as seen from the folder.
     private var databases: [String] {
-        places.map { $0 == "." ? Self.databaseName : "\($0)/\(Self.databaseName)" }
+        databaseFolders.map { $0 == "." ? Self.databaseName : "\($0)/\(Self.databaseName)" }
     }
 
     /// - Throws: `ReportError.unwritable` if the folder has the database of other results.
@@ -66,7 +66,7 @@ package struct BundleWriter {
     package func write(shortening paths: ShortPaths, note: @escaping (Note) -> Void) throws {
         guard needsDatabases else { return }
         let contents = ResultsBundle.Contents(
-            databases: places,
+            databases: databaseFolders,
             inputs: try results.flatMap(\.runs).flatMap { try inputs(of: $0, paths) }.uniqued())
         let subfolders =
             hasSubfolders ? results.flatMap(\.runs).map { home(of: $0).lastPathComponent }.uniqued() : []
@@ -78,8 +78,8 @@ package struct BundleWriter {
             try removeUnusedCopies(in: files)
             try files.removeLasting(named: Self.databaseName, except: databases)
             files.bundledSubfolders = subfolders
-            for (results, (place, database)) in zip(results, zip(places, databases)) {
-                var sent = try sentResults(of: results, at: place)
+            for (results, (databaseFolder, database)) in zip(results, zip(databaseFolders, databases)) {
+                var sent = try sentResults(of: results, at: databaseFolder)
                 for plan in results.runs.map(\.plan) {
                     guard let text = plan.invocation.planText, let file = ProjectFolder.planFile(of: plan)
                     else { continue }
@@ -99,8 +99,8 @@ package struct BundleWriter {
         hasSubfolders ? ExperimentResults.subfolder(ofTestSet: run.name, in: folder) : folder
     }
 
-    private func runs(in place: URL) -> [ExperimentResults.Run] {
-        results.flatMap(\.runs).filter { home(of: $0).path == place.path }
+    private func runs(in reportFolder: URL) -> [ExperimentResults.Run] {
+        results.flatMap(\.runs).filter { home(of: $0).path == reportFolder.path }
     }
 
     /// Removes what an earlier bundle has left in the subfolder of a test set: its copies, or all if this bundle lacks the test set.
@@ -120,7 +120,7 @@ package struct BundleWriter {
         try files.removeCopies { names.contains($0.prefix(PictureSource.digestLength)) }
     }
 
-    private func sentResults(of results: ExperimentResults, at place: String) throws
+    private func sentResults(of results: ExperimentResults, at databaseFolder: String) throws
         -> SentResults
     {
         let first = results.runs[0]
@@ -137,7 +137,7 @@ package struct BundleWriter {
             }
 
             let home = home(of: run)
-            let root = place == "." ? "" : "../../"
+            let root = databaseFolder == "." ? "" : "../../"
             let start = root + (home == folder ? "" : home.lastPathComponent + "/")
             for file in stored.runVideos.compactMap(\.file) {
                 sent.videoPaths[file.sha256] = GalleryFiles.copy(of: file, in: home).map { start + $0 }

@@ -137,12 +137,12 @@ package struct ExcerptRequest: Sendable {
 
 /// A frame by its number from 0, or by its place in videos of any length.
 struct FramePosition {
-    private enum Place {
+    private enum Kind {
         case number(Int)
         case fraction(Double)
     }
 
-    private let place: Place
+    private let kind: Kind
     /// The title of a column whose rows have different numbers.
     let title: String
 
@@ -152,13 +152,13 @@ struct FramePosition {
         let words: [String: Double] = ["first": 0, "middle": 0.5, "last": 1]
         let percent = text.hasSuffix("%") ? Double(text.dropLast()) : nil
         if let number = Int(text), number >= 0 {
-            place = .number(number)
+            kind = .number(number)
             title = "Frame \(number)"
         } else if let fraction = words[text.lowercased()] {
-            place = .fraction(fraction)
+            kind = .fraction(fraction)
             title = text.prefix(1).uppercased() + text.dropFirst()
         } else if let percent, (0...100).contains(percent) {
-            place = .fraction(percent / 100)
+            kind = .fraction(percent / 100)
             title = text
         } else {
             throw RunnerError.option(
@@ -170,7 +170,7 @@ struct FramePosition {
 
     /// It may lie beyond the end.
     func number(inVideoOf frames: Int) -> Int {
-        switch place {
+        switch kind {
         case .number(let number): number
         case .fraction(let fraction): Int((fraction * Double(frames - 1)).rounded())
         }

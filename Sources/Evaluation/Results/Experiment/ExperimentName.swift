@@ -8,21 +8,21 @@ package enum ExperimentName {
     ///
     /// - Parameters:
     ///   - experiment: one that has the run. A run of some variants may be part of none, and is then named by its own number.
-    ///   - place: the results folder, or the file of a database that has a name of its own.
-    package static func of(run: Int64, in experiment: ExperimentRecord?, at place: String) -> String {
-        guard let experiment else { return "\(place):\(run)" }
-        guard experiment.testSets.count > 1 else { return "\(place)@\(experiment.id)" }
+    ///   - folder: the results folder, or the file of a database that has a name of its own.
+    package static func of(run: Int64, in experiment: ExperimentRecord?, at folder: String) -> String {
+        guard let experiment else { return "\(folder):\(run)" }
+        guard experiment.testSets.count > 1 else { return "\(folder)@\(experiment.id)" }
 
         let testSet = experiment.testSets.first { $0.run == run }?.name
-        guard let testSet, experiment.folder == "." else { return "\(place):\(run)" }
-        return "\(place)/\(SweepDocument.folder(ofTestSet: testSet))@\(experiment.id)"
+        guard let testSet, experiment.folder == "." else { return "\(folder):\(run)" }
+        return "\(folder)/\(SweepDocument.folder(ofTestSet: testSet))@\(experiment.id)"
     }
 
     /// The same for the run's own experiment.
     package static func of(run: Int64, in store: Store) throws -> String {
         let ending = "/store.sqlite"
-        let place = store.path.hasSuffix(ending) ? String(store.path.dropLast(ending.count)) : store.path
+        let folder = store.path.hasSuffix(ending) ? String(store.path.dropLast(ending.count)) : store.path
         let here = FileManager.default.currentDirectoryPath + "/"
-        return of(run: run, in: try store.experiment(with: run), at: String(place.trimmingPrefix(here)))
+        return of(run: run, in: try store.experiment(with: run), at: String(folder.trimmingPrefix(here)))
     }
 }

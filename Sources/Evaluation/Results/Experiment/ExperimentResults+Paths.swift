@@ -42,6 +42,6 @@ extension RunPlan {
     /// Where its command was given, and where that folder is if the project has moved.
     func projectFolders(in store: Store) -> [String] {
         guard let directory else { return [] }
-        return [directory] + store.placesAfterMove(of: directory)
+        return [directory] + store.pathsAfterMove(of: directory)
     }
 }

@@ -134,7 +134,7 @@ struct ContactSheets {
     }
 
     private func row(_ video: RunVideo, label: String, withInput: Bool) -> ContactSheet.Row? {
-        guard var images = frames(of: video, at: ShownFrames.places) else { return nil }
+        guard var images = frames(of: video, at: ShownFrames.indices) else { return nil }
         if withInput { images.insert((try? input(video)?.image()) ?? Self.blank, at: 0) }
         return ContactSheet.Row(label: label, images: images)
     }
@@ -143,7 +143,7 @@ struct ContactSheets {
         guard lengths.count == 1, let frames = lengths.first else {
             return ["first frame", "one third", "two thirds", "last frame"]
         }
-        return ShownFrames.places(frames).map { "frame \($0)" }
+        return ShownFrames.indices(frames).map { "frame \($0)" }
     }
 }
 

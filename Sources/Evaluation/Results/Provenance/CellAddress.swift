@@ -41,15 +41,15 @@ public struct CellAddress: Sendable, Hashable {
     /// Throws: `RunnerError.unknown` for a variant that the report does not have.
     func cells(in content: ReportContent) throws -> [CellAddress] {
         guard let known = TableName(rawValue: table), known != .totals else { return [self] }
-        let (_, place) = try Self.first(of: cell, kind: "model", content.variantNames)
-        let name = String(place.prefix { $0 != "/" })
+        let (_, rest) = try Self.first(of: cell, kind: "model", content.variantNames)
+        let name = String(rest.prefix { $0 != "/" })
         guard name == "all" || MetricRegistry.groups.contains(where: { $0.key == name }) else {
             return [self]
         }
         let ids = MetricRegistry.ids(named: name).filter { id in content.metrics.contains { $0.id == id } }
         let cells = ids.map { id in
             CellAddress(
-                table: table, cell: cell.dropLast(place.count) + id + place.dropFirst(name.count))
+                table: table, cell: cell.dropLast(rest.count) + id + rest.dropFirst(name.count))
         }
         return cells.isEmpty ? [self] : cells
     }

@@ -258,10 +258,10 @@ extension CellExplainer {
 
     private func code(_ variantID: String, _ metric: String) -> CellExplanation.Code {
         let record = run.record
-        let place = run.plan.variants.firstIndex { $0.id == variantID }
-        let sets = run.sets.map(\.score).filter { $0.variantIndex == place && $0.metric == metric }.map(
+        let index = run.plan.variants.firstIndex { $0.id == variantID }
+        let sets = run.sets.map(\.score).filter { $0.variantIndex == index && $0.metric == metric }.map(
             \.engine)
-        let videos = run.runVideos.filter { $0.variantIndex == place }.flatMap { video in
+        let videos = run.runVideos.filter { $0.variantIndex == index }.flatMap { video in
             (run.scores[video.id] ?? []).filter { $0.metric == metric }.map(\.engine)
         }
         let engines = (sets.isEmpty ? videos : sets).compactMap(\.self)

@@ -18,7 +18,7 @@ struct ProjectFolder: Sendable {
 
         let results = URL(fileURLWithPath: store.path).standardizedFileURL.path.parentFolder
         let enclosing = sequence(first: results.parentFolder) { $0 == "/" ? nil : $0.parentFolder }
-        let moved = store.placesAfterMove(of: recorded)
+        let moved = store.pathsAfterMove(of: recorded)
         let workingDirectory = FileManager.default.currentDirectoryPath
         let candidates = (moved + [recorded] + enclosing + [workingDirectory]).filter {
             PathKind(at: $0) == .folder

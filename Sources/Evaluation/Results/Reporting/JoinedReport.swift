@@ -39,33 +39,33 @@ package struct JoinedReport {
         var reports = runs.map(\.report)
         let matching = Self.nameSamples(of: &reports)
         let variants = reports.indices.flatMap { run in
-            reports[run].plan.variants.indices.map { (run: run, place: $0) }
+            reports[run].plan.variants.indices.map { (run: run, index: $0) }
         }
         let rowsOfRuns = reports.map(\.rows)
-        let rows = variants.map { run, place in
+        let rows = variants.map { run, index in
             ReportContent.RunVariant(
-                rowsOfRuns[run][place], store: reports[run].place, run: reports[run].record.id,
+                rowsOfRuns[run][index], store: reports[run].location, run: reports[run].record.id,
                 experiment: reports[run].testSetCount > 1 ? reports[run].experiment?.id : nil)
         }
         let names = ReportContent.names(of: rows) { one, other in
             reports[variants[one].run].hasSameBases(
-                variants[one].place, as: variants[other].place, of: reports[variants[other].run])
+                variants[one].index, as: variants[other].index, of: reports[variants[other].run])
         }
-        for ((run, place), name) in zip(variants, names)
-        where reports[run].plan.variants[place].id != name {
-            let variant = reports[run].plan.variants[place]
+        for ((run, index), name) in zip(variants, names)
+        where reports[run].plan.variants[index].id != name {
+            let variant = reports[run].plan.variants[index]
             // The variants of one model stay together, under the model's name with the same addition.
-            reports[run].plan.variants[place].model = variant.model.map {
+            reports[run].plan.variants[index].model = variant.model.map {
                 name.hasPrefix(variant.id) ? $0 + name.dropFirst(variant.id.count) : name
             }
-            reports[run].plan.variants[place].rename(name)
+            reports[run].plan.variants[index].rename(name)
         }
         let contents = try reports.map { try $0.ownContent(withPublished: withPublished) }
         guard var content = try ReportContent.joined(contents)?.sharingSets(of: reports) else { return nil }
         if let matching { content.add([.routine("Samples of the experiments were matched \(matching)")]) }
         // Commands take the names that a run has given itself.
-        for (source, (run, place)) in variants.enumerated() {
-            content.sources?[source].title = runs[run].report.plan.variants[place].title
+        for (source, (run, index)) in variants.enumerated() {
+            content.sources?[source].title = runs[run].report.plan.variants[index].title
             content.sources?[source].samples = reports[run].ownNames.isEmpty ? nil : reports[run].ownNames
         }
         if withPeople { content.people = try StoredRun.people(reports, in: content) }
@@ -119,7 +119,7 @@ extension JoinedReport {
     private static func nameSamples(of runs: inout [StoredRun]) -> String? {
         // Somebody's own files are one test set, whether their videos were generated, scored or rated.
         if runs.allSatisfy(\.plan.testSet.areUserFiles) {
-            for place in runs.indices { runs[place].plan.testSet.id = runs[0].plan.testSet.id }
+            for index in runs.indices { runs[index].plan.testSet.id = runs[0].plan.testSet.id }
         }
         var rule = SampleMatching.Rule.name
         if Set(runs.map(\.plan.testSet.id)).count == 1, Set(runs.map(\.samplesHash)).count > 1,
@@ -135,7 +135,7 @@ extension JoinedReport {
             }
             let names = found.keys.map { $0.compactMap { shown[$0] } }
             rule = found.rule
-            for place in runs.indices { runs[place].take(all, names: names[place]) }
+            for index in runs.indices { runs[index].take(all, names: names[index]) }
         }
         return rule == .name ? nil : rule.text
     }
@@ -159,6 +159,6 @@ extension JoinedReport {
         guard let matching = try? SampleMatching(lists, for: .joined), let rule = matching.rule else {
             return nil
         }
-        return (rule, matching.places.map { $0.map { "\($0.sample)" } })
+        return (rule, matching.matches.map { $0.map { "\($0.sample)" } })
     }
 }

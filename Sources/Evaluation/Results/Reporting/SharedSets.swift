@@ -61,7 +61,7 @@ package struct SharedSets {
     /// A video of a set, and what pairs it with those of other sets.
     private struct PairedVideo {
         var video: Video
-        var place: Video
+        var key: Video
     }
 
     /// What is computed for a column.
@@ -88,15 +88,15 @@ package struct SharedSets {
     package func values(of columns: [Column]) throws -> [ReportContent.SetValue] {
         let seeds = Self.sharedSeedCount(of: columns)
         let videos = columns.map { Self.videos(of: $0, seeds: seeds, among: columns) }
-        let places = videos.map { Set($0.map(\.place)) }
-        let alike = Self.columnsOfSimilarSize(places, ranked: columns.indices.filter { columns[$0].isRanked })
-        let shared = Self.common(alike.map { places[$0] })
-        let losesVideos = alike.contains { places[$0].count > shared.count }
+        let keys = videos.map { Set($0.map(\.key)) }
+        let alike = Self.columnsOfSimilarSize(keys, ranked: columns.indices.filter { columns[$0].isRanked })
+        let shared = Self.common(alike.map { keys[$0] })
+        let losesVideos = alike.contains { keys[$0].count > shared.count }
 
         return try columns.indices.map { index in
             let column = columns[index]
             let isShared = losesVideos && alike.contains(index)
-            let kept = videos[index].filter { !isShared || shared.contains($0.place) }
+            let kept = videos[index].filter { !isShared || shared.contains($0.key) }
             let result = try result(of: column, on: kept, isReduced: isShared || seeds != nil)
 
             var value = column.value
@@ -122,12 +122,12 @@ package struct SharedSets {
 
     /// A distance depends on the size of its set, so each sample keeps only so many seeds: first those that all ranked models have.
     private static func videos(of column: Column, seeds: Int?, among columns: [Column]) -> [PairedVideo] {
-        guard let seeds else { return column.videos.map { PairedVideo(video: $0, place: $0) } }
+        guard let seeds else { return column.videos.map { PairedVideo(video: $0, key: $0) } }
         let shared = common(columns.filter(\.isRanked).map { Set($0.videos) })
         return column.videos.grouped(by: \.sample).flatMap { videos in
             let preferred = (videos.filter(shared.contains) + videos).uniqued().prefix(seeds)
             return preferred.enumerated().map { number, video in
-                PairedVideo(video: video, place: Video(sample: video.sample, seed: number))
+                PairedVideo(video: video, key: Video(sample: video.sample, seed: number))
             }
         }
     }
@@ -138,12 +138,12 @@ package struct SharedSets {
 
     /// The ranked columns that share most of their videos. As in ranking, one that lacks more than a tenth takes none away from
     /// the others.
-    private static func columnsOfSimilarSize(_ places: [Set<Video>], ranked: [Int]) -> [Int] {
-        let sizes = ranked.map { places[$0].count }.sorted()
+    private static func columnsOfSimilarSize(_ keys: [Set<Video>], ranked: [Int]) -> [Int] {
+        let sizes = ranked.map { keys[$0].count }.sorted()
         guard sizes.count > 1 else { return [] }
         let usual = sizes[sizes.count / 2]
-        let alike = ranked.filter { Shortage.tolerates(abs(places[$0].count - usual), of: usual) }
-        return 2 * common(alike.map { places[$0] }).count > usual ? alike : []
+        let alike = ranked.filter { Shortage.tolerates(abs(keys[$0].count - usual), of: usual) }
+        return 2 * common(alike.map { keys[$0] }).count > usual ? alike : []
     }
 
     private func result(of column: Column, on setVideos: [PairedVideo], isReduced: Bool) throws -> Result {
@@ -154,9 +154,9 @@ package struct SharedSets {
 
         let ownGroups = groups.filter { samples.contains($0.key) }
         let names = kept.map { "\($0.sample) \($0.seed)" }
-        let places = setVideos.map { "\($0.place.sample) \($0.place.seed)" }
+        let keys = setVideos.map { "\($0.key.sample) \($0.key.seed)" }
         var key = names + ["\(isReduced)", try CanonicalJSON.text(ownGroups)]
-        if places != names { key += places }
+        if keys != names { key += keys }
         let text = try column.cached(key.joined(separator: "\n")) {
             let all = try column.features()
             let isKept = Set(kept).contains
@@ -176,7 +176,7 @@ package struct SharedSets {
             var result = Result()
             if isReduced {
                 result.value = try metric.evaluate(videos, against: reference)
-                result.pairing = SHA256.hex(of: (places + contents).joined(separator: "\n").utf8)
+                result.pairing = SHA256.hex(of: (keys + contents).joined(separator: "\n").utf8)
             }
             if needsScores {
                 result.scores = try metric.sampleScores(of: videos, against: reference, groups: ownGroups)

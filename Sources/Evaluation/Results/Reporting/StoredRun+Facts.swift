@@ -157,7 +157,7 @@ extension ReportContent.Files {
             subject: subject, isReference: isReference, summary: counts.summary, seen: counts.seen,
             used: counts.used,
             leftOut: counts.leftOut.map {
-                .init(reason: $0.reason.rawValue, count: $0.count, places: $0.places)
+                .init(reason: $0.reason.rawValue, count: $0.count, places: $0.paths)
             }
                 + (counts.deselected > 0
                     ? [
@@ -194,13 +194,13 @@ extension StoredRun {
     }
 
     /// The run as `i2vbench explain` takes it where the run's own command was given.
-    var reference: String { "\(place):\(record.id)" }
+    var reference: String { "\(location):\(record.id)" }
 
     /// The same in the form that pages and messages use.
-    var experimentName: String { ExperimentName.of(run: record.id, in: experiment, at: place) }
+    var experimentName: String { ExperimentName.of(run: record.id, in: experiment, at: location) }
 
     /// The folder of the store as seen from there; the file where it has a name of its own.
-    var place: String {
+    var location: String {
         let file = URL(fileURLWithPath: store.path).standardizedFileURL
         let path =
             file.lastPathComponent == "store.sqlite" ? file.deletingLastPathComponent().path : file.path

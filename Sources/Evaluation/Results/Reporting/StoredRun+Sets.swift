@@ -43,7 +43,7 @@ extension [ReportContent] {
         _ metric: any SetMetric, of runs: [[StoredRun]], groups: [String: String], usesCache: Bool
     ) throws -> String? {
         let id = metric.descriptor.id
-        var places: [(content: Int, value: Int)] = []
+        var addresses: [(content: Int, value: Int)] = []
         var columns: [SharedSets.Column] = []
         for (index, content) in enumerated() {
             // Models of two runs are compared in pairs, whether or not their own reports rank them.
@@ -55,7 +55,7 @@ extension [ReportContent] {
                     let column = try owner?.column(
                         of: value, metric, ranked.contains(value.variantID), usesCache)
                 else { continue }
-                places.append((index, position))
+                addresses.append((index, position))
                 columns.append(column)
             }
         }
@@ -63,7 +63,9 @@ extension [ReportContent] {
         let seeds = SharedSets.sharedSeedCount(of: columns).map { CountText.text($0, "seed") }
         do {
             let values = try SharedSets(metric, groups: groups).values(of: columns)
-            for (place, value) in zip(places, values) { self[place.content].setValues[place.value] = value }
+            for (address, value) in zip(addresses, values) {
+                self[address.content].setValues[address.value] = value
+            }
             if let seeds {
                 return "computed on \(seeds) of each sample for all models, because the value depends on N"
             }

@@ -141,15 +141,15 @@ package struct StoredRun {
             Dictionary(zip(samples.map(\.id), names)) { first, _ in first }
         )
         ownNames = own.filter { $0 != $1.id }.mapValues(\.id)
-        for place in runVideos.indices {
-            runVideos[place].sample = shown[runVideos[place].sample] ?? runVideos[place].sample
+        for index in runVideos.indices {
+            runVideos[index].sample = shown[runVideos[index].sample] ?? runVideos[index].sample
         }
         // Like the samples that one of several folders lacks.
         runVideos += all.filter { own[$0.id] == nil }.flatMap { sample in
-            plan.variants.enumerated().flatMap { place, variant in
+            plan.variants.enumerated().flatMap { index, variant in
                 (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
                     RunVideo(
-                        absent: sample.id, variantIndex: place, seed: seed.stored,
+                        absent: sample.id, variantIndex: index, seed: seed.stored,
                         cause: .noVideo(variantID: variant.id, number: seed.stored))
                 }
             }

@@ -260,8 +260,8 @@ private struct Workload {
                 let subjects = contents.map {
                     FeatureCache.Subject.frames($0, known[$0].map(VideoMetadata.init) ?? form)
                 }
-                for (place, keys) in try cache.missing(keys, of: subjects).enumerated() {
-                    lacking[place].formIntersection(keys)
+                for (index, keys) in try cache.missing(keys, of: subjects).enumerated() {
+                    lacking[index].formIntersection(keys)
                 }
             }
             for keys in lacking where !keys.isEmpty {

@@ -48,14 +48,14 @@ package struct VideoFiles {
 
     /// Where a video is written: at its path, or beside it where a file lies that the store does not know. That may be the
     /// user's, or what a killed run had not recorded yet and a GPU or program now makes with other bytes.
-    private static func freePlace(for path: String) -> String {
+    private static func freePath(for path: String) -> String {
         let ending = (path as NSString).pathExtension
-        var (place, number) = (path, 1)
-        while PathKind(at: place) != nil {
+        var (target, number) = (path, 1)
+        while PathKind(at: target) != nil {
             number += 1
-            place = "\(path.withoutEnding)-\(number)" + (ending.isEmpty ? "" : ".\(ending)")
+            target = "\(path.withoutEnding)-\(number)" + (ending.isEmpty ? "" : ".\(ending)")
         }
-        return place
+        return target
     }
 
     /// Writes a made video and records it.
@@ -70,12 +70,12 @@ package struct VideoFiles {
         if let finished = video.file {
             file = try take(finished, video.framesPerSecond, to: path)
         } else {
-            let place = Self.freePlace(for: path)
+            let target = Self.freePath(for: path)
             try VideoWriter.write(
-                video.frames, to: place, frameRate: FrameRate(video.framesPerSecond),
+                video.frames, to: target, frameRate: FrameRate(video.framesPerSecond),
                 encoding: resolved.encoding, comment: comment(runVideo), keepsOther: true)
             file = try recorded(
-                place, for: path, video.frames.count, video.frames[0].width, video.frames[0].height,
+                target, for: path, video.frames.count, video.frames[0].width, video.frames[0].height,
                 video.framesPerSecond)
         }
         file.traits = video.assumptions.map(\.trait)
@@ -89,7 +89,7 @@ package struct VideoFiles {
         waiting: Double
     ) throws {
         let begin = share.uptime()
-        let place = Self.freePlace(for: path)
+        let target = Self.freePath(for: path)
         var writer: VideoWriter?
         var frames = 0
         var video = try generator.generate(
@@ -106,7 +106,7 @@ package struct VideoFiles {
                 let open =
                     try writer
                     ?? VideoWriter(
-                        path: place, width: frame.width, height: frame.height,
+                        path: target, width: frame.width, height: frame.height,
                         frameRate: FrameRate(generator.framesPerSecond), encoding: resolved.encoding,
                         comment: comment(runVideo), keepsOther: true)
                 writer = open
@@ -116,7 +116,7 @@ package struct VideoFiles {
         guard let writer else { preconditionFailure("a video has frames") }
         try writer.finish()
         let file = try recorded(
-            place, for: path, frames, writer.width, writer.height, generator.framesPerSecond)
+            target, for: path, frames, writer.width, writer.height, generator.framesPerSecond)
         video.duration = share.uptime() - begin
         try finish(
             runVideo, video, file, GenerationTimes(of: video, waiting: waiting), writing: 0,
@@ -130,22 +130,22 @@ package struct VideoFiles {
         let ending = (file.path as NSString).pathExtension
         let base = resolved.encoding.fileExtension.isEmpty ? path : (path as NSString).deletingPathExtension
         let path = ending.isEmpty ? base : "\(base).\(ending)"
-        let place = Self.freePlace(for: path)
-        let copy = try PartialFile(for: place)
+        let target = Self.freePath(for: path)
+        let copy = try PartialFile(for: target)
         try Data(contentsOf: URL(fileURLWithPath: file.path), options: .alwaysMapped).withUnsafeBytes(
             copy.write)
         try copy.commit(isDurable: true, replacing: false)
-        return try recorded(place, for: path, file.frames, file.width, file.height, framesPerSecond)
+        return try recorded(target, for: path, file.frames, file.width, file.height, framesPerSecond)
     }
 
     /// Describes a written video. Where its own path has the same bytes, that file is it.
     private func recorded(
-        _ place: String, for path: String, _ frames: Int, _ width: Int, _ height: Int,
+        _ target: String, for path: String, _ frames: Int, _ width: Int, _ height: Int,
         _ framesPerSecond: Double
     ) throws -> VideoFile {
-        let isSame = place != path && FileManager.default.contentsEqual(atPath: place, andPath: path)
-        if isSame { try FileManager.default.removeItem(atPath: place) }
-        let path = isSame ? path : place
+        let isSame = target != path && FileManager.default.contentsEqual(atPath: target, andPath: path)
+        if isSame { try FileManager.default.removeItem(atPath: target) }
+        let path = isSame ? path : target
         return VideoFile(
             sha256: try FileHash.of(path), path: store.recorded(path), frames: frames, width: width,
             height: height, framesPerSecond: framesPerSecond)

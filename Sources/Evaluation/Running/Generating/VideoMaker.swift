@@ -101,8 +101,8 @@ final class VideoMaker {
             }
         }
         try generator.generate(wanted.map(\.request), in: begin(wanted.map(\.video), with: generator)) {
-            place, result in
-            let (runVideo, path, _) = wanted[place]
+            index, result in
+            let (runVideo, path, _) = wanted[index]
             switch result {
             case .success(let video): keep(video, of: runVideo, at: path, waiting: waiting)
             case .failure(let error): try intake.generatorFailed(on: runVideo, error)

@@ -192,9 +192,9 @@ package struct NeededWeights: Sendable {
     @discardableResult
     private mutating func add(_ file: OfficialFile, for metric: String?, weights: WeightChoice) -> Int? {
         guard locator.officialFile(for: file) == nil, locator.wouldUse(file, for: weights) else { return nil }
-        let place = needs.firstIndex { $0.file == file }
-        if place == nil { needs.append(Need(file: file, metrics: [])) }
-        let index = place ?? needs.count - 1
+        let position = needs.firstIndex { $0.file == file }
+        if position == nil { needs.append(Need(file: file, metrics: [])) }
+        let index = position ?? needs.count - 1
         if let metric, !needs[index].metrics.contains(metric) {
             needs[index].metrics.append(metric)
             needs[index].isUsefulAlone = true

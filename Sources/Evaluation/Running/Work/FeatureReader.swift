@@ -185,13 +185,13 @@ package struct FeatureReader {
         let accumulator = try networks.begin(keys, of: result.metadata)
         // If the estimate is wrong, the report decodes the video again.
         let expectedFrames = metadata.frames ?? source.properties.expectedFrames
-        let shown = Set(expectedFrames.map(ShownFrames.places) ?? [])
+        let shown = Set(expectedFrames.map(ShownFrames.indices) ?? [])
         var frames = 0
         var inspector = PictureInspector(framesPerSecond: result.metadata.framesPerSecond)
         while case let images = try ahead.next(), let first = images.first {
             if frames == 0 { (result.file.width, result.file.height) = (first.width, first.height) }
-            for (place, image) in zip(frames..., images) where shown.contains(place) {
-                result.shown[place] = RGBImage(width: image.width, height: image.height, pixels: image.pixels)
+            for (index, image) in zip(frames..., images) where shown.contains(index) {
+                result.shown[index] = RGBImage(width: image.width, height: image.height, pixels: image.pixels)
             }
             let seen = try view.frames(images, from: frames, of: path)
             frames += images.count

@@ -27,7 +27,7 @@ final class FramePairer {
             let spec = try pairs.clip(of: video)
             let pair = try pairs.content(of: video, hash: content, clip: spec)
             // The video is then read alone, which tells whether the fault was its own.
-            try decoder.check(pairs.file(at: video.place) ?? video.sample.id, content: pair)
+            try decoder.check(pairs.file(at: video.key) ?? video.sample.id, content: pair)
             self.spec = spec
             self.pair = pair
             open = { try pairs.reader(of: spec, for: video) }

@@ -138,11 +138,11 @@ package struct MissingWork {
             let file = offer.video.row.file
             let renamed = try source.placeFiles(source.files(of: [file.path]), in: videos, linking: false)
             let name = renamed.first { $0.path == file.path }?.newPath ?? file.path
-            let place = store.recorded("\(videos.path.parentFolder)/\(name)")
+            let recorded = store.recorded("\(videos.path.parentFolder)/\(name)")
             // A row whose file was deleted gets the copy too, whatever it was called.
             let lost = offer.isNewVideo ? needs[offer.key]?.stored?.path : nil
-            for path in [file.path, lost].compactMap(\.self) where path != place {
-                moves.append(Store.RenamedFile(sha256: file.sha256, path: path, newPath: place))
+            for path in [file.path, lost].compactMap(\.self) where path != recorded {
+                moves.append(Store.RenamedFile(sha256: file.sha256, path: path, newPath: recorded))
             }
         }
 

@@ -111,13 +111,13 @@ package struct SetEvaluation {
         }
         value.cautions += reading
         try descriptor.check(value.value, of: videos.name)
-        let places = sets.videos(of: variantIndex, descriptor.id, without: omitted).map {
+        let names = sets.videos(of: variantIndex, descriptor.id, without: omitted).map {
             "\($0.sample) \($0.seed)"
         }
         let isOfNoRow = if case .videos = resolved.reference { true } else { false }
         let unused = metric.isCompared ? references.failures(of: descriptor).map(\.path) : nil
         var details = SetDetails(inputs: key, value: value)
-        details.pairing = SHA256.hex(of: (places + [referenceHash]).joined(separator: "\n").utf8)
+        details.pairing = SHA256.hex(of: (names + [referenceHash]).joined(separator: "\n").utf8)
         details.reference = isOfNoRow ? real?.videos : nil
         details.omittedSamples = omitted
         details.unreadReferences = unused

@@ -11,7 +11,7 @@ public struct Shard: Sendable, Hashable {
     public var position: Int
     public var count: Int
     /// Where a sweep has dealt the videos of the test set at hand; empty to deal them in the order of the test set alone.
-    fileprivate var ranks: [ShardDivision.Place: Int] = [:]
+    fileprivate var ranks: [ShardDivision.SampleAndSeed: Int] = [:]
 
     /// - Throws: `RunnerError.badShard` for a position outside of 1...count.
     public init(position: Int, of count: Int) throws {
@@ -66,9 +66,9 @@ package enum RunPart: Sendable, Hashable {
         guard case .shard(let shard) = self else { return videos }
         var ranks = shard.ranks
         return videos.filter { video in
-            let place = ShardDivision.Place(sample: video.sample, seed: video.seed)
-            let rank = ranks[place] ?? ranks.count
-            ranks[place] = rank
+            let key = ShardDivision.SampleAndSeed(sample: video.sample, seed: video.seed)
+            let rank = ranks[key] ?? ranks.count
+            ranks[key] = rank
             return shard.contains(rank)
         }
     }
@@ -85,7 +85,7 @@ package enum RunPart: Sendable, Hashable {
 /// A sample that an earlier test set has with the same image and prompt stays in that test set's shard, so that its videos are
 /// generated once.
 package struct ShardDivision {
-    struct Place: Hashable {
+    struct SampleAndSeed: Hashable {
         var sample: String
         var seed: Int
     }
@@ -94,7 +94,7 @@ package struct ShardDivision {
     package struct TestSet: Sendable {
         /// All of them, as planned, in the order of a run.
         package let videos: [RunVideo]
-        fileprivate let ranks: [Place: Int]
+        fileprivate let ranks: [SampleAndSeed: Int]
 
         /// The part, for the videos of this test set.
         package func applied(to part: RunPart) -> RunPart {
@@ -110,7 +110,7 @@ package struct ShardDivision {
 
     package mutating func add(_ plan: RunPlan, samples: [SampleRecord]) -> TestSet {
         var videos: [RunVideo] = []
-        var ranks: [Place: Int] = [:]
+        var ranks: [SampleAndSeed: Int] = [:]
         for (position, variant) in plan.variants.enumerated() {
             let seeds = (variant.seeds.isEmpty ? [0] : variant.seeds).map { Int(truncatingIfNeeded: $0) }
                 .sorted()
@@ -119,12 +119,12 @@ package struct ShardDivision {
                     var video = RunVideo(expected: sample.id, variantIndex: position, seed: seed, id: -1)
                     video.status = .planned
                     videos.append(video)
-                    let place = Place(sample: sample.id, seed: seed)
-                    guard ranks[place] == nil else { continue }
+                    let sampleAndSeed = SampleAndSeed(sample: sample.id, seed: seed)
+                    guard ranks[sampleAndSeed] == nil else { continue }
                     let key = GenerationKey(generator: "", sample: sample, seed: seed, encoding: "")
                     let rank = earlier[key] ?? ranks.count
                     earlier[key] = rank
-                    ranks[place] = rank
+                    ranks[sampleAndSeed] = rank
                 }
             }
         }

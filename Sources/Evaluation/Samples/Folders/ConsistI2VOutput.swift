@@ -120,11 +120,11 @@ extension FolderScan {
             }
             described += 1
             // The folder `sample` is no category.
-            samples[index].category = FolderPlace(path: tree.relative(folder)).category
+            samples[index].category = FolderLocation(path: tree.relative(folder)).category
             samples[index].prompt = video.prompt
             if let repetition = video.repetition {
-                let place = tree.relative(path).dropLast(path.fileName.count)
-                samples[index].id = "\(place)\(video.name)-seed\(repetition)"
+                let parent = tree.relative(path).dropLast(path.fileName.count)
+                samples[index].id = "\(parent)\(video.name)-seed\(repetition)"
             }
             guard let written = video.image else { continue }
             if let image = output.path(ofImage: written) {

@@ -58,9 +58,9 @@ package struct FileCounts: Sendable, Hashable, Codable {
         package var reason: Reason
         package var count: Int
         /// Their folders (ending in `/`), or their names if they are at the top level; only the first few.
-        package var places: [String]
+        package var paths: [String]
 
-        private enum CodingKeys: String, CodingKey { case reason, count, places }
+        private enum CodingKeys: String, CodingKey { case reason, count, paths = "places" }
 
     }
 
@@ -84,7 +84,7 @@ package struct FileCounts: Sendable, Hashable, Codable {
 
     private enum CodingKeys: String, CodingKey { case noun, seen, samples, deselected, leftOut, notes, facts }
 
-    private static let shownPlaces = 4
+    private static let shownPaths = 4
 
     init(noun: String) { self.noun = noun }
 
@@ -111,9 +111,9 @@ package struct FileCounts: Sendable, Hashable, Codable {
     /// brackets where frames, captions or images are among them.
     package var summary: String {
         let reasons = leftOut.map { group in
-            let places = group.places.prefix(Self.shownPlaces).joined(separator: ", ")
-            let more = group.places.count > Self.shownPlaces ? ", …" : ""
-            return group.reason.counted(group.count) + " (\(places)\(more))"
+            let paths = group.paths.prefix(Self.shownPaths).joined(separator: ", ")
+            let more = group.paths.count > Self.shownPaths ? ", …" : ""
+            return group.reason.counted(group.count) + " (\(paths)\(more))"
         }
         let skipped = leftOut.reduce(0) { $0 + $1.count }
         // Samples can share files, so it is unknown how many files the remaining ones have.
@@ -163,8 +163,8 @@ package struct FileCounts: Sendable, Hashable, Codable {
 
     /// - Parameter path: below the folder that was looked through.
     mutating func leaveOut(_ path: String, _ reason: Reason) {
-        let place = path.lastIndex(of: "/").map { String(path[...$0]) } ?? path
-        leaveOut(LeftOut(reason: reason, count: 1, places: [place]))
+        let folder = path.lastIndex(of: "/").map { String(path[...$0]) } ?? path
+        leaveOut(LeftOut(reason: reason, count: 1, paths: [folder]))
     }
 
     private mutating func leaveOut(_ group: LeftOut) {
@@ -172,8 +172,8 @@ package struct FileCounts: Sendable, Hashable, Codable {
             return leftOut.append(group)
         }
         leftOut[index].count += group.count
-        for place in group.places where !leftOut[index].places.contains(place) {
-            if leftOut[index].places.count <= Self.shownPlaces { leftOut[index].places.append(place) }
+        for path in group.paths where !leftOut[index].paths.contains(path) {
+            if leftOut[index].paths.count <= Self.shownPaths { leftOut[index].paths.append(path) }
         }
     }
 

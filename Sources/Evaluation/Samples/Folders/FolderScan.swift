@@ -20,7 +20,7 @@ package struct FolderScan {
     package internal(set) var samples: [Sample] = []
     package internal(set) var counts: FileCounts
     /// By sample, until categories are assigned; nil where a column states the category.
-    var places: [FolderPlace?] = []
+    var locations: [FolderLocation?] = []
     /// Files that samples are made of or described by, below the root.
     var used: Set<String> = []
     let options: InputOptions
@@ -56,7 +56,7 @@ package struct FolderScan {
             leavesOutReal: purpose == .videos)
         try collect(contents)
         if purpose == .inputs { joinReferences(areStated: pattern?.namesSampleFolders == true) }
-        FolderPlace.assignCategories(to: &samples, at: places, isSelected: samples.map(isSelected))
+        FolderLocation.assignCategories(to: &samples, at: locations, isSelected: samples.map(isSelected))
         if purpose == .videos { readConsistI2VOutputs() }
         guard !samples.isEmpty else {
             let archive = tree.files.first { ManifestText.archives.contains($0.fileEnding) }
@@ -213,7 +213,7 @@ package struct FolderScan {
         if purpose != .inputs { sample.imageGuess = image.map(ImageGuess.init(path:)) }
         foundFiles.insert(sample.file ?? "")
         samples.append(sample)
-        places.append(FolderPlace(path: item.path))
+        locations.append(FolderLocation(path: item.path))
     }
 
     /// The picture of each video that may be its input image. Beside samples for generation only equal names count: other
@@ -365,14 +365,14 @@ enum DuplicateVideos {
         // A file that is listed several times stands where it is listed first.
         var known: Set<[UInt8]> = []
         let firsts = samples.indices.filter { known.insert(Array((samples[$0].video ?? "").utf8)).inserted }
-        let places = Dictionary(grouping: firsts) { stems[$0] }
+        let indicesByStem = Dictionary(grouping: firsts) { stems[$0] }
         return samples.indices.flatMap { index -> [(Int, Int)] in
             let stem = stems[index]
             let start = stem.lastIndex(of: "/").map { stem.index(after: $0) } ?? stem.startIndex
             let shorter = stem[start...].indices.dropFirst().filter { end in
                 "-_ .(".contains(stem[end]) && Int(stem[stem.index(after: end)...]) == nil
-            }.flatMap { places[String(stem[..<$0])] ?? [] }
-            return ((places[stem] ?? []).filter { $0 < index } + shorter).map { ($0, index) }
+            }.flatMap { indicesByStem[String(stem[..<$0])] ?? [] }
+            return ((indicesByStem[stem] ?? []).filter { $0 < index } + shorter).map { ($0, index) }
         }
     }
 }

@@ -20,9 +20,9 @@ extension FolderScan {
         var manifests: [(folder: String, manifest: Manifest)] = []
         var issues: [Issue] = []
         var free: [FileTree.Folder] = []
-        let below = Self.places(below: tree.folders.map(\.path))
+        let below = Self.indicesByFolder(below: tree.folders.map(\.path))
         var described: Set<Int> = []
-        for (place, folder) in tree.folders.enumerated() where !described.contains(place) {
+        for (index, folder) in tree.folders.enumerated() where !described.contains(index) {
             guard let name = Manifest.name(among: folder.files) else {
                 free.append(folder)
                 for name in folder.files where name.fileEnding == ManifestText.parquet {
@@ -67,16 +67,16 @@ extension FolderScan {
                 }
                 return sample
             }
-            places += manifest.places.map { $0?.inside(folder) }
+            locations += manifest.locations.map { $0?.inside(folder) }
         }
         return (free, issues)
     }
 
     /// For every folder, which of some paths lie in or below it.
-    private static func places(below paths: [String?]) -> [String: [Int]] {
-        paths.enumerated().reduce(into: [:]) { places, path in
+    private static func indicesByFolder(below paths: [String?]) -> [String: [Int]] {
+        paths.enumerated().reduce(into: [:]) { indicesByFolder, path in
             for folder in path.element.map(FileTree.folders(around:)) ?? [] {
-                places[folder, default: []].append(path.offset)
+                indicesByFolder[folder, default: []].append(path.offset)
             }
         }
     }
@@ -132,7 +132,7 @@ extension FolderScan {
 
     /// Gives samples without a prompt those of a file `prompts`, or of a folder `prompts` with texts, in any folder above them.
     mutating func addPrompts(_ folders: [FileTree.Folder]) throws {
-        let indicesByFolder = Self.places(below: samples.map { $0.file.map(tree.relative) })
+        let indicesByFolder = Self.indicesByFolder(below: samples.map { $0.file.map(tree.relative) })
         let known = Set(folders.map(\.path))
         // The nearest prompts win.
         for folder in folders.sorted(by: { $0.path.utf8.count > $1.path.utf8.count }) {
@@ -254,7 +254,7 @@ extension FolderScan {
             && folders.allSatisfy { ownFolders.isDisjoint(with: $0.dropLast()) }
         guard areApart else { return }
 
-        let below = Self.places(below: samples.map { $0.file.map(tree.relative) })
+        let below = Self.indicesByFolder(below: samples.map { $0.file.map(tree.relative) })
         var read: [String] = []
         for (table, around) in zip(tables, folders) {
             let groupSamples =

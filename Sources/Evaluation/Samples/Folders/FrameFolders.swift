@@ -180,7 +180,7 @@ extension FolderScan {
                 Sample(
                     id: folder.isEmpty ? tree.root.standardizedPath.fileName : folder,
                     category: Manifest.defaultCategory, video: path))
-            places.append(folder.isEmpty ? nil : FolderPlace(path: pictures[0].path))
+            locations.append(folder.isEmpty ? nil : FolderLocation(path: pictures[0].path))
             used.formUnion(frames.map { folder.isEmpty ? $0 : "\(folder)/\($0)" })
             if !isSequence { guesses.append((path, frames.count)) }
         }

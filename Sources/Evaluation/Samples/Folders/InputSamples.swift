@@ -13,7 +13,7 @@ package struct InputSamples: Sendable {
     /// Whether rows and images were joined by their positions or numbers, and not by equal names.
     private(set) var isJoinGuessed = false
     /// Those of `images`, read once for all models.
-    private(set) var pictures: [VideoSet.InputPlace.Picture]?
+    private(set) var pictures: [VideoSet.InputSource.Picture]?
     private var byRow: [[String?]: [Sample]] = [:]
     private var byImage: [String?: [Sample]] = [:]
 
@@ -29,8 +29,8 @@ package struct InputSamples: Sendable {
         guard options.takesWholeRows, images != VideoSet.noImages else { return }
 
         if let images, let found = try? PathPattern.paths(FieldPattern(images)?.glob ?? images) {
-            let place = VideoSet.InputPlace(path: images, found: found, indices: [])
-            pictures = try? place.pictures()
+            let source = VideoSet.InputSource(path: images, found: found, indices: [])
+            pictures = try? source.pictures()
         }
         let paths = pictures?.map(\.path) ?? []
         samples = listedSamples(among: paths)

@@ -24,25 +24,25 @@ struct SampleFolders {
     /// Whether all folders have numbers in their names.
     let areNumbered: Bool
 
-    /// - Parameter places: nil for a file that does not count.
-    init(_ places: [FolderPlace?]) {
-        let placed = places.enumerated().compactMap { index, place in
-            place.flatMap { $0.folders.isEmpty ? nil : (index: index, place: $0) }
+    /// - Parameter locations: nil for a file that does not count.
+    init(_ locations: [FolderLocation?]) {
+        let placed = locations.enumerated().compactMap { index, location in
+            location.flatMap { $0.folders.isEmpty ? nil : (index: index, location: $0) }
         }
-        let groups = placed.grouped(by: \.place.folders)
-        areNumbered = groups.allSatisfy { $0[0].place.folders.last?.contains(where: \.isNumber) == true }
+        let groups = placed.grouped(by: \.location.folders)
+        areNumbered = groups.allSatisfy { $0[0].location.folders.last?.contains(where: \.isNumber) == true }
         folders = groups.map { files in
             files.map {
                 File(
-                    index: $0.index, role: Self.role(of: $0.place),
-                    isVideo: FileKind(path: $0.place.name) != .image, depth: $0.place.folders.count)
+                    index: $0.index, role: Self.role(of: $0.location),
+                    isVideo: FileKind(path: $0.location.name) != .image, depth: $0.location.folders.count)
             }
         }
     }
 
-    private static func role(of place: FolderPlace) -> String {
-        let name = place.name.withoutEnding
-        guard let folder = place.folders.last, name.hasPrefix(folder) else { return name }
+    private static func role(of location: FolderLocation) -> String {
+        let name = location.name.withoutEnding
+        guard let folder = location.folders.last, name.hasPrefix(folder) else { return name }
         let rest = name.dropFirst(folder.count)
         return rest.first.map("_-. ".contains) ?? true ? "*" + rest : name
     }
@@ -70,7 +70,7 @@ extension FolderScan {
     ///
     /// - Parameter areStated: whether a pattern says that each folder is a sample.
     mutating func joinReferences(areStated: Bool) {
-        let found = SampleFolders(places)
+        let found = SampleFolders(locations)
         guard areStated || found.looksLikeSamples else { return }
         let captions = Set(tree.files.filter(Caption.isText).map { tree.absolute($0.withoutEnding) })
         // Patterns that choose the input images do not filter references.
@@ -96,7 +96,7 @@ extension FolderScan {
         }
         let kept = samples.indices.filter { !samples[$0].files.isEmpty }
         samples = kept.map { samples[$0] }
-        places = kept.map { places[$0] }
+        locations = kept.map { locations[$0] }
     }
 
     /// Files that may be one sample's, such as its first and its last frame, do not become samples unasked.
@@ -111,7 +111,7 @@ extension FolderScan {
             files.count > 1 && Set(files.compactMap { own[$0.index].prompt }).count < 2
         }
 
-        let found = SampleFolders(paths.map(FolderPlace.init(path:)))
+        let found = SampleFolders(paths.map(FolderLocation.init(path:)))
         var doubtful = found.looksLikeSamples ? found.folders.filter(areUntold) : []
         // Without any sign of a sample, `drawn/cat.png` and `filmed/cat.png` are in categories.
         let hasSigns =

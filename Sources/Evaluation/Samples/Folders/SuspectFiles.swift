@@ -146,9 +146,9 @@ extension SuspectFiles {
             }
         }
         let markedKeys = Set(marked.map { key(words[$0]) })
-        let twinKeys = others.compactMap { place in
-            let unseeded = FileName.withoutSeed(videos[model.lowerBound + place].parts.joined(separator: "/"))
-            return [key(words[place]), key(Self.words(unseeded.lowercased()))].first(
+        let twinKeys = others.compactMap { index in
+            let unseeded = FileName.withoutSeed(videos[model.lowerBound + index].parts.joined(separator: "/"))
+            return [key(words[index]), key(Self.words(unseeded.lowercased()))].first(
                 where: markedKeys.contains)
         }
         let twins = Set(twinKeys)
@@ -156,16 +156,16 @@ extension SuspectFiles {
         let areOthersGenerated = others.allSatisfy { !Self.generatedWords.isDisjoint(with: words[$0]) }
         let areMany = marked.count > 1 && 10 * marked.count >= model.count
         var finding = Finding()
-        for place in marked {
-            let video = videos[model.lowerBound + place]
-            guard let marker = markers[place] else { continue }
+        for index in marked {
+            let video = videos[model.lowerBound + index]
+            guard let marker = markers[index] else { continue }
             let isFolder = video.parts.dropLast().contains(marker)
             guard
-                areTwins && twins.contains(key(words[place]))
+                areTwins && twins.contains(key(words[index]))
                     || areMany && Self.truthWords.contains(marker.lowercased())
                     || areMany && isFolder && areOthersGenerated
             else { continue }
-            finding.indices.append(model.lowerBound + place)
+            finding.indices.append(model.lowerBound + index)
             if finding.patterns.count < Self.mostCandidates {
                 finding.patterns = (finding.patterns + Self.patterns(for: marker, in: video)).uniqued()
             }

@@ -58,9 +58,9 @@ package struct TestSetFiles: Sendable {
     /// - Parameter options: a table that does not have the exact names of the files becomes their `prompts`.
     /// - Returns: nil if a table has named the samples.
     private mutating func read(_ path: String, _ options: inout InputOptions) throws -> FolderScan? {
-        let place = FieldPattern.place(ofTestSet: path)
-        guard let kind = PathKind(at: place) else {
-            throw TestSetError.unreadable(file: place, reason: "no such file or folder")
+        let root = FieldPattern.root(ofTestSet: path)
+        guard let kind = PathKind(at: root) else {
+            throw TestSetError.unreadable(file: root, reason: "no such file or folder")
         }
         if let table = options.table {
             guard PathKind(at: path) == .folder else {
@@ -198,7 +198,7 @@ package struct TestSetFiles: Sendable {
         let unusedAdvice =
             "\(files) \(candidates.count == 1 ? "was" : "were") not used; to take the prompts from a file, "
             + "name it with --prompts"
-            + Self.advice(onTablesAmong: candidates, below: FieldPattern.place(ofTestSet: path))
+            + Self.advice(onTablesAmong: candidates, below: FieldPattern.root(ofTestSet: path))
         guard let first = silent.first else {
             return options.needsPrompts && !candidates.isEmpty ? [unusedAdvice] : []
         }

@@ -10,9 +10,9 @@ extension VideoSet {
         var rejections: [TestSetError] = []
         var areAllRejected = false
         if let prompts = given.prompts {
-            let places = try places(of: prompts)
-            rejections = try places.compactMap { try add(prompts: $0) }
-            areAllRejected = rejections.count == places.count
+            let sources = try inputSources(of: prompts)
+            rejections = try sources.compactMap { try add(prompts: $0) }
+            areAllRejected = rejections.count == sources.count
         } else if !samples.allSatisfy({ $0.row.origins[.prompt] == .stated }) {
             takePromptsFromNames()
             if let root { try takePrompts(above: root) }
@@ -71,10 +71,10 @@ extension VideoSet {
     }
 
     /// Returns why the file does not fit these videos; nil if it does.
-    private mutating func add(prompts place: InputPlace) throws -> TestSetError? {
-        let file = place.found[0]
-        guard place.found.count == 1 else {
-            throw TestSetError.severalPromptFiles(place.found, fitting: place.path)
+    private mutating func add(prompts inputSource: InputSource) throws -> TestSetError? {
+        let file = inputSource.found[0]
+        guard inputSource.found.count == 1 else {
+            throw TestSetError.severalPromptFiles(inputSource.found, fitting: inputSource.path)
         }
         let source = try PromptSource(named: file, by: given.choice, options: options)
         if let list = VBenchPrompts(file: file) {
@@ -82,9 +82,9 @@ extension VideoSet {
             return nil
         }
         do {
-            if place.isOfOneSample {
+            if inputSource.isOfOneSample {
                 let prompt = try Caption.prompt(in: file)
-                for index in place.indices { samples[index].prompt = prompt }
+                for index in inputSource.indices { samples[index].prompt = prompt }
             } else if source.meansFileNames {
                 for (index, video) in samples.enumerated() {
                     let name = SeededName(FileName(video.id).leaf)
@@ -93,11 +93,12 @@ extension VideoSet {
                         field: fields(of: video)[FieldPattern.sample] ?? (name.isCertain ? name.stem : ""))
                 }
             } else {
-                counts.add(try source.give(to: &samples, place.indices, besides: excluded), in: given.prompts)
+                counts.add(
+                    try source.give(to: &samples, inputSource.indices, besides: excluded), in: given.prompts)
             }
             return nil
         } catch let error as TestSetError {
-            for index in place.indices where samples[index].prompt == nil {
+            for index in inputSource.indices where samples[index].prompt == nil {
                 samples[index].promptIssue = error.readableDescription
             }
             return error
@@ -111,23 +112,23 @@ extension VideoSet {
             samples[index].link(.image, to: nil, nil)
         }
         if images == Self.noImages, PathKind(at: images) == nil { return }
-        for place in try places(of: images) {
-            let pictures = try (place.path == images ? given.pictures : nil) ?? place.pictures()
-            if place.isOfOneSample, pictures.count == 1 {
-                for index in place.indices { samples[index].link(.image, to: pictures[0].path, .name) }
+        for source in try inputSources(of: images) {
+            let pictures = try (source.path == images ? given.pictures : nil) ?? source.pictures()
+            if source.isOfOneSample, pictures.count == 1 {
+                for index in source.indices { samples[index].link(.image, to: pictures[0].path, .name) }
             } else {
-                try add(pictures, in: place)
+                try add(pictures, in: source)
             }
         }
     }
 
-    private mutating func add(_ pictures: [InputPlace.Picture], in place: InputPlace) throws {
-        let videos = place.indices.map { samples[$0] }
+    private mutating func add(_ pictures: [InputSource.Picture], in source: InputSource) throws {
+        let videos = source.indices.map { samples[$0] }
         let listed = ImageFiles(videos.contains { $0.row.imageName != nil } ? pictures.map(\.path) : [])
         let ofRows = videos.map { listed.path(named: $0.row.imageName) ?? given.image(inRowOf: $0) }
         let areRowsEnough = 2 * ofRows.count { $0 != nil } > videos.count
         func takeImagesOfRows() {
-            for case (let index, let path?) in zip(place.indices, ofRows) {
+            for case (let index, let path?) in zip(source.indices, ofRows) {
                 let origin = given.isJoinGuessed ? .guessed : samples[index].row.origins[.prompt]
                 samples[index].link(.image, to: path, origin)
             }
@@ -141,12 +142,12 @@ extension VideoSet {
                 videos, with: names.map { .init($0) }, for: .images, by: given.choice)
         } catch {
             if areRowsEnough { return takeImagesOfRows() }
-            guard place.isOfOneSample else {
-                unmatchedImages = .unmatched(error.text(place.path, .images))
+            guard source.isOfOneSample else {
+                unmatchedImages = .unmatched(error.text(source.path, .images))
                 return
             }
             throw TestSetError.unmatched(
-                "\(place.path): found \(pictures.count) images for one sample, such as \(names[0]) and \(names[1]); "
+                "\(source.path): found \(pictures.count) images for one sample, such as \(names[0]) and \(names[1]); "
                     + "use a pattern that fits only the input image")
         }
         let ofNames = matching.partners.map { $0.count == 1 ? pictures[$0[0]].path : nil }
@@ -156,10 +157,10 @@ extension VideoSet {
         let ids = videos.map(\.id)
         let origins = matching.origins(of: ids, by: given.choice)
         for case (let video, let path?) in ofNames.enumerated() {
-            samples[place.indices[video]].link(.image, to: path, origins[video])
+            samples[source.indices[video]].link(.image, to: path, origins[video])
         }
         counts.add(
-            MatchReport(matching, place: place.path, use: .images, videos: ids, files: names),
+            MatchReport(matching, source: source.path, use: .images, videos: ids, files: names),
             in: given.images)
     }
 
@@ -186,7 +187,7 @@ extension VideoSet {
     }
 }
 
-extension VideoSet.InputPlace {
+extension VideoSet.InputSource {
     struct Picture {
         var path: String
         /// What is compared with the names of videos.

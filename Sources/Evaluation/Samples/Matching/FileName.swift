@@ -35,10 +35,10 @@ package struct FileName {
 
     /// Joins a folder to `leaf` if the seed is a part of the path by itself, such as `seed_7`. Other names stay as they are.
     private mutating func joinSeed() {
-        guard let place = (folders + [leaf]).lastIndex(where: SeededName.isSeed), !folders.isEmpty,
-            place == folders.count || !SeededName(leaf).isCertain
+        guard let index = (folders + [leaf]).lastIndex(where: SeededName.isSeed), !folders.isEmpty,
+            index == folders.count || !SeededName(leaf).isCertain
         else { return }
-        leaf = "\(folders.remove(at: min(place, folders.count - 1)))/\(leaf)"
+        leaf = "\(folders.remove(at: min(index, folders.count - 1)))/\(leaf)"
     }
 
     /// Without the `-audio` that ComfyUI adds to the copy with sound.

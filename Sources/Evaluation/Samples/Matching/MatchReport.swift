@@ -2,8 +2,8 @@ import Files
 
 /// What became of files that belong to videos, such as prompts or real clips.
 package struct MatchReport: Sendable, Hashable {
-    private var place: String
-    /// The option's value that leads to `place`; nil for a file that was found.
+    private var source: String
+    /// The option's value that leads to `source`; nil for a file that was found.
     var argument: String?
     let use: SampleMatching.Use
     private(set) var rule: SampleMatching.Rule?
@@ -18,9 +18,9 @@ package struct MatchReport: Sendable, Hashable {
     var owner: String
 
     package init(
-        _ matching: SampleMatching, place: String, use: SampleMatching.Use, videos: [String], files: [String]
+        _ matching: SampleMatching, source: String, use: SampleMatching.Use, videos: [String], files: [String]
     ) {
-        (self.place, self.use, rule, self.videos) = (place, use, matching.rule, videos.count)
+        (self.source, self.use, rule, self.videos) = (source, use, matching.rule, videos.count)
         owner = use.owner
         without = matching.left[0].map { videos[$0] }
         unused = matching.left[1].map { files[$0] }
@@ -35,9 +35,9 @@ package struct MatchReport: Sendable, Hashable {
     package static func text(of reports: [MatchReport]) -> String? {
         let notable = reports.filter { $0.text != nil }
         guard var joined = notable.last(where: { $0.rule != .name }) ?? notable.first else { return nil }
-        let files = reports.grouped(by: \.place)
-        joined.place =
-            joined.argument ?? joined.place + (files.count > 1 ? " and \(files.count - 1) more" : "")
+        let files = reports.grouped(by: \.source)
+        joined.source =
+            joined.argument ?? joined.source + (files.count > 1 ? " and \(files.count - 1) more" : "")
         joined.example = nil
         joined.videos = reports.map(\.videos).reduce(0, +)
         joined.without = reports.flatMap(\.without)
@@ -60,7 +60,7 @@ package struct MatchReport: Sendable, Hashable {
             without.isEmpty
             ? CountText.text(videos, "\(owner) has", "\(owner)s have")
             : "\(videos - without.count) of \(videos) \(owner)s have"
-        var parts = ["\(place): \(count) \(use.noun == "image" ? "an" : "a") \(use.noun)"]
+        var parts = ["\(source): \(count) \(use.noun == "image" ? "an" : "a") \(use.noun)"]
         if let rule { parts[0] += ", \(rule.text)" }
         if let example, rule?.isExact == false { parts[0] += " (\(example))" }
         if !without.isEmpty {
@@ -116,9 +116,9 @@ extension SampleMatching.Rule {
 extension SampleMatching.Failure {
     /// What is wrong, with one way out.
     ///
-    /// - Parameter place: the file or folder that the second list comes from.
+    /// - Parameter source: the file or folder that the second list comes from.
     /// - Parameter owner: what the first list holds, if not videos.
-    package func text(_ place: String, _ use: SampleMatching.Use, owner: String? = nil) -> String {
+    package func text(_ source: String, _ use: SampleMatching.Use, owner: String? = nil) -> String {
         let owner = owner ?? use.owner
         func short(_ name: String) -> String { String(name.prefix(80)) }
         switch self {
@@ -139,15 +139,15 @@ extension SampleMatching.Failure {
                         + "manifest"
                 default: "put them into subfolders with the same names, or list them in a manifest"
                 }
-            return "\(place): \(list) \(others.count == 2 ? "both" : "all") match \(short(name)); \(advice)"
+            return "\(source): \(list) \(others.count == 2 ? "both" : "all") match \(short(name)); \(advice)"
         case .numbering(let name, let same, let neighbour):
             return
-                "\(place): \(name) may belong to \(same) (same number) or \(neighbour) (same position); "
+                "\(source): \(name) may belong to \(same) (same number) or \(neighbour) (same position); "
                 + "add --match name or --match order"
         case .nothing(let names):
             let called = names.map { "\(short($0)), …" }
             guard use != .models, use != .joined, names.count == 2 else {
-                return "\(place): no names in common, such as \(called.joined(separator: " and "))"
+                return "\(source): no names in common, such as \(called.joined(separator: " and "))"
             }
             let advice =
                 use == .prompts
@@ -155,7 +155,7 @@ extension SampleMatching.Failure {
                     + "order, add --match order"
                 : "rename them, or add --match order if there are equally many"
             return
-                "\(place): no \(use.noun) has the name of \(owner == "image" ? "an" : "a") \(owner); \(owner)s are called \(called[0]), "
+                "\(source): no \(use.noun) has the name of \(owner == "image" ? "an" : "a") \(owner); \(owner)s are called \(called[0]), "
                 + "\(use.noun)s \(called[1]); \(advice)"
         }
     }

@@ -44,21 +44,21 @@ extension Matcher {
     private func result(_ rule: SampleMatching.Rule?, _ columns: Columns, _ pairs: [Pair]) -> SampleMatching {
         let partners = Partners(pairs, items, lists: lists.count)
         let first = Int(columns.keys.max() ?? -1) + 1
-        var places = items.indices.map { name in
+        var matches = items.indices.map { name in
             let (key, seed) = (Int(columns.keys[name]), columns.seeds[name])
-            return SampleMatching.Place(
+            return SampleMatching.MatchedSample(
                 sample: key < 0 ? first + name : key,
                 seed: seed < 0 ? nil : SeededName.number(vocabulary.text(seed)))
         }
         // Of names without a partner, several may have one key.
         for list in lists {
-            var taken = Set(list.filter { partners.has($0) }.map { places[$0] })
-            for name in list where !partners.has(name) && !taken.insert(places[name]).inserted {
-                places[name].sample = first + name
+            var taken = Set(list.filter { partners.has($0) }.map { matches[$0] })
+            for name in list where !partners.has(name) && !taken.insert(matches[name]).inserted {
+                matches[name].sample = first + name
             }
         }
         var matching = SampleMatching(
-            rule: rule, places: lists.map { Array(places[$0]) },
+            rule: rule, matches: lists.map { Array(matches[$0]) },
             left: lists.map { list in
                 list.filter { !partners.has($0) && !repeatedLines.contains($0) }.map { $0 - list.lowerBound }
             })
@@ -148,14 +148,14 @@ extension Matcher {
             let list = items[name].list
             let home = Home(
                 list: list, series: series, folder: found.hasClasses ? items[name].innerFolder : [])
-            let place = numbers[home] ?? counts.count
-            if place == counts.count {
-                numbers[home] = place
+            let index = numbers[home] ?? counts.count
+            if index == counts.count {
+                numbers[home] = index
                 counts.append(Count(list: list, series: series))
             }
-            if counts[place].names[number] == nil { counts[place].names[number] = name }
-            counts[place].first = min(counts[place].first, number)
-            return (place, number)
+            if counts[index].names[number] == nil { counts[index].names[number] = name }
+            counts[index].first = min(counts[index].first, number)
+            return (index, number)
         }
         let main = lists.enumerated().map { list, names in
             Series.main(of: words[names]).flatMap { numbers[Home(list: list, series: $0, folder: [])] }
@@ -167,8 +167,8 @@ extension Matcher {
             }
         }
         if found.pairs.isEmpty {
-            for (place, one) in main.enumerated() {
-                for other in main[(place + 1)...] {
+            for (index, one) in main.enumerated() {
+                for other in main[(index + 1)...] {
                     if let one, let other { links.insert(Pair(one: one, other: other)) }
                 }
             }
@@ -187,9 +187,9 @@ extension Matcher {
             let next = (columns.keys.max() ?? -1) + 1
             for (name, home) in homes.enumerated() {
                 guard let home, home.count == main[items[name].list] else { continue }
-                let place = home.number - counts[home.count].first
-                if keys[place] == nil { keys[place] = next + Int32(keys.count) }
-                columns.keys[name] = keys[place] ?? -1
+                let index = home.number - counts[home.count].first
+                if keys[index] == nil { keys[index] = next + Int32(keys.count) }
+                columns.keys[name] = keys[index] ?? -1
                 columns.seeds[name] = items[name].read(plain: found.plain[items[name].list]).seed ?? -1
             }
             if columns.pairs(items, shares: use.sharesFiles) != nil { return columns }
@@ -310,7 +310,7 @@ extension Matcher {
             let isOrdered = items[list.lowerBound].name.path == nil
             let order =
                 isOrdered ? Array(names.indices) : counted ?? vocabulary.naturalOrder(of: names)
-            for (place, name) in order.enumerated() { columns.keys[list.lowerBound + name] = Int32(place) }
+            for (index, name) in order.enumerated() { columns.keys[list.lowerBound + name] = Int32(index) }
         }
         return columns
     }
@@ -319,11 +319,11 @@ extension Matcher {
     private func counted(_ list: Range<Int>) -> [Int]? {
         guard items[list].allSatisfy({ $0.words.count > 1 }) else { return nil }
         let numbers = Series.counters(of: items[list].map(\.words)).map { $0.first.flatMap(vocabulary.value) }
-        let places = numbers.indices.sorted { numbers[$0] ?? -1 < numbers[$1] ?? -1 }
-        let start = places.first.flatMap { numbers[$0] }
+        let indices = numbers.indices.sorted { numbers[$0] ?? -1 < numbers[$1] ?? -1 }
+        let start = indices.first.flatMap { numbers[$0] }
         return (start == 0 || start == 1)
-            && places.enumerated().allSatisfy { numbers[$1] == $0 + (start ?? 0) }
-            ? places : nil
+            && indices.enumerated().allSatisfy { numbers[$1] == $0 + (start ?? 0) }
+            ? indices : nil
     }
 
     /// Whether every list is one series, and no number is in two of them or between those of another.

@@ -23,8 +23,8 @@ extension Matcher {
         if Set(groups.map(\.count)).count > 1, lists.count == 2, use != .models, use != .joined {
             // The videos come first, except for an import.
             let videos = use == .import ? 1 : 0
-            let places = SampleMatching.places(inOneFolder: rest[videos].map { items[$0].name.text })
-            let samples = places.indices.grouped { places[$0].sample }
+            let matches = SampleMatching.matches(inOneFolder: rest[videos].map { items[$0].name.text })
+            let samples = matches.indices.grouped { matches[$0].sample }
             groups[videos] = sorted(samples.map { $0.map { rest[videos][$0] } })
             for name in rest[videos] { seeds[name] = items[name].seed }
         }

@@ -81,15 +81,15 @@ extension Matcher {
     ///
     /// - Parameter texts: sorted by their letters.
     private func longest(of texts: [Text], in words: [Word], common: Set<Word>) -> ArraySlice<Text> {
-        func isNumber(_ place: Int) -> Bool {
-            words.indices.contains(place) && Vocabulary.isNumber(words[place])
+        func isNumber(_ index: Int) -> Bool {
+            words.indices.contains(index) && Vocabulary.isNumber(words[index])
         }
-        func isBorder(_ place: Int) -> Bool {
-            guard words.indices.contains(place), !isNumber(place), !common.contains(words[place]) else {
+        func isBorder(_ index: Int) -> Bool {
+            guard words.indices.contains(index), !isNumber(index), !common.contains(words[index]) else {
                 return true
             }
-            let text = vocabulary.text(words[place])
-            let isInHash = text.allSatisfy(\.isHexDigit) && (isNumber(place - 1) || isNumber(place + 1))
+            let text = vocabulary.text(words[index])
+            let isInHash = text.allSatisfy(\.isHexDigit) && (isNumber(index - 1) || isNumber(index + 1))
             return text == "seed" || isInHash
         }
         var best = texts[..<0]
@@ -157,9 +157,9 @@ extension Matcher {
         var vocabulary = vocabulary
         let names = samples.map { sample($0[0]).map(self.vocabulary.text).joined(separator: " ") }
         var columns = Columns(count: items.count)
-        for (line, place) in vocabulary.naturalOrder(of: names).enumerated() {
+        for (line, index) in vocabulary.naturalOrder(of: names).enumerated() {
             columns.keys[lists[1].lowerBound + line] = Int32(line)
-            for name in samples[place] {
+            for name in samples[index] {
                 columns.keys[name] = Int32(line)
                 columns.seeds[name] = seeded[name].seed
             }

@@ -249,15 +249,16 @@ extension Matcher {
             [holders[text].last, holders[text].other].first { $0 >= 0 && items[$0].list != list }
         }
         let sorted = texts.indices.sorted { texts[$0].letters.lexicographicallyPrecedes(texts[$1].letters) }
-        let places = Dictionary(uniqueKeysWithValues: sorted.enumerated().map { ($1, $0) })
+        let indicesByText = Dictionary(uniqueKeysWithValues: sorted.enumerated().map { ($1, $0) })
         var several: [(name: Int, texts: [Int])] = []
         let own = columns.keys
         for name in items.indices where own[name] >= 0 {
             let (text, list) = (Int(own[name]), items[name].list)
-            guard texts[text].isLong, holder(text, outside: list) == nil, let place = places[text] else {
+            guard texts[text].isLong, holder(text, outside: list) == nil, let index = indicesByText[text]
+            else {
                 continue
             }
-            let begun = sorted[(place + 1)...].prefix { texts[$0].letters.starts(with: texts[text].letters) }
+            let begun = sorted[(index + 1)...].prefix { texts[$0].letters.starts(with: texts[text].letters) }
                 .prefix(Self.mostTexts).filter { holder($0, outside: list) != nil }
             if begun.count == 1 { columns.keys[name] = Int32(begun[0]) }
             if begun.count > 1 { several.append((name, begun.compactMap { holder($0, outside: list) })) }

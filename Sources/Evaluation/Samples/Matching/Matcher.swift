@@ -116,8 +116,8 @@ struct Series: Hashable {
 
     /// The series of a name, and its number; nil for a name without one.
     static func reading(_ words: [Vocabulary.Word]) -> (series: Series, number: Vocabulary.Word)? {
-        guard let place = words.lastIndex(where: Vocabulary.isNumber) else { return nil }
-        return (Series(before: Array(words[..<place]), after: Array(words[(place + 1)...])), words[place])
+        guard let index = words.lastIndex(where: Vocabulary.isNumber) else { return nil }
+        return (Series(before: Array(words[..<index]), after: Array(words[(index + 1)...])), words[index])
     }
 
     /// The series that holds more than half of the different names; nil where a name outside differs from it in numbers alone.
@@ -140,10 +140,10 @@ struct Series: Hashable {
         let different = Set(names.filter { !$0.isEmpty })
         guard different.count > 1, let first = different.first else { return names }
         let room = (different.lazy.map(\.count).min() ?? 1) - 1
-        let start = (0..<room).first { place in different.contains { $0[place] != first[place] } } ?? room
-        func differsFromEnd(at place: Int) -> Bool {
-            let expected = first.dropLast(place).last
-            return different.contains { $0.dropLast(place).last != expected }
+        let start = (0..<room).first { index in different.contains { $0[index] != first[index] } } ?? room
+        func differsFromEnd(at index: Int) -> Bool {
+            let expected = first.dropLast(index).last
+            return different.contains { $0.dropLast(index).last != expected }
         }
         let end: Int = (0..<room - start).first(where: differsFromEnd) ?? room - start
         return names.map { $0.isEmpty ? $0 : Array($0[start..<$0.count - end]) }

@@ -7,15 +7,15 @@ import Foundation
 /// guess overrule the inputs. Where both agree, the names also give the seeds: `cat_42` has the seed 42 if another model calls the
 /// sample `cat`.
 struct SampleAssignment {
-    private typealias Place = SampleMatching.Place
+    private typealias MatchedSample = SampleMatching.MatchedSample
 
     /// By video, its sample and the evidence for it.
     private struct Placement {
-        var places: [Place]
+        var matches: [MatchedSample]
         var origins: [VideoRow.Origin]
 
         /// The videos of each sample.
-        var samples: [[Int]] { places.indices.grouped { places[$0].sample } }
+        var samples: [[Int]] { matches.indices.grouped { matches[$0].sample } }
     }
 
     /// The videos with the ids of their samples.
@@ -123,7 +123,7 @@ struct SampleAssignment {
             text = "\(error.text(subject, .models)). The models are listed without paired tests"
         }
 
-        let named = matching.map { placement($0.places, by: $0) }
+        let named = matching.map { placement($0.matches, by: $0) }
         if let inputs = SharedInputs(videos, samples: own.samples, namedBy: matching?.rule),
             let placed = place(
                 by: inputs, named ?? equalNames(acrossModels: true), rule: matching?.rule, own: own),
@@ -142,23 +142,23 @@ struct SampleAssignment {
         for indices in placement.samples {
             let first = videos[indices[0]]
             var id = first.found.id
-            if placement.places[indices[0]].seed != nil { id = first.sampleID ?? FileName.withoutSeed(id) }
+            if placement.matches[indices[0]].seed != nil { id = first.sampleID ?? FileName.withoutSeed(id) }
             id = first.found.statedSample ?? id
             // Two samples may have one name in two models.
             if taken.contains(id) || !isShared { id = "\(models[first.model].name)/\(id)" }
             while !taken.insert(id).inserted { id += "'" }
             for index in indices { table.rows[index].sample.id = id }
         }
-        for (index, place) in placement.places.enumerated() {
+        for (index, match) in placement.matches.enumerated() {
             var found = videos[index].found
             found.group = videos[index].group
             found.row.origins[.sample] = found.row.origins[.sample] ?? placement.origins[index]
             // The folder of one seed says nothing of its sample.
-            if place.seed != nil, found.statedSample == nil, SeededName.isSeed(found.category) {
+            if match.seed != nil, found.statedSample == nil, SeededName.isSeed(found.category) {
                 found.category = Manifest.defaultCategory
             }
             table.rows[index].found = found
-            table.rows[index].namedSeed = place.seed
+            table.rows[index].namedSeed = match.seed
         }
     }
 }
@@ -189,24 +189,24 @@ extension SampleAssignment {
             let ofNamesakes = namesakes.compactMap { inputs.samples[$0] }.first.map(Key.inputs)
             for index in namesakes {
                 let found = videos[index].found
-                var key = ofNamesakes ?? .name(named.places[index].sample)
+                var key = ofNamesakes ?? .name(named.matches[index].sample)
                 placed.origins[index] = named.origins[index]
                 let defiesOrder = rule == .order && found[inputs.link] != nil
                 if let sample = inputs.samples[index] {
                     key = .inputs(sample)
                     placed.origins[index] = found.row.origins[inputs.link] ?? .name
                 } else if named.origins[index] == .guessed, areGuessesVoid || defiesOrder {
-                    key = .alone(own.places[index].sample)
+                    key = .alone(own.matches[index].sample)
                 }
-                placed.places[index].sample = numbers.number(of: key)
+                placed.matches[index].sample = numbers.number(of: key)
             }
         }
 
         // Where each sample has one video with a seed of its own, the seeds say nothing about pairs.
         for model in table.models {
-            let seeded = model.map { placed.places[$0] }.filter { $0.seed != nil }
+            let seeded = model.map { placed.matches[$0] }.filter { $0.seed != nil }
             guard seeded.twins(by: \.sample).isEmpty, seeded.twins(by: \.seed).isEmpty else { continue }
-            for index in model { placed.places[index].seed = nil }
+            for index in model { placed.matches[index].seed = nil }
         }
         let paired = placed.samples.map { indices in Set(indices.map { videos[$0].model }) }.filter {
             $0.count > 1
@@ -231,35 +231,37 @@ extension SampleAssignment {
     private func equalNames(acrossModels: Bool) -> Placement {
         // Bytes, because two files of one model may differ only in the Unicode form of an accent.
         var numbers = Numbering<[UInt8]>()
-        func place(_ video: ModelSamples.Video) -> Place {
+        func matchedSample(_ video: ModelSamples.Video) -> MatchedSample {
             let name =
                 acrossModels
                 ? video.sample.precomposedStringWithCanonicalMapping : "\(video.model)/\(video.sample)"
-            return Place(sample: numbers.number(of: Array(name.utf8)), seed: video.seed)
+            return MatchedSample(sample: numbers.number(of: Array(name.utf8)), seed: video.seed)
         }
-        return placement(videos.grouped(by: \.model).map { $0.map(place) }, by: nil)
+        return placement(videos.grouped(by: \.model).map { $0.map(matchedSample) }, by: nil)
     }
 
     /// What names call seeds are samples if they have inputs of their own, or if the user takes them as categories.
     ///
-    /// - Parameter places: by model and video.
-    private func placement(_ places: [[Place]], by matching: SampleMatching?) -> Placement {
-        var placement = Placement(places: Array(places.joined()), origins: [])
-        for (model, own) in places.enumerated() {
+    /// - Parameter matches: by model and video.
+    private func placement(_ matches: [[MatchedSample]], by matching: SampleMatching?) -> Placement {
+        var placement = Placement(matches: Array(matches.joined()), origins: [])
+        for (model, own) in matches.enumerated() {
             let names = models[model].videos.map(\.id)
             let origins =
                 matching?.origins(of: names, in: model, by: choice)
                 ?? SampleMatching.origins(ofEqual: names, own, by: choice)
             placement.origins += zip(models[model].videos, origins).map { $0.row.origins[.sample] ?? $1 }
         }
-        let families = zip(videos, placement.places).filter { video, _ in !video.isStated }.grouped {
+        let families = zip(videos, placement.matches).filter { video, _ in !video.isStated }.grouped {
             [$0.model, $1.sample]
         }
         let areSeeds = families.allSatisfy {
             !models[0].areSeedsCategories && $0.map { video, _ in video.found }.haveEqualInputs
         }
-        var numbers = Numbering<Place>()
-        if !areSeeds { placement.places = placement.places.map { Place(sample: numbers.number(of: $0)) } }
+        var numbers = Numbering<MatchedSample>()
+        if !areSeeds {
+            placement.matches = placement.matches.map { MatchedSample(sample: numbers.number(of: $0)) }
+        }
         return placement
     }
 
@@ -267,11 +269,11 @@ extension SampleAssignment {
     private func note(on matching: SampleMatching) -> String? {
         // `SeedNumbers` says what becomes of different seeds.
         guard let rule = matching.rule, rule != .name, rule != .samples else { return nil }
-        let others = Set(matching.places[1].map(\.sample))
-        let shared = matching.places[0].first { others.contains($0.sample) }?.sample
+        let others = Set(matching.matches[1].map(\.sample))
+        let shared = matching.matches[0].first { others.contains($0.sample) }?.sample
         let example = shared.map { sample in
-            zip(models, matching.places).prefix(2).compactMap { model, places in
-                places.firstIndex { $0.sample == sample }.map { model.videos[$0].id }
+            zip(models, matching.matches).prefix(2).compactMap { model, matches in
+                matches.firstIndex { $0.sample == sample }.map { model.videos[$0].id }
             }.joined(separator: " = ")
         }
         return "matched \(rule.text)" + (example.map { " (\($0))" } ?? "")

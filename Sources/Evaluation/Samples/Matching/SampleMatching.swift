@@ -63,7 +63,7 @@ public struct SampleMatching: Sendable {
     }
 
     /// The sample of a name.
-    package struct Place: Sendable, Hashable {
+    package struct MatchedSample: Sendable, Hashable {
         /// Equal for names of the same sample.
         package var sample: Int
         /// nil for a name without one.
@@ -75,7 +75,7 @@ public struct SampleMatching: Sendable {
     /// nil where there is nothing to match.
     package internal(set) var rule: Rule?
     /// By list and name.
-    package internal(set) var places: [[Place]]
+    package internal(set) var matches: [[MatchedSample]]
     /// By list: the names that belong to no other.
     package internal(set) var left: [[Int]]
     /// The places of names in two lists that belong together; empty for more lists.
@@ -83,7 +83,7 @@ public struct SampleMatching: Sendable {
 
     /// By name of the first of two lists: the names of the second one that belong to it.
     package var partners: [[Int]] {
-        var partners = [[Int]](repeating: [], count: places[0].count)
+        var partners = [[Int]](repeating: [], count: matches[0].count)
         for (one, other) in pairs { partners[one].append(other) }
         return partners
     }
@@ -134,15 +134,17 @@ extension SampleMatching {
         guard rule?.isExact != false || rule == .samples || choice == .name else {
             return names.map { _ in .guessed }
         }
-        return Self.origins(ofEqual: names, places[list], by: choice)
+        return Self.origins(ofEqual: names, matches[list], by: choice)
     }
 
     /// Equal names are a guess, too, if only a number tells two samples apart: a counter moves up after a failed job.
-    static func origins(ofEqual names: [String], _ places: [Place], by choice: Choice?) -> [VideoRow.Origin] {
+    static func origins(ofEqual names: [String], _ matches: [MatchedSample], by choice: Choice?) -> [VideoRow
+        .Origin]
+    {
         var origins = names.map { _ in VideoRow.Origin.name }
         guard choice != .name else { return origins }
         for alike in names.indices.twins(by: { names[$0].letters })
-        where alike.contains(where: { places[$0].sample != places[alike[0]].sample }) {
+        where alike.contains(where: { matches[$0].sample != matches[alike[0]].sample }) {
             for index in alike { origins[index] = .guessed }
         }
         return origins

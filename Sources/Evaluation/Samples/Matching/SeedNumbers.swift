@@ -4,7 +4,7 @@ import Files
 ///
 /// The number is the seed. Only where every sample has seeds of its own, as random ones are, they are counted from 0.
 struct SeedNumbers {
-    typealias Place = SampleMatching.Place
+    typealias MatchedSample = SampleMatching.MatchedSample
 
     /// By model, in the order of its videos.
     private(set) var numbers: [[Int]] = []
@@ -13,25 +13,27 @@ struct SeedNumbers {
     /// Whether models have several videos of the same samples, but none that a test could pair.
     private var areUnpaired = false
 
-    /// - Parameter places: by model, the sample and seed of each video.
-    init(_ places: [[Place]]) {
-        let all = places.joined()
+    /// - Parameter matches: by model, the sample and seed of each video.
+    init(_ matches: [[MatchedSample]]) {
+        let all = matches.joined()
         let seeds = Set(all.compactMap(\.seed))
         let areRandom = seeds.count > 10 && seeds.count * Set(all.map(\.sample)).count > 4 * all.count
-        let counted = areRandom ? countSeeds(of: places) : [:]
-        numbers = places.map { Self.numbers(of: $0, counted: counted) }
+        let counted = areRandom ? countSeeds(of: matches) : [:]
+        numbers = matches.map { Self.numbers(of: $0, counted: counted) }
 
         // A model with only one number is paired with every seed of the others.
         guard numbers.allSatisfy({ Set($0).count > 1 }) else { return }
-        let samples = places.flatMap { Set($0.map(\.sample)) }
-        let videos = zip(places, numbers).flatMap { zip($0, $1).map { Place(sample: $0.sample, seed: $1) } }
+        let samples = matches.flatMap { Set($0.map(\.sample)) }
+        let videos = zip(matches, numbers).flatMap {
+            zip($0, $1).map { MatchedSample(sample: $0.sample, seed: $1) }
+        }
         areUnpaired = Set(samples).count < samples.count && Set(videos).count == videos.count
     }
 
     /// Models that share a seed of a sample count its seeds together, so that equal seeds stay a pair. The others count from 0 again.
-    private mutating func countSeeds(of places: [[Place]]) -> [Place: Int] {
+    private mutating func countSeeds(of matches: [[MatchedSample]]) -> [MatchedSample: Int] {
         var pools: [Int: [Set<Int>]] = [:]
-        for model in places {
+        for model in matches {
             for videos in model.filter({ $0.seed != nil }).grouped(by: \.sample) {
                 let seeds = Set(videos.compactMap(\.seed))
                 let known = pools[videos[0].sample] ?? []
@@ -41,24 +43,25 @@ struct SeedNumbers {
         }
         pairsDifferentSeeds = pools.values.contains { $0.count > 1 }
 
-        var counted: [Place: Int] = [:]
+        var counted: [MatchedSample: Int] = [:]
         for (sample, own) in pools {
             for (number, seed) in own.flatMap({ $0.sorted().enumerated() }) {
-                counted[Place(sample: sample, seed: seed)] = number
+                counted[MatchedSample(sample: sample, seed: seed)] = number
             }
         }
         return counted
     }
 
-    private static func numbers(of places: [Place], counted: [Place: Int]) -> [Int] {
-        var taken: Set<Place> = []
-        let numbers = places.map { place -> Int? in
-            guard let number = counted[place] ?? place.seed else { return nil }
-            return taken.insert(Place(sample: place.sample, seed: number)).inserted ? number : nil
+    private static func numbers(of matches: [MatchedSample], counted: [MatchedSample: Int]) -> [Int] {
+        var taken: Set<MatchedSample> = []
+        let numbers = matches.map { match -> Int? in
+            guard let number = counted[match] ?? match.seed else { return nil }
+            return taken.insert(MatchedSample(sample: match.sample, seed: number)).inserted ? number : nil
         }
         // Videos without a seed, or with one that is there twice, take the next free number.
-        return zip(numbers, places).map { number, place in
-            number ?? (0...).first { taken.insert(Place(sample: place.sample, seed: $0)).inserted } ?? 0
+        return zip(numbers, matches).map { number, match in
+            number ?? (0...).first { taken.insert(MatchedSample(sample: match.sample, seed: $0)).inserted }
+                ?? 0
         }
     }
 

@@ -313,10 +313,10 @@ extension SeedReading {
 
 extension SampleMatching {
     /// The samples of the videos in one folder, as far as their names tell.
-    package static func places(inOneFolder names: [String]) -> [Place] {
+    package static func matches(inOneFolder names: [String]) -> [MatchedSample] {
         var numbers = Numbering<String>()
         return zip(names, SeedReading(names).seeded).map { name, seeded in
-            Place(sample: numbers.number(of: seeded?.sample ?? name), seed: seeded?.seed)
+            MatchedSample(sample: numbers.number(of: seeded?.sample ?? name), seed: seeded?.seed)
         }
     }
 }

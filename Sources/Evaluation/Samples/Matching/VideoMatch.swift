@@ -129,7 +129,7 @@ package struct VideoMatch: Sendable {
         var samples = videos.map {
             Sample(id: $0.path, category: Manifest.defaultCategory, video: tree.absolute($0.path))
         }
-        FolderPlace.assignCategories(to: &samples, at: videos.map { FolderPlace(path: $0.path) })
+        FolderLocation.assignCategories(to: &samples, at: videos.map { FolderLocation(path: $0.path) })
         return samples
     }
 
@@ -245,11 +245,11 @@ extension VideoMatch {
         for (sample, video) in matching.pairs {
             let index = candidates[video]
             rows[index].sample.link(.sample, to: samples[sample].id, origins[video])
-            rows[index].namedSeed = matching.places[1][video].seed
+            rows[index].namedSeed = matching.matches[1][video].seed
             rows[index].seed = rows[index].namedSeed ?? 0
         }
         let report = MatchReport(
-            matching, place: source, use: .import, videos: samples.map(\.id), files: compared)
+            matching, source: source, use: .import, videos: samples.map(\.id), files: compared)
         if matching.rule != .name, let text = report.text { files.note(.routine(text)) }
         return nil
     }

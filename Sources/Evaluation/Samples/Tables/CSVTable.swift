@@ -29,12 +29,12 @@ enum CSVTable {
             let count = max(row.end, min(names.count, row.cells.count))
             var fields = columns
             // In the quick build, iterating over a range would take longer than parsing.
-            var place = 0
-            while place < min(count, names.count) {
-                let cell = row.cells[place]
-                fields[place].line = row.line
-                if !cell.isEmpty { fields[place].value = .text(cell) }
-                place += 1
+            var index = 0
+            while index < min(count, names.count) {
+                let cell = row.cells[index]
+                fields[index].line = row.line
+                if !cell.isEmpty { fields[index].value = .text(cell) }
+                index += 1
             }
             var record = ManifestRecord(file: file, line: row.line, fields: fields)
             if count != names.count {
@@ -51,15 +51,15 @@ enum CSVTable {
     /// The number of rows above the header: comments, and titles or dates, which fill fewer cells.
     private static func titles(above rows: [Row]) -> Int {
         let first = rows.prefix(10)
-        let header = first.indices.first { place in
-            rows[place].cells.contains { cell in
+        let header = first.indices.first { index in
+            rows[index].cells.contains { cell in
                 ManifestColumns.known.contains(
                     ManifestColumns.normalized(cell.trimmed.drop { $0 == "#" }.trimmed))
-            } && rows[..<place].allSatisfy { $0.isComment || $0.filled < rows[place].filled }
+            } && rows[..<index].allSatisfy { $0.isComment || $0.filled < rows[index].filled }
         }
-        return header ?? first.indices.first { place in
-            !rows[place].isComment
-                && !(rows[place].filled == 1 && place + 1 < rows.count && rows[place + 1].filled > 1)
+        return header ?? first.indices.first { index in
+            !rows[index].isComment
+                && !(rows[index].filled == 1 && index + 1 < rows.count && rows[index + 1].filled > 1)
         } ?? 0
     }
 

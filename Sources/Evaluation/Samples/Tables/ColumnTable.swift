@@ -52,19 +52,19 @@ struct ColumnTable {
     init(_ records: [ManifestRecord], header: [String]?, file: String, hasTitles: Bool = true) {
         self.file = file
         lines = records.map(\.line)
-        var places: [String: Int] = [:]
+        var indicesByColumn: [String: Int] = [:]
         columns = (header ?? []).map {
             Column(header: $0, cells: records.map { _ in nil }, hasHeader: hasTitles)
         }
         for (row, record) in records.enumerated() {
             for (position, field) in record.fields.enumerated() {
-                let place = header == nil ? places[field.column] ?? columns.count : position
-                if place == columns.count {
-                    places[field.column] = place
+                let index = header == nil ? indicesByColumn[field.column] ?? columns.count : position
+                if index == columns.count {
+                    indicesByColumn[field.column] = index
                     columns.append(Column(header: field.name, cells: records.map { _ in nil }))
                 }
                 switch field.value {
-                case .text(let text), .literal(let text): columns[place].cells[row] = text
+                case .text(let text), .literal(let text): columns[index].cells[row] = text
                 default: break
                 }
             }
@@ -88,9 +88,9 @@ struct ColumnTable {
         let isRow = looksLikeData || columns.count == 2 && !hasTitle
         guard isRow, !isHeader else { return }
         lines.insert(max(1, (lines.first ?? 2) - 1), at: 0)
-        columns = columns.enumerated().map { place, column in
+        columns = columns.enumerated().map { index, column in
             Column(
-                header: "\(place + 1)", cells: [column.header.isEmpty ? nil : column.header] + column.cells,
+                header: "\(index + 1)", cells: [column.header.isEmpty ? nil : column.header] + column.cells,
                 hasHeader: false)
         }
     }
@@ -111,9 +111,9 @@ struct ColumnTable {
     /// The place of the column that the user names, by its header or its number.
     ///
     /// - Throws: `TestSetError` with the columns that there are.
-    func place(of written: String, option: String) throws -> Int {
-        if let place = columns.firstIndex(where: { $0.name == ManifestColumns.normalized(written) }) {
-            return place
+    func index(of written: String, option: String) throws -> Int {
+        if let index = columns.firstIndex(where: { $0.name == ManifestColumns.normalized(written) }) {
+            return index
         }
         if let number = Int(written), number >= 1, number <= columns.count { return number - 1 }
         throw TestSetError.definition(
@@ -137,12 +137,12 @@ struct ColumnTable {
     /// - Throws: `TestSetError` if several columns are equally likely, or the user names one that is not there.
     func promptColumns(_ options: InputOptions, key: Int? = nil) throws -> [Int] {
         if isDeclined(options.promptColumn) { return [] }
-        if let written = options.promptColumn { return [try place(of: written, option: "--prompt-column")] }
+        if let written = options.promptColumn { return [try index(of: written, option: "--prompt-column")] }
         let usual = ManifestColumns.prompt.compactMap { name in columns.firstIndex { $0.name == name } }
             .filter { $0 != key }
-        let texts = columns.indices.filter { place in
-            let column = columns[place]
-            return place != key && column.cells.contains { $0 != nil } && !column.holdsNumbers
+        let texts = columns.indices.filter { index in
+            let column = columns[index]
+            return index != key && column.cells.contains { $0 != nil } && !column.holdsNumbers
                 && !column.holdsFiles && !column.isNamed(withOneOf: Self.otherTextWords)
                 && column.name != ManifestColumns.origin
         }

@@ -4,7 +4,7 @@ import Records
 
 /// The column of a table whose cells name the files of a folder.
 struct KeyColumn {
-    let place: Int
+    let index: Int
     let kind: PromptReading.Kind
     /// By row; nil for a row without a file.
     private(set) var files: [String?] = []
@@ -22,24 +22,25 @@ struct KeyColumn {
         let folders = roles.column(of: .category).map {
             CategoryFolders(index.foldersByPath, categories: Set($0.cells.compactMap(\.self)))
         }
-        if let place = try roles.statedKey {
-            return [KeyColumn(place, .videos, roles, index, folders)].first { $0.count > 0 }
+        if let position = try roles.statedKey {
+            return [KeyColumn(position, .videos, roles, index, folders)].first { $0.count > 0 }
         }
         let fileColumns = ColumnRole.files.compactMap(roles.column).map(\.header)
         let otherColumns = [.category, .prompt, .group, .objects, .scene].compactMap(roles.column).map(
             \.header)
 
         var found: [KeyColumn] = []
-        for (place, column) in roles.table.columns.enumerated()
+        for (position, column) in roles.table.columns.enumerated()
         where column.cells.contains(where: { $0.map(index.hasName) == true }) {
             let isOfFiles = fileColumns.contains(column.header)
             let kind =
-                isOfFiles ? .videos : PromptReading.kind(of: column, isAlone: !column.hasHeader && place == 0)
+                isOfFiles
+                ? .videos : PromptReading.kind(of: column, isAlone: !column.hasHeader && position == 0)
             let hasOtherRole =
                 otherColumns.contains(column.header)
                 || column.isNamed(withOneOf: ManifestRoles.otherFileWords)
             guard isOfFiles || !hasOtherRole && kind <= .unknown else { continue }
-            let key = KeyColumn(place, kind, roles, index, folders)
+            let key = KeyColumn(position, kind, roles, index, folders)
             let mayBeChance = kind == .unknown && (column.holdsNumbers || key.repeatsFiles)
             if key.count > 0 || key.ambiguity != nil, !mayBeChance { found.append(key) }
         }
@@ -56,7 +57,7 @@ struct KeyColumn {
             return hasRival ? nil : best
         }
         // Some rows may have an image, and others a video or an id.
-        for (row, cell) in roles.table.columns[best.place].cells.enumerated() where cell == nil {
+        for (row, cell) in roles.table.columns[best.index].cells.enumerated() where cell == nil {
             best.files[row] =
                 (ofFiles + found.filter { $0.kind == .ids }).lazy.compactMap { $0.files[row] }.first
         }
@@ -64,15 +65,15 @@ struct KeyColumn {
     }
 
     private init(
-        _ place: Int, _ kind: PromptReading.Kind, _ roles: ManifestRoles, _ index: FileIndex,
+        _ position: Int, _ kind: PromptReading.Kind, _ roles: ManifestRoles, _ index: FileIndex,
         _ folders: CategoryFolders?
     ) {
-        self.place = place
+        self.index = position
         self.kind = kind
         let table = roles.table
-        let cells = table.columns[place].cells
+        let cells = table.columns[position].cells
         let categories = roles.column(of: .category)?.cells
-        let prefersImages = roles.column(of: .image)?.header == table.columns[place].header
+        let prefersImages = roles.column(of: .image)?.header == table.columns[position].header
         // A name that many rows repeat, such as `video.mp4`, may fit as many files.
         var ofAmbiguousNames: [[String?]: [FileIndex.Match]] = [:]
         let matches = cells.indices.map { row -> [FileIndex.Match] in

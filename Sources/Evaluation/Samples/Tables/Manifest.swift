@@ -8,7 +8,7 @@ package struct Manifest: Sendable {
     /// In the order of the file, with paths made absolute or relative to the working directory.
     package private(set) var samples: [Sample] = []
     /// By sample; nil where a column states the category.
-    private(set) var places: [FolderPlace?] = []
+    private(set) var locations: [FolderLocation?] = []
     private(set) var missing: [TestSetError.MissingFile] = []
     /// The number of rows whose files were not looked for.
     private var skipped = 0
@@ -107,15 +107,15 @@ package struct Manifest: Sendable {
             SourceVideoGroup.join(&samples)
         }
 
-        places = zip(records, paths).map { record, path in
-            record.statesCategory ? nil : FolderPlace(listedPath: path)
+        locations = zip(records, paths).map { record, path in
+            record.statesCategory ? nil : FolderLocation(listedPath: path)
         }
         if !isComplete {
             let present = samples.indices.filter { samples[$0].hasAllFiles }
             samples = present.map { samples[$0] }
-            places = present.map { places[$0] }
+            locations = present.map { locations[$0] }
         }
-        FolderPlace.assignCategories(to: &samples, at: places)
+        FolderLocation.assignCategories(to: &samples, at: locations)
         guard missing.isEmpty || !isComplete && !samples.isEmpty else {
             throw TestSetError.missingFiles(manifest: file, files: missing)
         }

@@ -32,7 +32,7 @@ package struct ManifestRoles {
             assign(
                 role,
                 to: table.isDeclined(written)
-                    ? nil : table.columns[try table.place(of: written, option: option)])
+                    ? nil : table.columns[try table.index(of: written, option: option)])
         }
 
         // Some datasets call their captions labels.
@@ -93,7 +93,7 @@ package struct ManifestRoles {
     /// The header of the column with the prompts, if its header alone would not make it that.
     var promptColumn: String? { assigned[.prompt].flatMap { $0.name == "prompt" ? nil : $0.header } }
     var statedKey: Int? {
-        get throws { try options.keyColumn.map { try table.place(of: $0, option: "--key-column") } }
+        get throws { try options.keyColumn.map { try table.index(of: $0, option: "--key-column") } }
     }
 
     /// Gives the rows the usual headers of their roles.
@@ -125,8 +125,8 @@ extension ManifestRoles {
         let isWrittenTable = Set(table.columns.map(\.name)).isSuperset(of: ManifestColumns.ofWrittenTable)
         guard !closed.contains(.prompt), !isWrittenTable else { return }
         do {
-            guard let place = try table.promptColumns(options, key: key).first else { return }
-            let column = table.columns[place]
+            guard let index = try table.promptColumns(options, key: key).first else { return }
+            let column = table.columns[index]
             guard
                 key != nil
                     ? !ManifestColumns.prompt.contains(column.name)

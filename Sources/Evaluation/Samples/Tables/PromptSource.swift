@@ -121,7 +121,7 @@ struct PromptSource {
             }
         }
         var report = MatchReport(
-            assignment.matching, place: file, use: .prompts, videos: videos.map(\.id),
+            assignment.matching, source: file, use: .prompts, videos: videos.map(\.id),
             files: reading.entries.map { $0.name ?? $0.prompt })
         report.owner = Self.noun(for: videos)
         report.remarks = try remarks(on: reading) + [reading.remark].compactMap(\.self)
@@ -249,9 +249,9 @@ struct PromptSource {
             return try best(
                 of: [PromptReading(lines: lines.map { PromptLine($0).prompt })], for: samples, by: choice)
         } catch  where lines.count != samples.count {
-            let places = SampleMatching.places(inOneFolder: samples.map { $0.matchingNames[0].text })
+            let matches = SampleMatching.matches(inOneFolder: samples.map { $0.matchingNames[0].text })
             // With a line for each sample, only the order is in doubt, and the error says so.
-            if lines.count == Set(places.map(\.sample)).count { throw error }
+            if lines.count == Set(matches.map(\.sample)).count { throw error }
             let noun = Self.noun(for: samples)
             throw TestSetError.definition(
                 file: file,

@@ -89,12 +89,12 @@ extension ManifestRecord {
     /// Test sets for several input images have a list also where there is only one.
     fileprivate var withSingleFilesAsText: ManifestRecord {
         var record = self
-        var place = 0
-        while place < fields.count {
-            if case .list = fields[place].value, let path = fields[place].value.singleFile {
-                record.fields[place].value = .text(path)
+        var index = 0
+        while index < fields.count {
+            if case .list = fields[index].value, let path = fields[index].value.singleFile {
+                record.fields[index].value = .text(path)
             }
-            place += 1
+            index += 1
         }
         return record
     }
@@ -119,26 +119,26 @@ extension ManifestRecord {
     }
 
     fileprivate func oneForEachPair(in column: String) -> [ManifestRecord] {
-        guard let place = fields.firstIndex(where: { $0.column == column }),
-            case let pairs = fields[place].value.pairs(), pairs.count > 1
+        guard let index = fields.firstIndex(where: { $0.column == column }),
+            case let pairs = fields[index].value.pairs(), pairs.count > 1
         else { return [self] }
         return pairs.uniqued().map { pair in
             var record = self
-            record.fields[place].value = ManifestValue(pair: pair)
+            record.fields[index].value = ManifestValue(pair: pair)
             return record
         }
     }
 
     fileprivate func namesFile(of files: FileIndex) -> Bool {
         // In the quick build, `contains` would take longer than parsing.
-        var place = 0
-        while place < fields.count {
-            switch fields[place].value {
+        var index = 0
+        while index < fields.count {
+            switch fields[index].value {
             case .text(let cell), .literal(let cell): if files.hasName(in: cell) { return true }
-            case .list: if fields[place].value.singleFile.map(files.hasName) == true { return true }
+            case .list: if fields[index].value.singleFile.map(files.hasName) == true { return true }
             case .null, .record: break
             }
-            place += 1
+            index += 1
         }
         return false
     }

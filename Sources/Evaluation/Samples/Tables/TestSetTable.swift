@@ -81,9 +81,9 @@ struct TestSetTable {
         roles = try ManifestRoles(written.columns(options), options: options)
         guard let found = try KeyColumn.best(of: roles, in: files) else { return nil }
         if let ambiguity = found.ambiguity { throw ambiguity }
-        try roles.findPrompts(key: found.place)
+        try roles.findPrompts(key: found.index)
 
-        let column = roles.table.columns[found.place]
+        let column = roles.table.columns[found.index]
         key = column
         rows = zip(found.files, written.records).compactMap { file, record in
             file.map { Row(file: $0, record: record) }
@@ -114,9 +114,9 @@ struct TestSetTable {
         rows = matched
         roles = try ManifestRoles(
             ColumnTable(matched.map(\.record), header: nil, file: matched[0].record.file), options: options)
-        let place = roles.table.columns.firstIndex { $0.header == header }
-        key = place.map { roles.table.columns[$0] }
-        try roles.findPrompts(key: place)
+        let index = roles.table.columns.firstIndex { $0.header == header }
+        key = index.map { roles.table.columns[$0] }
+        try roles.findPrompts(key: index)
         try readMoments()
     }
 
@@ -158,20 +158,20 @@ struct TestSetTable {
             let mayHoldAnimations = roles.mayHoldAnimations
             var hasFiles = false
             var missing: [Int: String] = [:]
-            for (place, row) in rows.enumerated() {
+            for (position, row) in rows.enumerated() {
                 // A dataset may have lists or records in a column of this name.
                 guard let cell = try? row.record.text(role.headers) else { continue }
                 let category = try row.record.category()
                 if let path = locate(cell.text, as: role, category: category) {
                     let isAnimation = role == .image && mayHoldAnimations && FileKind(reading: path) == .video
-                    rows[place].files[isAnimation ? .video : role] = path
+                    rows[position].files[isAnimation ? .video : role] = path
                     hasFiles = true
                 } else if column.header != key?.header {
-                    missing[place] = cell.text
+                    missing[position] = cell.text
                 }
             }
             if hasFiles {
-                for (place, name) in missing { rows[place].missing = name }
+                for (position, name) in missing { rows[position].missing = name }
             } else if options.columns[role] != nil, let name = missing.values.min() {
                 throw TestSetError.definition(
                     file: file,
@@ -227,10 +227,10 @@ struct TestSetTable {
         try placeMoments(in: &samples)
         try SampleIDs(rows.map(\.record), paths: paths).tellApart(&samples, as: naming)
         SourceVideoGroup.join(&samples)
-        let places = zip(rows, paths).map { row, path in
-            row.record.statesCategory ? nil : FolderPlace(listedPath: path)
+        let locations = zip(rows, paths).map { row, path in
+            row.record.statesCategory ? nil : FolderLocation(listedPath: path)
         }
-        FolderPlace.assignCategories(to: &samples, at: places)
+        FolderLocation.assignCategories(to: &samples, at: locations)
         return samples
     }
 

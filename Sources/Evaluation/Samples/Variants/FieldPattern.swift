@@ -57,7 +57,7 @@ package struct FieldPattern: Sendable {
     }
 
     /// The folder or file in which a test set lies, whether it is given by its path or by a pattern.
-    package static func place(ofTestSet text: String) -> String { FieldPattern(testSet: text)?.root ?? text }
+    package static func root(ofTestSet text: String) -> String { FieldPattern(testSet: text)?.root ?? text }
 
     private init(parsing text: String) {
         self.text = text

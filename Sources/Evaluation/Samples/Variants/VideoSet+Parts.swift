@@ -84,7 +84,7 @@ extension VideoSet {
 // The paths of `--prompts` and `--images`, which may have fields and wildcards.
 extension VideoSet {
     /// Some videos, and the prompts or images that belong to them.
-    struct InputPlace {
+    struct InputSource {
         /// With the values of its fields.
         var path: String
         /// The files or folders that it stands for.
@@ -96,16 +96,16 @@ extension VideoSet {
     }
 
     /// - Throws: `TestSetError` for a field that the videos do not have, and if none of the files exists.
-    mutating func places(of path: String) throws -> [InputPlace] {
+    mutating func inputSources(of path: String) throws -> [InputSource] {
         guard let pattern = FieldPattern(path) else {
             let found = PathPattern.hasWildcards(path) ? try PathPattern.paths(path) : [path]
-            return [InputPlace(path: path, found: found, indices: Array(samples.indices))]
+            return [InputSource(path: path, found: found, indices: Array(samples.indices))]
         }
-        let resolved = try samples.indices.map { try place(ofVideo: $0, in: pattern) }
+        let resolved = try samples.indices.map { try inputSource(ofVideo: $0, in: pattern) }
         let all = resolved.grouped(by: \.path).map { alike in
-            var place = alike[0]
-            place.indices = alike.flatMap(\.indices)
-            return place
+            var source = alike[0]
+            source.indices = alike.flatMap(\.indices)
+            return source
         }
         let missing = all.filter(\.found.isEmpty)
         guard let example = missing.first?.path else { return all }
@@ -118,7 +118,7 @@ extension VideoSet {
     }
 
     /// Videos in plain folders have a sample and a category, too. `{sample}` is tried with and without the video's seed.
-    private func place(ofVideo index: Int, in pattern: FieldPattern) throws -> InputPlace {
+    private func inputSource(ofVideo index: Int, in pattern: FieldPattern) throws -> InputSource {
         let video = samples[index]
         var values = fields(of: video)
         let names = values[FieldPattern.sample].map { [$0] } ?? [video.id, video.id.fileName]
@@ -129,14 +129,14 @@ extension VideoSet {
                 file: pattern.text, reason: "the pattern of the videos has no field {\(unknown)}")
         }
 
-        var place = InputPlace(
+        var source = InputSource(
             path: pattern.filled(with: values), found: [], indices: [index],
             isOfOneSample: pattern.fields.contains(FieldPattern.sample))
-        for name in (names + names.map(FileName.withoutSeed)).uniqued() where place.found.isEmpty {
+        for name in (names + names.map(FileName.withoutSeed)).uniqued() where source.found.isEmpty {
             values[FieldPattern.sample] = name
-            place.found = pattern.existingPaths(with: values)
-            if !place.found.isEmpty { place.path = pattern.filled(with: values) }
+            source.found = pattern.existingPaths(with: values)
+            if !source.found.isEmpty { source.path = pattern.filled(with: values) }
         }
-        return place
+        return source
     }
 }

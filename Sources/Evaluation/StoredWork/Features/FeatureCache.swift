@@ -128,7 +128,7 @@ package struct StoredFeatureSet: FeatureSet {
     private let interruption: Interruption?
     private let cache: FeatureCache
     /// What counts as one: a video, or a single picture of an array of images.
-    private let places: [(video: Int, row: Int?)]
+    private let addresses: [(video: Int, row: Int?)]
     /// The array that was read last: its pictures are asked for one after another.
     private let recent = Recent()
 
@@ -139,18 +139,18 @@ package struct StoredFeatureSet: FeatureSet {
     package init(name: String, videos: [SetVideo], cache: FeatureCache, interruption: Interruption? = nil) {
         self.interruption = interruption
         (self.name, self.videos, self.cache) = (name, videos, cache)
-        places = videos.enumerated().flatMap { index, video -> [(video: Int, row: Int?)] in
+        addresses = videos.enumerated().flatMap { index, video -> [(video: Int, row: Int?)] in
             guard video.metadata.areImages == true else { return [(index, nil)] }
             return (0..<(video.metadata.frames ?? 0)).map { (index, $0) }
         }
     }
 
-    package var count: Int { places.count }
+    package var count: Int { addresses.count }
 
-    package func metadata(of video: Int) -> VideoMetadata { videos[places[video].video].metadata }
+    package func metadata(of video: Int) -> VideoMetadata { videos[addresses[video].video].metadata }
 
     package func sample(of video: Int) -> String? {
-        places[video].row == nil ? videos[places[video].video].sample : nil
+        addresses[video].row == nil ? videos[addresses[video].video].sample : nil
     }
 
     package func weights(_ key: FeatureKey) -> String? { cache.weights(key) }
@@ -163,7 +163,7 @@ package struct StoredFeatureSet: FeatureSet {
 
     package func features(_ key: FeatureKey, of video: Int) throws -> Tensor {
         try checkInterruption()
-        let (videoIndex, row) = places[video]
+        let (videoIndex, row) = addresses[video]
         guard let row else { return try feature(key, of: videos[videoIndex]) }
         return try recent.array.withLock { recent in
             let known = recent.flatMap { $0.video == videoIndex && $0.key == key ? $0.features : nil }
@@ -174,7 +174,7 @@ package struct StoredFeatureSet: FeatureSet {
     }
 
     package func prompt(_ key: FeatureKey, of video: Int) throws -> Tensor {
-        try feature(key, of: videos[places[video].video])
+        try feature(key, of: videos[addresses[video].video])
     }
 
     private func feature(_ key: FeatureKey, of video: SetVideo) throws -> Tensor {

@@ -39,12 +39,12 @@ package final class ShownFrames: Sendable {
     }
 
     /// The frames at these places; nil where one of them was not kept.
-    package func frames(_ places: [Int], of video: String) -> [RGBImage]? {
+    package func frames(_ indices: [Int], of video: String) -> [RGBImage]? {
         let kept = state.withLock { $0.frames[video] }
-        let found = places.compactMap { kept?[$0] }
-        return found.count == places.count ? found : nil
+        let found = indices.compactMap { kept?[$0] }
+        return found.count == indices.count ? found : nil
     }
 
     /// First, one third, two thirds, last: frames 0, 5, 10 and 15 of sixteen.
-    package static func places(_ frames: Int) -> [Int] { (0..<4).map { ($0 * (frames - 1) + 1) / 3 } }
+    package static func indices(_ frames: Int) -> [Int] { (0..<4).map { ($0 * (frames - 1) + 1) / 3 } }
 }

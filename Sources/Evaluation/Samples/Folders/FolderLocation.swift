@@ -2,7 +2,7 @@ import Files
 import Records
 
 /// The folders around a sample, which give it its category unless a column states one.
-struct FolderPlace: Sendable {
+struct FolderLocation: Sendable {
     /// Below the root, from the outside in. Only those whose names say more than `train` or `videos`.
     private(set) var folders: [String]
     let name: String
@@ -28,12 +28,12 @@ struct FolderPlace: Sendable {
     /// The same place as seen from the root of a scan.
     ///
     /// - Parameter folder: that of the table, as `FileTree` writes it.
-    func inside(_ folder: String) -> FolderPlace {
-        let outer = FolderPlace(path: folder + name)
-        var place = self
-        place.folders = outer.folders + folders
-        if outer.fallback.flatMap({ FolderKind($0) }) == .plain { place.plainTableFolder = outer.fallback }
-        return place
+    func inside(_ folder: String) -> FolderLocation {
+        let outer = FolderLocation(path: folder + name)
+        var location = self
+        location.folders = outer.folders + folders
+        if outer.fallback.flatMap({ FolderKind($0) }) == .plain { location.plainTableFolder = outer.fallback }
+        return location
     }
 
     private var path: String { (folders + [name]).joined(separator: "/") }
@@ -46,46 +46,46 @@ struct FolderPlace: Sendable {
     /// - Parameter places: by sample; nil keeps its category.
     /// - Parameter isSelected: by sample. The selected ones decide whether a folder is a sample's own.
     static func assignCategories(
-        to samples: inout [Sample], at given: [FolderPlace?], isSelected: [Bool]? = nil
+        to samples: inout [Sample], at given: [FolderLocation?], isSelected: [Bool]? = nil
     ) {
         let indices = given.indices.filter { given[$0] != nil }
-        var places = given.compactMap(\.self)
-        let depths = places.map(\.folders.count)
-        dropCommonInnerFolders(of: &places)
+        var locations = given.compactMap(\.self)
+        let depths = locations.map(\.folders.count)
+        dropCommonInnerFolders(of: &locations)
 
-        let selected = SampleFolders(zip(indices, places).map { isSelected?[$0] == false ? nil : $1 })
+        let selected = SampleFolders(zip(indices, locations).map { isSelected?[$0] == false ? nil : $1 })
         let areOwn =
             selected.haveOneFileEach
-            && (selected.looksLikeSamples || SampleFolders(places).looksLikeSamples
-                || FramePairs(places.map(\.path))?.haveOwnFolders == true)
+            && (selected.looksLikeSamples || SampleFolders(locations).looksLikeSamples
+                || FramePairs(locations.map(\.path))?.haveOwnFolders == true)
         // In `fast/clip1/0.mp4`, the innermost folder names the sample, too.
-        if areOwn || places.count > 1 && Set(places.map(\.name)).count == 1 {
-            for (index, place) in places.enumerated() {
-                let isDirectlyInside = place.folders.count == 1 && depths[index] == 1
-                guard place.folders.count > 1 || areOwn && isDirectlyInside else { continue }
-                places[index].folders.removeLast()
-                places[index].fallback = nil
+        if areOwn || locations.count > 1 && Set(locations.map(\.name)).count == 1 {
+            for (index, location) in locations.enumerated() {
+                let isDirectlyInside = location.folders.count == 1 && depths[index] == 1
+                guard location.folders.count > 1 || areOwn && isDirectlyInside else { continue }
+                locations[index].folders.removeLast()
+                locations[index].fallback = nil
             }
-            dropCommonInnerFolders(of: &places)
+            dropCommonInnerFolders(of: &locations)
         }
 
         // `train` and `test` are categories with tables as they are without, but `train` alone divides nothing.
-        let tableFolders = Set(places.map(\.plainTableFolder))
+        let tableFolders = Set(locations.map(\.plainTableFolder))
         let areSplits = tableFolders.count > 1 && !tableFolders.contains(nil)
-        for (index, var place) in zip(indices, places) {
-            if areSplits { place.fallback = place.plainTableFolder }
-            samples[index].category = place.category
+        for (index, var location) in zip(indices, locations) {
+            if areSplits { location.fallback = location.plainTableFolder }
+            samples[index].category = location.category
         }
     }
 
     /// Drops `mp4` from `fast/mp4` and `slow/mp4`, but not `cats` from `data_v2/cats` alone.
-    private static func dropCommonInnerFolders(of places: inout [FolderPlace]) {
-        while let depth = places.map(\.folders.count).max(), depth > 1 {
-            let deepest = places.indices.filter { places[$0].folders.count == depth }
-            let names = Set(deepest.map { places[$0].folders[depth - 1] })
-            let hasSeveralPaths = Set(deepest.map { places[$0].folders }).count > 1
+    private static func dropCommonInnerFolders(of locations: inout [FolderLocation]) {
+        while let depth = locations.map(\.folders.count).max(), depth > 1 {
+            let deepest = locations.indices.filter { locations[$0].folders.count == depth }
+            let names = Set(deepest.map { locations[$0].folders[depth - 1] })
+            let hasSeveralPaths = Set(deepest.map { locations[$0].folders }).count > 1
             guard names.count == 1, hasSeveralPaths else { return }
-            for index in deepest { places[index].folders.removeLast() }
+            for index in deepest { locations[index].folders.removeLast() }
         }
     }
 }
