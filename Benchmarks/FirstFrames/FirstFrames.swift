@@ -253,10 +253,11 @@ final class FirstFrames {
         let close = near.filter { $0.value <= 1.5 * nearest + sameImage }
         start.fits = close.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.prefix(mostFits).map(\.key)
         guard let claim, !start.fits.contains(claim) else { return }
-        if let distance = start.distance, let own = inputs[claim], distance > 2 * nearest + margin {
+        if let distance = start.distance, let picture = inputs[claim], distance > 2 * nearest + margin {
             // The search of unusual crops is slow, and none would beat an exact copy of an unrelated image.
             let isEvident = nearest <= sameImage && distance > unrelatedImage
-            if isEvident || nearest < 0.8 * own.image.distanceOfAnyView(from: frame.image, refines: false) {
+            if isEvident || nearest < 0.8 * picture.image.distanceOfAnyView(from: frame.image, refines: false)
+            {
                 start.rivalDistance = nearest
                 return
             }

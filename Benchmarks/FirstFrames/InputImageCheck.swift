@@ -63,20 +63,20 @@ package struct InputImageCheck {
         check.hasTestSet = true
 
         var reordered: [VideoTable.Row]?
-        for own in check.table.models {
+        for modelRows in check.table.models {
             let verdict = try compare(
-                own, claims: own.map { positions[rows[$0].sample.id] }, candidates, testSet)
+                modelRows, claims: modelRows.map { positions[rows[$0].sample.id] }, candidates, testSet)
             for index in verdict.doubted {
                 check.move(index, to: verdict.owners[index].map { candidates[$0].sample })
             }
-            let owners = SampleMatching.order(of: own.map { rows[$0].video }).map {
-                verdict.owners[own[$0]] ?? -1
+            let owners = SampleMatching.order(of: modelRows.map { rows[$0].video }).map {
+                verdict.owners[modelRows[$0]] ?? -1
             }
-            guard isByOrder, !verdict.doubted.isEmpty, own.allSatisfy({ rows[$0].hasSample }),
+            guard isByOrder, !verdict.doubted.isEmpty, modelRows.allSatisfy({ rows[$0].hasSample }),
                 owners.uniqued() == Array(candidates.indices), owners == owners.sorted()
             else { continue }
             reordered = reordered ?? rows
-            for index in own { reordered?[index].sample.id = check.corrected.rows[index].sample.id }
+            for index in modelRows { reordered?[index].sample.id = check.corrected.rows[index].sample.id }
         }
         if let reordered {
             self = try InputImageCheck(reordered, of: testSet, reader: reader)
@@ -111,16 +111,16 @@ package struct InputImageCheck {
     }
 
     private mutating func compare(
-        _ own: [Int], claims: [Int?], _ candidates: [TableCheck.Candidate], _ testSet: any TestSet
+        _ modelRows: [Int], claims: [Int?], _ candidates: [TableCheck.Candidate], _ testSet: any TestSet
     )
         throws -> TableCheck.Verdict
     {
-        let rows = own.map { check.table.rows[$0] }
-        let videos = check.videos(own)
+        let rows = modelRows.map { check.table.rows[$0] }
+        let videos = check.videos(modelRows)
         let frames = check.frames
         let hasOffset = check.reader.offset(rows[0].model) != 0
         var found: [Finding.Start?] = []
-        let verdict = try check.compare(own, .sample, claims: claims, with: candidates) { starts in
+        let verdict = try check.compare(modelRows, .sample, claims: claims, with: candidates) { starts in
             let details = rows.map(\.sample.id).joined(separator: "\n") + " \(hasOffset)"
             found = try frames.remembered(
                 "wrong starts", about: videos + candidates.prefix(1).map(\.source), given: details

@@ -117,8 +117,8 @@ extension TableCheck {
             for index in rows where doubted.contains(index) {
                 move(index, to: sound.count == 1 && sound[0].prompt != nil ? sound[0] : inputs[owner])
             }
-            let hasSeveralPrompts = rows.grouped { table.rows[$0].model }.contains { own in
-                Set(own.map { corrected.rows[$0].sample.prompt }).count > 1
+            let hasSeveralPrompts = rows.grouped { table.rows[$0].model }.contains { modelRows in
+                Set(modelRows.map { corrected.rows[$0].sample.prompt }).count > 1
             }
             for indices in rows.grouped(by: { hasSeveralPrompts ? corrected.rows[$0].sample.prompt : nil }) {
                 var id = ids[owner]
@@ -153,8 +153,8 @@ extension TableCheck {
             for rows in open {
                 let claims = rows.map { positions[corrected.rows[$0].sample.id] }
                 let verdict = try compare(rows, .sample, claims: claims, with: candidates) {
-                    [frames, own = videos(rows)] starts in
-                    try frames.withdrawRivalsOfOneImage(&starts, of: own, claims: claims)
+                    [frames, sources = videos(rows)] starts in
+                    try frames.withdrawRivalsOfOneImage(&starts, of: sources, claims: claims)
                 }
                 for index in verdict.doubted {
                     move(index, to: verdict.owners[index].map { candidates[$0].sample })
@@ -252,10 +252,10 @@ extension TableCheck {
     package var modelWithUnknownGap: String? {
         let all = table.rows.map(\.sample.id).uniqued().sorted(by: NaturalOrder.precedes)
         return table.models.map { $0.map { table.rows[$0] } }.first { rows in
-            let own = Set(rows.map(\.sample.id))
+            let sampleIDs = Set(rows.map(\.sample.id))
             return rows.allSatisfy { $0.origin(.sample) == .guessed }
                 && rows.contains(where: \.hasRejectedList)
-                && own == Set(all.prefix(own.count))
+                && sampleIDs == Set(all.prefix(sampleIDs.count))
         }?[0].model
     }
 

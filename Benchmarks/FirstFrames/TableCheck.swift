@@ -86,7 +86,7 @@ package struct TableCheck {
 
     /// Whether the user has stated the samples, or all names are equal. First frames then give only a warning.
     package var areSamplesSettled: Bool {
-        let names = table.models.map { own in Set(own.map { table.rows[$0].name }) }
+        let names = table.models.map { modelRows in Set(modelRows.map { table.rows[$0].name }) }
         return names.count > 1 && Set(names).count == 1
             || table.rows.allSatisfy { $0.statesSample || namedLikeInputs.contains($0.model) }
     }
@@ -210,12 +210,12 @@ package struct TableCheck {
             let samples = model.grouped { rows[$0].sample.id }
             let seeds = samples.map { videos in Set(videos.map { rows[$0].seed }) }
             let usual = seeds.grouped(by: \.self).max { $0.count < $1.count }?[0] ?? []
-            for (videos, own) in zip(samples, seeds) {
+            for (videos, sampleSeeds) in zip(samples, seeds) {
                 let moved = videos.filter { misplaced.contains(rows[$0].video) }
                 let free = usual.subtracting(videos.filter { !moved.contains($0) }.map { rows[$0].seed })
-                if own != usual, videos.count == usual.count, free.count == moved.count {
+                if sampleSeeds != usual, videos.count == usual.count, free.count == moved.count {
                     for (index, seed) in zip(moved, free.sorted()) { rows[index].seed = seed }
-                } else if own.count < videos.count {
+                } else if sampleSeeds.count < videos.count {
                     for (seed, index) in videos.enumerated() { rows[index].seed = seed }
                 }
             }
@@ -292,15 +292,15 @@ package struct TableCheck {
     package func wrongStarts(of model: String, includesGuesses: Bool) -> WrongStarts? {
         let contradicted = faults.filter { $0.expected != nil && (includesGuesses || !$0.isGuess) }
         // Where such a video differs from that of another model, the other one is misnamed.
-        let own = contradicted.filter {
+        let ownFaults = contradicted.filter {
             $0.row.model == model && !($0.link == .sample && anchored.contains($0.row.video))
         }.uniqued(by: \.row.video)
-        guard let first = own.first else { return nil }
+        guard let first = ownFaults.first else { return nil }
         let warning =
-            "\(own.count) of \(CountText.text(table.rows.count { $0.model == model }, "video")) of \(model) "
-            + "\(own.count == 1 ? "shows" : "show") another sample in the first frame "
+            "\(ownFaults.count) of \(CountText.text(table.rows.count { $0.model == model }, "video")) of \(model) "
+            + "\(ownFaults.count == 1 ? "shows" : "show") another sample in the first frame "
             + "(\(first.text)). Correct the names or the manifest."
-        return WrongStarts(samples: own.map(\.row.sample.id).uniqued(), warning: warning)
+        return WrongStarts(samples: ownFaults.map(\.row.sample.id).uniqued(), warning: warning)
     }
 }
 

@@ -31,7 +31,7 @@ package struct TableSummary {
     private func distance(_ row: Int) -> Float { check.starts[row]?.distance ?? 0 }
 
     private var samplesOfModels: [Int] {
-        check.table.models.map { own in Set(own.map { rows[$0].sample.id }).count }
+        check.table.models.map { modelRows in Set(modelRows.map { rows[$0].sample.id }).count }
     }
 
     private var counts: String {
@@ -115,17 +115,17 @@ package struct TableSummary {
         var found: [VaryingNames] = []
         var areSeedsKnown = true
         for positions in rows.indices.filter({ rows[$0].hasSample }).grouped(by: { rows[$0].model }) {
-            let own = positions.map { rows[$0] }
-            let samples = zip(own, positions).map { row, position -> String in
+            let ownRows = positions.map { rows[$0] }
+            let samples = zip(ownRows, positions).map { row, position -> String in
                 if let twin = check.twins[position] { return rows[twin].video }
                 if check.hasTestSet { return row.sample.id }
                 return row.sample.group ?? row.sample.image.map { "\($0) \(row.sample.prompt ?? "")" }
                     ?? row.sample.id
             }
-            let ids = Set(own.map(\.sample.id)).count
-            let isExplained = ids < own.count && ids == Set(samples).count
-            guard own[0].origin(.sample) != .stated, !isExplained || hasGuessed,
-                let names = VaryingNames(own, samples: samples)
+            let ids = Set(ownRows.map(\.sample.id)).count
+            let isExplained = ids < ownRows.count && ids == Set(samples).count
+            guard ownRows[0].origin(.sample) != .stated, !isExplained || hasGuessed,
+                let names = VaryingNames(ownRows, samples: samples)
             else { continue }
             areSeedsKnown = areSeedsKnown && isExplained && !names.hasUnreadSeeds
             found.append(names)

@@ -216,7 +216,7 @@ extension DatasetFiles {
     fileprivate func category(ofFile path: String) -> String {
         let folders = path.parentFolder.split(separator: "/").map(String.init)
         let media = dataset.media.map { $0.lowercased() }
-        let own = folders.last { !media.contains($0.lowercased()) }
-        return knownCategory(in: path.parentFolder) ?? own ?? Manifest.defaultCategory
+        let folder = folders.last { !media.contains($0.lowercased()) }
+        return knownCategory(in: path.parentFolder) ?? folder ?? Manifest.defaultCategory
     }
 }

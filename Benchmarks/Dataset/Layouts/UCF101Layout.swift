@@ -25,7 +25,7 @@ struct UCF101Layout: DatasetLayout {
         var entries: [DatasetEntry] = []
         for list in lists {
             let known = Set(entries.map(\.id))
-            let own = try Line.all(in: list).map { line in
+            let ownEntries = try Line.all(in: list).map { line in
                 let entry = try entry(line, list, numbers, prefix: prefix, data)
                 guard !known.contains(entry.id) else {
                     throw TestSetError.badField(
@@ -34,8 +34,8 @@ struct UCF101Layout: DatasetLayout {
                 }
                 return entry
             }
-            try own.requireUnique(file: list)
-            entries += own
+            try ownEntries.requireUnique(file: list)
+            entries += ownEntries
         }
         guard !entries.isEmpty else {
             throw TestSetError.empty(file: lists.first ?? data.root, expected: "at least one clip")

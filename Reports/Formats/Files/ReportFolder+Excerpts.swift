@@ -7,8 +7,10 @@ import Hashing
 extension ReportFolder {
     /// What has made the files that writing some excerpts would replace or remove.
     package func origins(ofExcerpts names: [String]) -> [Origin] {
-        let own = current.filter(isOwn).map(\.path).sorted()
-        return (names.flatMap(paths(ofExcerpt:)) + own).filter(exists).compactMap { entries[$0]?.origin }
+        let recordedPaths = current.filter(isOwn).map(\.path).sorted()
+        return (names.flatMap(paths(ofExcerpt:)) + recordedPaths).filter(exists).compactMap {
+            entries[$0]?.origin
+        }
     }
 
     private func paths(ofExcerpt name: String) -> [String] {

@@ -137,7 +137,9 @@ package struct SweepDocument {
 
         var charts: [String: Chart] = [:]
         for part in parts {
-            for own in part.context.charts.categories.values { charts["\(part.folder)/\(own.path)"] = own }
+            for ownChart in part.context.charts.categories.values {
+                charts["\(part.folder)/\(ownChart.path)"] = ownChart
+            }
         }
         if let chart { charts[chart.path] = chart }
 
@@ -245,11 +247,12 @@ package struct SweepDocument {
             for part in parts {
                 table.groupStarts.append(table.rows.count)
                 // Each test set rounds a metric as its own report does.
-                let own = metrics.map { metric in
+                let ownMetrics = metrics.map { metric in
                     part.context.scoredMetrics.first { $0.id == metric.id } ?? metric
                 }
                 table.rows += part.context.content.variants.map { variant in
-                    [Table.Cell(part.name)] + names(variant) + own.map { part.context.cell($0, variant) }
+                    [Table.Cell(part.name)] + names(variant)
+                        + ownMetrics.map { part.context.cell($0, variant) }
                 }
             }
         }

@@ -104,12 +104,12 @@ package struct VBenchFiles: Sendable {
                 })
             else { continue }
             let names = VBenchDimension.all.map(\.name)
-            let own = Export(
+            let ownExport = Export(
                 variant: export.variant, mode: export.mode, stem: export.stem,
                 values: export.values.filter { names.contains($0.dimension) })
             let resultsName = "\((export.stem as NSString).lastPathComponent)_eval_results.json"
-            var entries = [(name: resultsName, text: try results(own))]
-            let warnings = warnings(about: own)
+            var entries = [(name: resultsName, text: try results(ownExport))]
+            let warnings = warnings(about: ownExport)
             if !warnings.isEmpty { entries.append(("WARNINGS.txt", warnings.joined(separator: "\n") + "\n")) }
             try folder.write(ArchiveWriter.zip(entries), as: "\(export.stem)_submission.zip", in: .vbench)
         }
@@ -152,8 +152,9 @@ package struct VBenchFiles: Sendable {
         let prompts = samples.compactMapValues(\.prompt)
         let samples = Dictionary(grouping: prompts, by: \.value)
         return report.content.variants.enumerated().flatMap { position, variant in
-            let own = Dictionary(grouping: videos.filter { $0.key.variantID == variant.id }, by: \.key.sample)
-            return own.sorted { $0.key < $1.key }.flatMap { sample, videos in
+            let videosBySample = Dictionary(
+                grouping: videos.filter { $0.key.variantID == variant.id }, by: \.key.sample)
+            return videosBySample.sorted { $0.key < $1.key }.flatMap { sample, videos in
                 let prompt = prompts[sample].flatMap {
                     samples[$0]?.count == 1 && $0.utf8.count < 240 ? $0 : nil
                 }
@@ -250,17 +251,18 @@ package struct VBenchFiles: Sendable {
     /// The labels of a sample, where VBench's list has them.
     private func auxiliaryInformation(of sample: String, for dimensions: [String]) -> JSONObject {
         let objects = samples[sample]?.objects ?? []
-        let own = labels[sample]
+        let ownLabels = labels[sample]
         var result: JSONObject = [:]
         for dimension in dimensions {
             switch dimension {
             case "object_class", "multiple_objects":
                 result[dimension] = objects.isEmpty ? nil : ["object": objects.joined(separator: " and ")]
             case "scene": result[dimension] = samples[sample]?.scene.map { ["scene": ["scene": $0]] }
-            case "color": result[dimension] = own?.color.map { [dimension: $0] }
-            case "appearance_style": result[dimension] = own?.style.map { [dimension: $0] }
+            case "color": result[dimension] = ownLabels?.color.map { [dimension: $0] }
+            case "appearance_style": result[dimension] = ownLabels?.style.map { [dimension: $0] }
             case "spatial_relationship":
-                guard let pair = SemanticLabels.pair(in: objects), let relationship = own?.relationship else {
+                guard let pair = SemanticLabels.pair(in: objects), let relationship = ownLabels?.relationship
+                else {
                     continue
                 }
                 result[dimension] = [

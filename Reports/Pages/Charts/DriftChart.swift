@@ -62,11 +62,11 @@ struct DriftChart: Drawing {
     /// - Parameter labels: say which weights are not the official ones.
     init(_ measure: FrameMeasure, _ report: Report, labels: [String]) {
         let metric = measure.metric
-        let own = report.drifts.filter { $0.metric == metric.id }
+        let drifts = report.drifts.filter { $0.metric == metric.id }
         let motion = report.drifts.filter { $0.metric == FrameSeries.motionMetric }
-        let estimates = own.flatMap(\.curve).map(\.value)
-        let hasBands = own.count <= Self.mostBands && estimates.contains { $0.interval != nil }
-        let ends = own.map { drift in
+        let estimates = drifts.flatMap(\.curve).map(\.value)
+        let hasBands = drifts.count <= Self.mostBands && estimates.contains { $0.interval != nil }
+        let ends = drifts.map { drift in
             "\(report.content.title(of: drift.variant)): \(NumberFormat.cell(drift.start, of: metric)) at the start, "
                 + "\(NumberFormat.cell(drift.end, of: metric)) at the end."
         }
@@ -77,8 +77,8 @@ struct DriftChart: Drawing {
                 + (hasBands ? ", with pointwise \(report.confidence) intervals" : ""), labels: labels)
         description = (["Lines over seconds: \(metric.title)."] + ends).joined(separator: " ")
         countsFrames = false
-        panels = [Panel(metric, own, hasBands: hasBands)]
-        if !motion.isEmpty, own != motion {
+        panels = [Panel(metric, drifts, hasBands: hasBands)]
+        if !motion.isEmpty, drifts != motion {
             panels.append(Panel(FrameMeasure.motion.metric, motion, hasBands: hasBands))
         }
     }

@@ -50,9 +50,9 @@ extension RunComparison {
     }
 
     private func section(_ pair: Pair) -> [Block] {
-        let own = findings.filter { $0.variantID == pair.variantID && $0.baseline == pair.baseline }
-        guard !own.isEmpty else { return [] }
-        let metrics = run.content.metrics.filter { metric in own.contains { $0.metric == metric.id } }
+        let ownFindings = findings.filter { $0.variantID == pair.variantID && $0.baseline == pair.baseline }
+        guard !ownFindings.isEmpty else { return [] }
+        let metrics = run.content.metrics.filter { metric in ownFindings.contains { $0.metric == metric.id } }
         let names = shown(pair)
         let titles =
             names.variantID == names.baseline ? ["First", "Second"] : [names.variantID, names.baseline]
@@ -69,7 +69,7 @@ extension RunComparison {
             return .table(table.explained(nil))
         }
         let byCategory = metrics.compactMap { metric -> Block? in
-            let found = own.filter { $0.metric == metric.id && $0.category != nil }
+            let found = ownFindings.filter { $0.metric == metric.id && $0.category != nil }
             return found.isEmpty
                 ? nil
                 : table(
@@ -77,7 +77,7 @@ extension RunComparison {
                     found.map { ($0.category ?? "", $0, metric) })
         }
         let all = metrics.compactMap { metric in
-            own.first { $0.metric == metric.id && $0.category == nil }
+            ownFindings.first { $0.metric == metric.id && $0.category == nil }
                 .map { (metric.titleWithUnit, $0, metric) }
         }
         return [
@@ -93,8 +93,8 @@ extension RunComparison {
     }
 
     private func totals(_ pair: Pair, _ means: [Table.Column]) -> [Block] {
-        let own = totals.filter { $0.variantID == pair.variantID && $0.baseline == pair.baseline }
-        guard !own.isEmpty else { return [] }
+        let differences = totals.filter { $0.variantID == pair.variantID && $0.baseline == pair.baseline }
+        guard !differences.isEmpty else { return [] }
         func percent(_ value: Double) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
         return [
             .table(
@@ -102,7 +102,7 @@ extension RunComparison {
                     pair.tableName, "VBench-I2V totals (×100).",
                     "Intervals: 95 %, from the spread between samples, which are paired.",
                     Table.texts("Total") + means + Table.numbers("Difference", "Interval"),
-                    own.map { total in
+                    differences.map { total in
                         let difference = total.value - total.baselineValue
                         let isClear = total.interval.map { $0.lower > 0 || $0.upper < 0 } ?? false
                         return [

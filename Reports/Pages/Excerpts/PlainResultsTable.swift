@@ -148,8 +148,10 @@ struct PlainResultsTable {
 
     private func cell(_ measure: MainTable.Measure, _ variant: Variant) -> Table.Cell {
         let context = main.context(of: measure)
-        guard let own = context.variantsByID[variant.id] else { return Table.Cell(NumberFormat.missing) }
-        var cell = context.cell(measure.metric, own)
+        guard let ownVariant = context.variantsByID[variant.id] else {
+            return Table.Cell(NumberFormat.missing)
+        }
+        var cell = context.cell(measure.metric, ownVariant)
         if style.hasMarks {
             cell.remarks.other = Self.withoutDegrees(main.mark(measure, variant)?.suffix ?? "")
         }

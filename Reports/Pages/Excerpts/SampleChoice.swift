@@ -66,8 +66,8 @@ package struct SampleChoice {
         let byVariant = variants.map { grouped[$0.id, default: []].sorted() }
         let seeds = byVariant.joined().compactMap(\.seed).sorted().grouped(by: \.self)
         guard let seed = seeds.max(by: { $0.count < $1.count })?.first else { return byVariant.map(\.first) }
-        return zip(variants, byVariant).map { variant, own in
-            own.first { $0.seed == seed || !variant.seeds.contains(seed) }
+        return zip(variants, byVariant).map { variant, videos in
+            videos.first { $0.seed == seed || !variant.seeds.contains(seed) }
         }
     }
 

@@ -35,10 +35,11 @@ package struct SelectedResults {
     /// - Parameter testSets: at least one, each with some of the selected variants.
     package init(_ testSets: [TestSet], selection: Selection) {
         parts = testSets.map { testSet in
-            var own = selection
-            own.names.testSet = testSet.newName
+            var ownSelection = selection
+            ownSelection.names.testSet = testSet.newName
             return Part(
-                name: testSet.newName ?? testSet.name, context: ReportContext(testSet.report.showing(own)),
+                name: testSet.newName ?? testSet.name,
+                context: ReportContext(testSet.report.showing(ownSelection)),
                 quoted: testSet.quoted)
         }
         self.selection = selection
@@ -103,11 +104,11 @@ extension SelectedResults {
     /// Only the ablated model beside the real clips and controls, unless the user has chosen the rows.
     private var withoutRivals: SelectedResults {
         guard selection.variants == nil, let full = wholeDesign.fullModelAmongRivals else { return self }
-        let own = wholeDesign.variants.filter { $0.model == full.model }.map(\.id)
+        let modelVariantIDs = wholeDesign.variants.filter { $0.model == full.model }.map(\.id)
         var narrowed = selection
-        narrowed.variants = allVariants.filter { own.contains($0.id) || !$0.competes }.map(\.id)
+        narrowed.variants = allVariants.filter { modelVariantIDs.contains($0.id) || !$0.competes }.map(\.id)
         let ablated = testSets.filter { testSet in
-            testSet.report.content.variants.contains { own.contains($0.id) }
+            testSet.report.content.variants.contains { modelVariantIDs.contains($0.id) }
         }
         return SelectedResults(ablated, selection: narrowed)
     }
@@ -157,9 +158,9 @@ extension SelectedResults {
         let omission = "Not shown: \(Phrase.list(missing, atMost: 3, of: part.context.noun))."
         // A chart of one metric has it in its name. Those called `grid` show motion, too.
         let metrics = part.context.content.metrics
-        var own = metrics.filter { name.hasSuffix("-" + FileSlug.text($0.id)) }
-        if name.hasPrefix("grid-") { own += metrics.filter(\.measuresMotion) }
-        var scope = ResultScope(metrics: own.isEmpty ? nil : own.map(\.id))
+        var ownMetrics = metrics.filter { name.hasSuffix("-" + FileSlug.text($0.id)) }
+        if name.hasPrefix("grid-") { ownMetrics += metrics.filter(\.measuresMotion) }
+        var scope = ResultScope(metrics: ownMetrics.isEmpty ? nil : ownMetrics.map(\.id))
         scope.pairs = drawing.contrasts.map { contrasts in
             Set(contrasts.flatMap { zip($0.variants, $0.baselines).map { Set([$0, $1]) } })
         }

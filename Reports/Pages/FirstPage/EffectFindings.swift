@@ -181,8 +181,9 @@ extension EffectFindings {
         var claims: [Claim] = []
         for metric in ([leading] + contested).uniqued(by: \.id) {
             let tests = others.flatMap(effect.excesses).compactMap { testSet.test($0, metric) }
-            guard let own = testSet.test(effect, metric), own.lead != 0, tests.count == 2 * others.count,
-                tests.allSatisfy({ $0.lead == own.lead })
+            guard let assessment = testSet.test(effect, metric), assessment.lead != 0,
+                tests.count == 2 * others.count,
+                tests.allSatisfy({ $0.lead == assessment.lead })
             else { return nil }
             claims.append(Claim(.largestEffect, effect, in: metric, tests: tests))
         }

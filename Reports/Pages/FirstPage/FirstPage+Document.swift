@@ -20,8 +20,10 @@ extension FirstPage {
 
     /// The largest first.
     private func effects(in testSet: PageTestSet) -> [Finding] {
-        let own = findings.filter { $0.testSet == testSet.name && ($0.metric != nil || $0.kind == .saving) }
-        return own.sorted { $0.size > $1.size }
+        let ownFindings = findings.filter {
+            $0.testSet == testSet.name && ($0.metric != nil || $0.kind == .saving)
+        }
+        return ownFindings.sorted { $0.size > $1.size }
     }
 
     private func leadingColumn(of results: CategoryResults) -> CategoryResults.Column? {
@@ -46,14 +48,14 @@ extension FirstPage {
     package var sideBySide: SideBySide? {
         guard let featured else { return nil }
         let hasRivals = featured.testSet.design.fullModelAmongRivals != nil
-        let own = findings.filter {
+        let ownFindings = findings.filter {
             $0.testSet == featured.testSet.name && (!hasRivals || $0.factor?.kind == .component)
         }
         // Other pages show a typical sample of each category.
         let showsLoss =
             featured.testSet.design.steps.contains { $0.component != nil }
-            || own.contains { $0.largeLosses != nil }
-        let ofFinding = showsLoss ? featured.columnWithLargestLoss(among: own) : nil
+            || ownFindings.contains { $0.largeLosses != nil }
+        let ofFinding = showsLoss ? featured.columnWithLargestLoss(among: ownFindings) : nil
         return featured.testSet.sideBySide(by: ofFinding ?? leadingColumn(of: featured))
     }
 }
@@ -186,11 +188,11 @@ extension FirstPage {
                 && testSet.variants.count == testSet.content.variants.count
             if let chart, testSet.name == featuredTestSet {
                 blocks.append(.figure(path: chart.path, alternative: chart.description, caption: []))
-            } else if wantsChart, let own = testSet.context.charts.categories[leading.metric.id] {
+            } else if wantsChart, let ownChart = testSet.context.charts.categories[leading.metric.id] {
                 blocks.append(
                     .figure(
-                        path: links.file(testSet.name, own.path), alternative: own.drawing.title, caption: [])
-                )
+                        path: links.file(testSet.name, ownChart.path), alternative: ownChart.drawing.title,
+                        caption: []))
             }
         }
         if !others.isEmpty, !links.isStandalone {

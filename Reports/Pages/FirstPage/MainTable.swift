@@ -243,17 +243,18 @@ extension MainTable {
     package func cell(_ measure: Measure, _ variant: Variant) -> Table.Cell {
         let testSet = testSets[measure.source]
         // Nothing is missing where a test set does not run a variant.
-        guard let own = testSet.context.variantsByID[variant.id] else { return Table.Cell("") }
-        var cell = testSet.context.cell(measure.metric, own)
+        guard let ownVariant = testSet.context.variantsByID[variant.id] else { return Table.Cell("") }
+        var cell = testSet.context.cell(measure.metric, ownVariant)
         // The marks say more than italics would.
         if cell.emphasis == .second { cell.emphasis = .none }
         cell.remarks.saturation = nil
         cell.remarks.isUntested = false
         if hasOneVariant {
-            cell.remarks.margin = testSet.context.margin(measure.metric, own)
+            cell.remarks.margin = testSet.context.margin(measure.metric, ownVariant)
         }
         // The page begins with this N.
-        if variants.count == 1, testSets.count == 1, cell.remarks.count == testSet.context.videoCounts[own.id]
+        if variants.count == 1, testSets.count == 1,
+            cell.remarks.count == testSet.context.videoCounts[ownVariant.id]
         {
             cell.remarks.count = nil
         }

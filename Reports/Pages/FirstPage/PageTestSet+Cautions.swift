@@ -224,8 +224,9 @@ extension PageTestSet {
 
     /// The facts to print beside some leads: one of each kind, but less motion for each winner.
     func caveats(about leads: [Lead]) -> [Claim] {
-        func fact(_ kind: Claim.Kind, among own: [Lead]? = nil, _ words: (Lead) -> String?) -> Claim? {
-            for lead in own ?? leads {
+        func fact(_ kind: Claim.Kind, among chosenLeads: [Lead]? = nil, _ words: (Lead) -> String?) -> Claim?
+        {
+            for lead in chosenLeads ?? leads {
                 guard let text = words(lead) else { continue }
                 return Claim(
                     kind: kind, metrics: [lead.metric.id], variants: lead.contrast.variants,
@@ -240,8 +241,8 @@ extension PageTestSet {
         let named = unofficial.filter { Provenance.warning([$0.weights]) == nil }
         let beaten = leads.filter { isBeatenByControl([$0.winner], in: $0.metric) }.map(\.metric).uniqued()
 
-        let ofMotion = leads.grouped(by: \.winner).map { own in
-            fact(.lessMotion, among: own) { lessMotion(behind: $0, among: leads) }
+        let ofMotion = leads.grouped(by: \.winner).map { ownLeads in
+            fact(.lessMotion, among: ownLeads) { lessMotion(behind: $0, among: leads) }
         }
         let others = [
             fact(.control) {

@@ -76,11 +76,11 @@ extension Gallery {
             guard let index = positions[clip.variantID] else { return nil }
             let video = ReportContent.VideoKey(
                 sample: item.sample, category: item.category, variantID: clip.variantID, seed: clip.seed)
-            let own = scores[video] ?? []
+            let ownScores = scores[video] ?? []
             return [
                 // Seeds have more digits than the script's numbers.
                 "system": index, "seed": clip.seed.map { "\($0)" }, "path": HTMLText.address(clip.path),
-                "values": metrics.map { metric in own.first { $0.metric == metric.id }?.value },
+                "values": metrics.map { metric in ownScores.first { $0.metric == metric.id }?.value },
                 "marks": metrics.map {
                     isMixed ? Provenance.warning([$0.weights])?.mark ?? "" : ""
                 },

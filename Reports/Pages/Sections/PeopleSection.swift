@@ -122,14 +122,14 @@ package struct PeopleSection {
                 : "Spearman’s ρ between videos of the same samples: 1, people prefer what the metric prefers; 0, the "
                     + "metric says nothing about their choice. Brackets: 95 % intervals (bootstrap over samples).",
             Table.texts("Metric") + Table.numbers(people.questions.map(\.text)) + Table.numbers("Videos"),
-            rows.map { metric, own in
+            rows.map { metric, correlations in
                 [Table.Cell(metric.titleWithArrow)]
-                    + own.map { found in
+                    + correlations.map { found in
                         found.map {
                             Table.Cell(Self.share($0.value), suffix: Self.ends($0.interval, Self.share))
                         }
                             ?? Table.Cell(NumberFormat.missing)
-                    } + ["\(own.compactMap { $0?.videos }.max() ?? 0)"]
+                    } + ["\(correlations.compactMap { $0?.videos }.max() ?? 0)"]
             })
     }
 

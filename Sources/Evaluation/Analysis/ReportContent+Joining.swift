@@ -26,8 +26,8 @@ extension ReportContent {
     package static func names(of rows: [RunVariant], areScoredAlike: (Int, Int) -> Bool) -> [String] {
         // Where a run made the videos, its own folder says more.
         let folders = rows.map { row -> [String] in
-            let own = row.variant.weights == nil ? row.variant.folder : nil
-            return (own ?? row.store).split(separator: "/").map(String.init)
+            let folder = row.variant.weights == nil ? row.variant.folder : nil
+            return (folder ?? row.store).split(separator: "/").map(String.init)
         }
         var names = rows.map(\.variant.id)
         func indices(_ name: String) -> [Int] { names.indices.filter { names[$0] == name } }
@@ -82,10 +82,10 @@ extension ReportContent {
         if contents.count > 1 { try joined.take(contents) }
         var counts = joined.valueCounts
         joined.sources = contents.flatMap { content in
-            let own = content.valueCounts
+            let valueCounts = content.valueCounts
             return content.variants.map { variant in
                 // The first run with any of the values has them all, or no run is their source.
-                let whole = own[variant.id]?.filter { metric, count in
+                let whole = valueCounts[variant.id]?.filter { metric, count in
                     counts[variant.id]?.removeValue(forKey: metric) == count
                 }
                 return Source(

@@ -11,7 +11,7 @@ import Media
 package struct PlannedInputs {
     private let resolved: ResolvedPlan
     private let samples: [String: SampleRecord]
-    private let own: [PlannedVideoKey: Sample]
+    private let samplesOfVideos: [PlannedVideoKey: Sample]
     private let clips: VideoPairs?
 
     /// - Parameter clips: takes the place of the plan's, which has them only if one of its metrics reads them.
@@ -19,7 +19,7 @@ package struct PlannedInputs {
         self.resolved = resolved
         self.clips = clips ?? resolved.pairs
         samples = Dictionary(uniqueKeysWithValues: resolved.samples.map { ($0.id, $0) })
-        own = resolved.testSet.finishedVideos(of: resolved.samples.map(\.sample))
+        samplesOfVideos = resolved.testSet.finishedVideos(of: resolved.samples.map(\.sample))
     }
 
     /// The sample that all variants share.
@@ -32,7 +32,7 @@ package struct PlannedInputs {
 
     /// The sample as this video has it.
     package func sample(of video: RunVideo) -> Sample {
-        own[resolved.plan.key(of: video)] ?? sampleRecord(video.sample).sample
+        samplesOfVideos[resolved.plan.key(of: video)] ?? sampleRecord(video.sample).sample
     }
 
     package func video(_ video: RunVideo) -> VideoPairs.Video {
@@ -87,7 +87,7 @@ package struct PlannedInputs {
 
     /// Adds to a plan what its samples do not say of their videos, so that other inputs make another plan.
     func describeOwnInputs(of videos: [VideoTable.Row], in plan: inout RunPlan) {
-        guard !own.isEmpty else { return }
+        guard !samplesOfVideos.isEmpty else { return }
         let readsMovement = plan.metrics.contains { $0.neededInputs.contains(.cameraMovement) }
         guard readsMovement || videos.contains(where: \.hasOwnInputs) else { return }
         var lines: [String] = []

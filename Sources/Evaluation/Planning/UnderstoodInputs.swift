@@ -80,10 +80,10 @@ package struct UnderstoodInputs: Sendable {
             guard selection.crop == nil, selection.referenceCrop == nil, selection.referenceFit == nil,
                 let path = clips.file(at: video.key), let sample = samples[video.address.sample],
                 !clips.isPreparedByTestSet(sample),
-                let own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
-                let theirs = try reader.header(of: path), own.size != theirs.size
+                let header = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
+                let theirs = try reader.header(of: path), header.size != theirs.size
             else { continue }
-            misfits.append("\(path) is \(theirs.size), and its video \(own.size)")
+            misfits.append("\(path) is \(theirs.size), and its video \(header.size)")
         }
         guard let example = misfits.first else { return nil }
         let metrics = plan.metrics.filter { $0.neededInputs.contains(.realClip) }.map(\.id)

@@ -8,7 +8,7 @@ package enum NearestNames {
     package static func nearest(to name: String, in known: [String]) -> [String] {
         // The comparison takes time with the square of the length; nobody misspells a whole text.
         guard name.utf8.count <= 500 else { return [] }
-        if let own = ForeignNames.translation(of: name, among: known) { return [own] }
+        if let translation = ForeignNames.translation(of: name, among: known) { return [translation] }
         let wanted = name.lowercased()
         // Edits are insertions and removals, so a wrong letter or a swap counts twice.
         let limit = max(3, wanted.count / 2)

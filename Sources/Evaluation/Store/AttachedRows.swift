@@ -225,7 +225,7 @@ struct AttachedRows {
     /// metric, each stays a run of its own.
     func copyRuns() throws {
         for theirs in try Int64.fetchAll(database, sql: "SELECT id FROM other.run ORDER BY id") {
-            var own = try Int64.fetchOne(
+            var localRun = try Int64.fetchOne(
                 database,
                 sql: """
                     SELECT run.id FROM main.run AS run JOIN other.run AS theirs ON theirs.plan_hash = run.plan_hash
@@ -242,16 +242,16 @@ struct AttachedRows {
                         SELECT run FROM main.recorded_suite WHERE coverage <> 'outdated' AND experiment < \(Schema.lastExperiment)))
                     ORDER BY run.requested DESC, run.id DESC LIMIT 1
                     """, arguments: [theirs])
-            if own == nil {
+            if localRun == nil {
                 try copy("run", where: "theirs.id = ?", [theirs])
-                own = database.lastInsertedRowID
+                localRun = database.lastInsertedRowID
                 try database.execute(
                     sql:
                         "UPDATE main.run SET state = 'interrupted', requested = (SELECT max(requested) + 1 FROM main.run) WHERE id = ?",
-                    arguments: [own])
+                    arguments: [localRun])
             }
             try database.execute(
-                sql: "INSERT INTO temp.same VALUES ('run', ?, ?)", arguments: [theirs, own])
+                sql: "INSERT INTO temp.same VALUES ('run', ?, ?)", arguments: [theirs, localRun])
             try copy("run_metric", where: "theirs.run = ?", [theirs])
         }
         // Of several runs of one plan, the last has all that the others have, and its values of sets are those of the most videos.
@@ -272,10 +272,10 @@ struct AttachedRows {
                 SELECT 1 FROM other.run_video JOIN other.video ON other.video.id = other.run_video.video
                 WHERE other.run_video.run = theirs.id AND NOT other.video.is_current)
             """
-        let own = "SELECT own FROM temp.same WHERE kind = 'run' AND number IN (\(finished))"
+        let localRuns = "SELECT own FROM temp.same WHERE kind = 'run' AND number IN (\(finished))"
         for table in ["set_score", "set_failure", "run_reference"] {
             // What an unfinished run has here was computed from a part of its videos.
-            try database.execute(sql: "DELETE FROM main.\(table) WHERE run IN (\(own))")
+            try database.execute(sql: "DELETE FROM main.\(table) WHERE run IN (\(localRuns))")
             try copy(table, where: "own_run.own NOT IN (SELECT id FROM main.run WHERE state = 'finished')")
         }
         try database.execute(
@@ -283,7 +283,7 @@ struct AttachedRows {
                 UPDATE main.run SET state = 'finished', finished = (
                     SELECT max(theirs.finished) FROM temp.same JOIN other.run AS theirs ON theirs.id = same.number
                     WHERE kind = 'run' AND same.own = main.run.id)
-                WHERE id IN (\(own))
+                WHERE id IN (\(localRuns))
                 """)
     }
 

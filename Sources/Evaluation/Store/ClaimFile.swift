@@ -311,9 +311,9 @@ package struct WorkingProcess: Sendable, Hashable, Codable {
 extension WorkingProcess: CustomStringConvertible {
     /// A description such as `process 16168 on this machine, which is stopped`.
     package var description: String {
-        let own = WorkingProcess.current
-        if !isOnMachine(of: own) { return "process \(number) on the machine “\(host)”" }
-        if space != own.space { return "process \(number) in another container on this machine" }
+        let thisProcess = WorkingProcess.current
+        if !isOnMachine(of: thisProcess) { return "process \(number) on the machine “\(host)”" }
+        if space != thisProcess.space { return "process \(number) in another container on this machine" }
         return "process \(number) on this machine" + (isStopped ? ", which is stopped" : "")
     }
 

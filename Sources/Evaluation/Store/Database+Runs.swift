@@ -17,12 +17,13 @@ extension Database {
             SELECT experiment FROM recorded_suite
             WHERE run = ? AND coverage <> 'outdated' AND experiment < \(Schema.lastExperiment)
             """, [source])
-        let own = try earlierOwner == nil ? source : copyRun(source)
+        let ownedRun = try earlierOwner == nil ? source : copyRun(source)
         if let plan {
             try run(
-                "UPDATE run SET plan = :plan WHERE id = :run AND plan <> :plan", ["plan": plan, "run": own])
+                "UPDATE run SET plan = :plan WHERE id = :run AND plan <> :plan",
+                ["plan": plan, "run": ownedRun])
         }
-        return own
+        return ownedRun
     }
 
     /// Returns the number of the copy. A process that works on `source` does not work on the copy.

@@ -95,18 +95,18 @@ struct ExperimentRecorder {
         }
         try describe(experiment, isNew: !continuesLast)
 
-        let own = try database.takeRun(run, plan: plan)
+        let ownedRun = try database.takeRun(run, plan: plan)
         for (position, found) in entries.enumerated() {
             var entry = found
             entry.newPlan = nil
             if let source = found.run, found.coverage != .outdated {
-                entry.run = try source == run ? own : database.takeRun(source, plan: found.newPlan)
+                entry.run = try source == run ? ownedRun : database.takeRun(source, plan: found.newPlan)
             }
             if !continuesLast || entry != last[position] { try save(entry, at: position) }
         }
         let number = try database.number("SELECT \(Schema.lastExperiment)", [])
         store.recordedRequest.withLock { $0 = (experiment, number) }
-        return own
+        return ownedRun
     }
 
     /// Whether an earlier test set of the command has recorded this request as the last experiment.

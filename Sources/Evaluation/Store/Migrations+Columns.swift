@@ -228,8 +228,8 @@ private struct CarriedTable {
     /// A run that was continued may have computed a metric itself since.
     private func shown(_ columns: [CarriedColumn], in database: Database) throws -> [CarriedColumn] {
         guard !columns.isEmpty else { return [] }
-        let own = try String.fetchSet(
+        let runMetrics = try String.fetchSet(
             database, sql: "SELECT metric FROM run_score WHERE run = ? AND NOT is_carried", arguments: [run])
-        return columns.filter { !own.contains($0.details.metric.id) }
+        return columns.filter { !runMetrics.contains($0.details.metric.id) }
     }
 }

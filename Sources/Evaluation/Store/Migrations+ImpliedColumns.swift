@@ -52,13 +52,13 @@ struct ImpliedColumns {
     func all() throws -> [CarriedColumn] {
         let earlier = try Int64.fetchAll(
             database, sql: "SELECT id FROM run WHERE id < ? ORDER BY id DESC", arguments: [run])
-        guard !earlier.isEmpty, let own = try read(run) else { return [] }
+        guard !earlier.isEmpty, let ownRun = try read(run) else { return [] }
 
         var columns: [CarriedColumn] = []
         for source in try earlier.compactMap(read) {
             let known = Set(columns.map(\.details.metric.id))
             let further = source.plan.metrics.filter { $0.unavailable == nil && !known.contains($0.id) }
-            columns = try further.compactMap { try column($0, of: source, for: own) } + columns
+            columns = try further.compactMap { try column($0, of: source, for: ownRun) } + columns
         }
         return columns
     }
@@ -91,11 +91,11 @@ struct ImpliedColumns {
         return Run(id: id, planText: text, plan: plan, videos: videos)
     }
 
-    private func column(_ metric: MetricInfo, of source: Run, for own: Run) throws -> CarriedColumn? {
+    private func column(_ metric: MetricInfo, of source: Run, for run: Run) throws -> CarriedColumn? {
         // The first versions did not record what a metric reads.
         let inputs = metric.inputs ?? MetricInput.allCases
         let readsReference = inputs.contains(.referenceSet) || inputs.contains(.realClip)
-        if readsReference, let reference = own.plan.reference, let theirs = source.plan.reference,
+        if readsReference, let reference = run.plan.reference, let theirs = source.plan.reference,
             theirs.hash != reference.hash
         {
             return nil
@@ -112,7 +112,7 @@ struct ImpliedColumns {
         var details = CarriedColumn.Details(metric: metric, sources: [.init(run: source.id)])
         details.metric.carriedFrom = "run \(source.id)"
         var scores: [Int64: Int64] = [:]
-        for video in own.videos {
+        for video in run.videos {
             var given = video.inputs
             if video.isNamedAfterPrompt { given.prompt = nil }
             let stated = inputs.filter(given.has)
@@ -126,8 +126,8 @@ struct ImpliedColumns {
             let borrowed = theirs.inputs.restricted(to: inputs.filter { !stated.contains($0) })
             if borrowed != VideoInputs() { details.inputs[video.sample] = borrowed }
         }
-        guard 2 * scores.count > min(own.videos.count, source.videos.count) else { return nil }
-        if metric.describesSets == true, try !takeSets(of: source, for: own, into: &details) { return nil }
+        guard 2 * scores.count > min(run.videos.count, source.videos.count) else { return nil }
+        if metric.describesSets == true, try !takeSets(of: source, for: run, into: &details) { return nil }
 
         var text = try CanonicalJSON.text(details)
         if readsReference {
@@ -142,16 +142,16 @@ struct ImpliedColumns {
     }
 
     /// Returns false unless the source has a set with the same files for each variant.
-    private func takeSets(of source: Run, for own: Run, into details: inout CarriedColumn.Details) throws
+    private func takeSets(of source: Run, for run: Run, into details: inout CarriedColumn.Details) throws
         -> Bool
     {
         let metric = details.metric.id
         let sets = try Store.setScores(run: source.id, in: database).filter { $0.metric == metric }
         let failures = try Store.setFailures(run: source.id, in: database).filter { $0.metric == metric }
         let theirVariants = source.videos.uniqued(by: \.variant)
-        for video in own.videos.uniqued(by: \.variant) {
+        for video in run.videos.uniqued(by: \.variant) {
             let equal = theirVariants.filter {
-                source.contents(of: $0.variant) == own.contents(of: video.variant)
+                source.contents(of: $0.variant) == run.contents(of: video.variant)
             }
             guard let theirs = equal.first(where: { $0.label == video.label }) ?? equal.first else {
                 return false

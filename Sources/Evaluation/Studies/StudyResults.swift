@@ -31,11 +31,11 @@ package struct StudyResults {
         study = try CanonicalJSON.value(BlindStudy.self, store.plan())
         var answers: [[StudyAnswer?]] = []
         for (rater, tasks) in study.raters.enumerated() {
-            var own = [StudyAnswer?](repeating: nil, count: tasks.count)
+            var ownAnswers = [StudyAnswer?](repeating: nil, count: tasks.count)
             for answer in try store.answers(of: rater) where study.accepts(answer, of: rater) {
-                own[answer.task] = answer
+                ownAnswers[answer.task] = answer
             }
-            answers.append(own)
+            answers.append(ownAnswers)
         }
         self.answers = answers
         var excluded: [Int: String] = [:]
@@ -265,8 +265,8 @@ package struct StudyResults {
 
     /// By sample: the ratings that each video or pair got.
     private func groups(_ judgements: [Judgement]) -> [[[Double]]] {
-        Dictionary(grouping: judgements, by: \.sample).sorted { $0.key < $1.key }.map { _, own in
-            let pairs = Dictionary(grouping: own) { [$0.variantIndex, $0.other] }
+        Dictionary(grouping: judgements, by: \.sample).sorted { $0.key < $1.key }.map { _, ownJudgements in
+            let pairs = Dictionary(grouping: ownJudgements) { [$0.variantIndex, $0.other] }
                 .sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { $0.value.map(\.value) }
             // A pair counts in both directions, so that it does not matter which model is named first.
             return study.form == .pairs ? pairs + pairs.map { $0.map { 1 - $0 } } : pairs
@@ -306,10 +306,10 @@ extension StudyResults {
                 guard let clip = judged[[score.video.sample, score.video.variantID]],
                     clip.seed == score.video.seed, let sample = samples[clip.sample],
                     let variantIndex = variantIndices[score.video.variantID],
-                    let own = opinions[[sample, variantIndex]],
+                    let ratings = opinions[[sample, variantIndex]],
                     let value = score.value
                 else { return nil }
-                let mean = own.reduce(0, +) / Double(own.count)
+                let mean = ratings.reduce(0, +) / Double(ratings.count)
                 return (clip.category, Point(sample: sample, people: mean, metric: sign * value))
             }
             let categories =

@@ -92,8 +92,10 @@ public struct FrameOptions: Sendable, Hashable {
     /// - Parameter names: the names of one model, the most specific first; empty for the values that all models share.
     package func selection(for names: [String] = []) -> FrameSelection {
         var selection = FrameSelection()
-        let own = names.reversed().flatMap { name in entries.filter { $0.model == name } }
-        for entry in entries.filter({ $0.model == nil }) + own { _ = Self.apply(entry, to: &selection) }
+        let ownEntries = names.reversed().flatMap { name in entries.filter { $0.model == name } }
+        for entry in entries.filter({ $0.model == nil }) + ownEntries {
+            _ = Self.apply(entry, to: &selection)
+        }
         return selection
     }
 

@@ -51,9 +51,9 @@ package struct VideoInputs: Sendable, Hashable, Codable {
 
     private mutating func take(_ fields: [WritableKeyPath<SemanticLabels, String?>], from other: VideoInputs)
     {
-        var own = labels ?? SemanticLabels()
-        for field in fields { own[keyPath: field] = other.labels?[keyPath: field] }
-        labels = own.nonEmpty
+        var ownLabels = labels ?? SemanticLabels()
+        for field in fields { ownLabels[keyPath: field] = other.labels?[keyPath: field] }
+        labels = ownLabels.nonEmpty
     }
 
     /// An input that features of text are made from; nil if it is missing, and for other inputs.

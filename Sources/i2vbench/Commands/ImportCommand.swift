@@ -60,17 +60,18 @@ struct ImportCommand: ExampleCommand {
             "Folder for systems/NAME.json (default: runs/ and the id of the test set, or runs/folder)."))
     var out: String?
 
-    @OptionGroup var own: TestSetOptions
+    @OptionGroup var testSetOptions: TestSetOptions
     @OptionGroup(title: TestSetArguments.title) var testSet: TestSetArguments
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
         let rule = comparison == "native" ? nil : try ComparisonProtocol.named(comparison)
-        let choice = try own.choice(named: suite, data: data)
+        let choice = try testSetOptions.choice(named: suite, data: data)
         var input = testSet.options
         input.sharesPatterns = true
         let modelImport = ModelImport(
-            testSet: try own.open(choice, annotations: annotations, input: input), comparison: rule)
+            testSet: try testSetOptions.open(choice, annotations: annotations, input: input), comparison: rule
+        )
         let progress = messages.progress("videos")
         let outcome = try modelImport.run(
             name: name, videos: videos, rule: match, input: input,
@@ -132,13 +133,13 @@ struct ImportScoresCommand: ExampleCommand {
     @Option(help: .value("folder", "Output folder."))
     var out: String?
 
-    @OptionGroup var own: TestSetOptions
+    @OptionGroup var testSetOptions: TestSetOptions
     @OptionGroup(title: TestSetArguments.title) var testSet: TestSetArguments
     @OptionGroup var reports: ReportOption
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
-        let choice = try own.choice(named: suite, data: data)
+        let choice = try testSetOptions.choice(named: suite, data: data)
         let folder = choice.files.map(FieldPattern.root).flatMap {
             PathKind(at: $0) == .folder ? $0.standardizedPath.fileName : nil
         }
@@ -147,7 +148,8 @@ struct ImportScoresCommand: ExampleCommand {
         var selection = testSet.options
         selection.columns = [:]
         let scores = try ScoreImport(
-            file, options: options, testSet: own.open(choice, annotations: annotations, input: selection),
+            file, options: options,
+            testSet: testSetOptions.open(choice, annotations: annotations, input: selection),
             model: choice.id == "folder" ? folder : nil, lower: lower.map(HarnessOptions.list) ?? [])
 
         let found = try scores.run(
@@ -164,7 +166,8 @@ struct ImportScoresCommand: ExampleCommand {
             "--suite": suite, "--data": data, "--annotations": annotations, "--lower": lower, "--out": out,
         ]
         let options = given.flatMap { [PlanCommand.Option]($0.key, each: [$0.value]) }
-        return PlanCommand("import-scores", [file], options: options + own.recorded + testSet.given.options)
+        return PlanCommand(
+            "import-scores", [file], options: options + testSetOptions.recorded + testSet.given.options)
     }
 }
 

@@ -25,7 +25,7 @@ struct ListCommand: ExampleCommand {
     @Argument(help: "networks, metrics, generators, adapters or suites.")
     var kind: Kind
 
-    @OptionGroup var own: TestSetOptions
+    @OptionGroup var testSetOptions: TestSetOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
@@ -48,7 +48,7 @@ struct ListCommand: ExampleCommand {
         case .testSets:
             try messages.show(
                 ["id", "test set", "version", "samples", "needs"],
-                own.registry().definitions.map { Listed($0) })
+                testSetOptions.registry().definitions.map { Listed($0) })
         }
     }
 }
@@ -118,9 +118,10 @@ extension Listed {
     }
 
     fileprivate init(_ generator: any BundledGenerator.Type) {
-        let own = generator.descriptor
+        let descriptor = generator.descriptor
         let about = ModelText(
-            id: own.id, title: own.title, summary: own.summary, source: own.source,
+            id: descriptor.id, title: descriptor.title, summary: descriptor.summary,
+            source: descriptor.source,
             sizes: GeneratorSize.allCases.map(\.rawValue))
         self.init(generator, about)
     }

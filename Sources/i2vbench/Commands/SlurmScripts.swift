@@ -44,7 +44,7 @@ struct SlurmScripts {
         }
         let words =
             [name, program, plan, directory, folder.path, submit.nodeFolder, image].compactMap(\.self)
-            + arrayOptions + reportOptions + submit.options.own.folders
+            + arrayOptions + reportOptions + submit.options.testSetOptions.folders
             + submit.options.overriding.words
         for word in words where word.contains(where: \.isNewline) {
             throw RunnerError.option(
@@ -154,7 +154,7 @@ struct SlurmScripts {
             .filter(FileManager.default.fileExists)
         let folders = Set(
             [URL(fileURLWithPath: plan).deletingLastPathComponent().path, directory, folder.path] + datasets
-                + submit.options.own.folders + weights)
+                + submit.options.testSetOptions.folders + weights)
         let bound = folders.sorted().map(ShellText.quoted) + [path].compactMap(\.self)
         return
             (["apptainer run"] + (usesGPU ? ["--nv"] : []) + bound.map { "--bind \($0)" }
@@ -164,12 +164,12 @@ struct SlurmScripts {
     /// Both jobs have to read the same plan and change it in the same way.
     private var overrides: String {
         let copy = ["--plan-copy", SlurmCluster.copy(ofPlan: planText, in: folder)]
-        let words = copy + (submit.options.own.versionOptions + submit.options.overriding).words
+        let words = copy + (submit.options.testSetOptions.versionOptions + submit.options.overriding).words
         return words.map { " " + ShellText.quoted($0) }.joined()
     }
 
     private var testSets: String {
-        let folders = submit.options.own.folders
+        let folders = submit.options.testSetOptions.folders
         return folders.isEmpty
             ? "" : "\nexport I2VBENCH_SUITES=" + ShellText.quoted(folders.joined(separator: ":"))
     }
@@ -192,11 +192,11 @@ struct SlurmScripts {
 
     /// The signal warns a task two minutes before its time limit.
     private var arrayOptions: [String] {
-        let own = SbatchLine.options([
+        let arrayOptions = SbatchLine.options([
             "array": "1-\(submit.array)", "signal": "B:USR1@120", "partition": submit.partition,
             "gres": submit.gres,
         ])
-        return commonOptions(suffix: "", log: "shard-%a") + own + submit.sbatch
+        return commonOptions(suffix: "", log: "shard-%a") + arrayOptions + submit.sbatch
     }
 
     private var reportOptions: [String] {

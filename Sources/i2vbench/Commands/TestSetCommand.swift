@@ -30,13 +30,13 @@ struct DatasetOptions: ParsableArguments {
     var annotations: String?
 
     @OptionGroup var workers: ThreadOption
-    @OptionGroup var own: TestSetOptions
+    @OptionGroup var testSetOptions: TestSetOptions
 
     var compute: Compute { Compute(threads: workers.count) }
 
     /// The test set, which must be one of a data set, and its folder. Throws: `TestSetError`.
     func definition() throws -> (TestSetDefinition, folder: String) {
-        let registry = try own.registry()
+        let registry = try testSetOptions.registry()
         let definition = try registry.definition(suite)
         guard definition.dataset != nil else { throw TestSetError.notADataset(testSet: suite) }
         return (definition, registry.folder(of: definition))

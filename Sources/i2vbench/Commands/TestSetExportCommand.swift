@@ -32,13 +32,14 @@ extension TestSetCommand {
         var output: String
 
         @OptionGroup var workers: ThreadOption
-        @OptionGroup var own: TestSetOptions
+        @OptionGroup var testSetOptions: TestSetOptions
         @OptionGroup(title: TestSetArguments.title) var testSet: TestSetArguments
         @OptionGroup(title: "Messages") var messages: OutputOptions
 
         func run() throws {
-            let opened = try own.open(
-                own.choice(named: suite, data: data), annotations: annotations, input: testSet.options)
+            let opened = try testSetOptions.open(
+                testSetOptions.choice(named: suite, data: data), annotations: annotations,
+                input: testSet.options)
             let progress = messages.progress("images")
             try Compute.$current.withValue(Compute(threads: workers.count)) {
                 try InputExport(testSet: opened).write(to: output) { progress.update(done: $0, of: $1) }

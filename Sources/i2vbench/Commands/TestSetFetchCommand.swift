@@ -37,7 +37,7 @@ extension TestSetCommand {
         @Flag(help: "Do not download; unpack only archives that are in the folder.")
         var offline = false
 
-        @OptionGroup var own: TestSetOptions
+        @OptionGroup var testSetOptions: TestSetOptions
         @OptionGroup(title: "Messages") var messages: OutputOptions
 
         private var folder: String { data ?? "data/\(suite)" }
@@ -47,7 +47,7 @@ extension TestSetCommand {
         }
 
         func run() throws {
-            let registry = try own.registry()
+            let registry = try testSetOptions.registry()
             let definition = try registry.definition(suite)
             guard let dataset = definition.dataset else { throw TestSetError.notADataset(testSet: suite) }
             let testSetFolder = registry.folder(of: definition)

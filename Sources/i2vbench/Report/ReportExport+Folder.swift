@@ -41,8 +41,8 @@ extension ReportExport {
         try ResultFiles(of: results.store, in: results.folder).removeLeftovers(beside: results)
     }
 
-    private func folder(otherwise own: URL?) throws -> URL {
-        guard let folder = out.map({ URL(fileURLWithPath: $0, isDirectory: true) }) ?? own else {
+    private func folder(otherwise defaultFolder: URL?) throws -> URL {
+        guard let folder = out.map({ URL(fileURLWithPath: $0, isDirectory: true) }) ?? defaultFolder else {
             throw RunnerError.option(
                 "--out", expected: "an output folder for these tables", found: "nothing",
                 advice: "Add --out FOLDER.")

@@ -80,18 +80,22 @@ struct ReportExport {
 
     /// One report for the runs on each test set, so that their models are ranked together; one for each run where they cannot be.
     func testSetsOfPaper(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.TestSet] {
-        try runs.grouped(by: \.report.record.testSet.name).flatMap { own -> [ExcerptMaker.TestSet] in
+        try runs.grouped(by: \.report.record.testSet.name).flatMap {
+            runsOfTestSet -> [ExcerptMaker.TestSet] in
             do {
-                if own.count > 1, let joined = try JoinedReport(own, withPublished: true) {
+                if runsOfTestSet.count > 1, let joined = try JoinedReport(runsOfTestSet, withPublished: true)
+                {
                     return [try testSet(joined)]
                 }
             } catch let error as ReportError {
                 printToStandardError(
                     .routine(
-                        "the experiments on \(own[0].report.record.testSet.name) are not ranked together: \(error)"
+                        "the experiments on \(runsOfTestSet[0].report.record.testSet.name) are not ranked together: \(error)"
                     ))
             }
-            return try own.map { try testSet(JoinedReport($0.report, home: $0.home, withPublished: true)) }
+            return try runsOfTestSet.map {
+                try testSet(JoinedReport($0.report, home: $0.home, withPublished: true))
+            }
         }
     }
 

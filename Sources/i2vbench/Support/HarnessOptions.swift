@@ -193,7 +193,7 @@ struct CommonOptions: ParsableArguments {
     @OptionGroup(title: "Verdicts") var margin: PlanArguments<Groups.Margin>
     @OptionGroup(title: "Verdicts") var stopping: PlanArguments<Groups.Stopping>
     @OptionGroup(title: "Input files") var prompts: PlanArguments<Groups.Prompts>
-    @OptionGroup(title: "Input files") var own: TestSetOptions
+    @OptionGroup(title: "Input files") var testSetOptions: TestSetOptions
     @OptionGroup(title: "Input files") var files: PlanArguments<Groups.Files>
 
     var given: PlanValues {
@@ -234,7 +234,7 @@ struct HarnessOptions: ParsableArguments {
 
     @OptionGroup var work: WorkOptions
 
-    var own: TestSetOptions { common.own }
+    var testSetOptions: TestSetOptions { common.testSetOptions }
 
     /// - Parameter further: the values of the options that the command declares itself.
     func configuration(scoring videos: [String], _ further: PlanValues, _ computing: SharedComputeOptions)
@@ -248,7 +248,7 @@ struct HarnessOptions: ParsableArguments {
         configuration.directory = FileManager.default.currentDirectoryPath
 
         var command = PlanCommand("score", videos, options: .init("--metrics", each: [metrics]))
-        command.options += values.replaced(by: computing.arithmetic.given).options + own.recorded
+        command.options += values.replaced(by: computing.arithmetic.given).options + testSetOptions.recorded
         command.options += .init("--device", each: [computing.chosenDevice?.name])
         command.options += .init("--store", each: [store]) + .init("--out", each: [out])
         if work.offline { command.options.append(.init("--offline")) }
@@ -265,7 +265,7 @@ extension HarnessOptions {
     /// - Parameter folder: where results go when `--out` names none.
     func evaluation(_ configuration: RunConfiguration, folder: ResultFolder) throws -> Evaluation {
         var evaluation = try Evaluation(
-            configuration, folder: out.map { ResultFolder($0) } ?? folder, suites: own.registry())
+            configuration, folder: out.map { ResultFolder($0) } ?? folder, suites: testSetOptions.registry())
         evaluation.store = store
         work.apply(to: &evaluation.context)
         return evaluation

@@ -81,10 +81,10 @@ struct OptionCheck {
         for given in options where !known.contains(given.option) {
             let guess = Self.guesses.first { $0.value.contains(given.option) }?.key
             let example = guess.flatMap { text in known.contains { text.hasPrefix($0 + " ") } ? text : nil }
-            guard let own = example ?? ForeignNames.translation(of: given.option, among: known) else {
+            guard let suggestion = example ?? ForeignNames.translation(of: given.option, among: known) else {
                 continue
             }
-            throw UsageError(description: "unknown option \(given.option); did you mean \(own)?")
+            throw UsageError(description: "unknown option \(given.option); did you mean \(suggestion)?")
         }
     }
 }

@@ -52,7 +52,7 @@ extension Report {
             )
         }
         let files = content.files ?? []
-        let own = files.first { !$0.isReference }
+        let ownFiles = files.first { !$0.isReference }
         let failures = content.failureGroups.map { group -> JSONObject in
             [
                 "system": group.variantID, "metrics": group.stages, "reason": group.reason,
@@ -65,7 +65,7 @@ extension Report {
             // The metrics in the tables' order, which the keys above do not keep.
             "order": content.metrics.map(\.id),
             "videos": content.variants.reduce(0) { $0 + content.testSet.videos(of: $1) },
-            "files_seen": own?.seen, "left_out": own?.leftOut ?? [],
+            "files_seen": ownFiles?.seen, "left_out": ownFiles?.leftOut ?? [],
             "reference_videos": files.first(where: \.isReference), "failures": failures,
             "notes": notes + warnings, "suite_status": content.provenance.testSetStatus,
             "report": folder?.appendingPathComponent(JSONRenderer().fileName).path,

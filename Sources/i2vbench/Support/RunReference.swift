@@ -123,8 +123,8 @@ struct RunReference: ExpressibleByArgument, Hashable {
     private func results(in stored: Store, at location: StoreLocation) throws -> ExperimentResults {
         let store = try masksSecrets ? stored.withoutSecrets() : stored
         // The database of a report may also have the experiments of that report's folder.
-        let own = try location.reportFolder.flatMap { try store.lastExperiment(in: $0) }
-        let isResultsFolder = own?.testSets.contains { $0.run == location.reportedRun } == true
+        let lastOfFolder = try location.reportFolder.flatMap { try store.lastExperiment(in: $0) }
+        let isResultsFolder = lastOfFolder?.testSets.contains { $0.run == location.reportedRun } == true
         let folder = isResultsFolder ? location.reportFolder : location.folder
 
         if let experiment {

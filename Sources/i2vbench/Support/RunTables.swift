@@ -158,8 +158,8 @@ struct RunTables {
     /// Sets without a value, then scores that were skipped, by reason.
     private var skips: [Note] {
         let gaps = content.metrics.compactMap { metric -> ReportContent.SetGap? in
-            let own = content.setGaps.filter { $0.metric == metric.id }
-            guard var gap = own.first(where: \.isFailure) ?? own.first else { return nil }
+            let setGaps = content.setGaps.filter { $0.metric == metric.id }
+            guard var gap = setGaps.first(where: \.isFailure) ?? setGaps.first else { return nil }
             if case .leftOut(_, let reason) = gap.cause {
                 gap.cause = .leftOut(metric: "this metric", reason)
             }

@@ -77,9 +77,9 @@ struct StoreLocation {
         let enclosing = folders.map { $0 + "/store.sqlite" }.filter { PathKind(at: $0) != nil }
         // A database in the report's own folder has moved with it if the folder was renamed or copied.
         let beside = report.appendingPathComponent(URL(fileURLWithPath: name).lastPathComponent).path
-        let own = PathKind(at: beside) == .file ? [beside] : []
+        let besideFile = PathKind(at: beside) == .file ? [beside] : []
 
-        for file in (own + enclosing + named).uniqued() {
+        for file in (besideFile + enclosing + named).uniqued() {
             let runs = try Store(path: file, access: .readOnly).runs()
             guard let run = runs.first(where: { "\($0.id)" == provenance.run }) else { continue }
             // Reports of earlier versions have only the date.

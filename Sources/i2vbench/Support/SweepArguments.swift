@@ -70,7 +70,8 @@ struct SweepArguments: ParsableArguments {
     private func printText(of source: PlanSource) throws {
         try require(
             narrowing.isWhole, "--print-plan cannot be combined with --suite or --row.")
-        let text = try source.text(testSetRegistry: options.own.registry(), metrics: options.chosenMetrics)
+        let text = try source.text(
+            testSetRegistry: options.testSetOptions.registry(), metrics: options.chosenMetrics)
         print(text, terminator: "")
     }
 

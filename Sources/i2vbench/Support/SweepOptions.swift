@@ -53,7 +53,7 @@ struct SweepOptions: ParsableArguments {
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Sampling") var sampling: DeclaredOptions<OptionsBesideRate>
 
-    var own: TestSetOptions { common.own }
+    var testSetOptions: TestSetOptions { common.testSetOptions }
     var chosenMetrics: [String]? { metrics.map(HarnessOptions.list) }
 
     /// The options that change the plan, for another command on it.
@@ -102,8 +102,8 @@ struct SweepOptions: ParsableArguments {
         -> SweepEvaluation
     {
         var evaluation = try SweepEvaluation(
-            changed ?? source, folder: out, testSetRegistry: own.registry(),
-            options: own.recorded,
+            changed ?? source, folder: out, testSetRegistry: testSetOptions.registry(),
+            options: testSetOptions.recorded,
             allowsMissingDatasets: allowsMissingDatasets)
         evaluation.threads = computing.workers.count
         evaluation.filter.metrics = chosenMetrics

@@ -48,9 +48,11 @@ struct NamedPath {
 
     /// Any file in an input folder may be read, and a folder of frames is replaced as a whole.
     fileprivate func replaces(_ other: NamedPath) -> Bool {
-        let own = location
+        let destination = location
         let theirs = other.location
-        guard PathKind(at: own) != nil, PathKind(at: theirs) != nil else { return own == theirs }
-        return (own + "/").hasPrefix(theirs + "/") || theirs.hasPrefix(own + "/")
+        guard PathKind(at: destination) != nil, PathKind(at: theirs) != nil else {
+            return destination == theirs
+        }
+        return (destination + "/").hasPrefix(theirs + "/") || theirs.hasPrefix(destination + "/")
     }
 }

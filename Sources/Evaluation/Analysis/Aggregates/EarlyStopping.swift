@@ -43,13 +43,14 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         totalSamples = rule.order.count
         totalVideos = models.reduce(0) { $0 + rule.order.count * max(1, $1.seeds.count) }
         variants = models.map { model in
-            let own = videos[model.id] ?? []
+            let ownVideos = videos[model.id] ?? []
             // A run with only distribution metrics has no scores of single videos.
             let ofSets = content.setValues.filter { $0.variantID == model.id }.map(\.videos).max() ?? 0
             let seeds = max(1, model.seeds.count)
             return StoppedVariant(
-                variant: model.id, samples: max(Set(own.map(\.sample)).count, (ofSets + seeds - 1) / seeds),
-                videos: max(own.count, ofSets))
+                variant: model.id,
+                samples: max(Set(ownVideos.map(\.sample)).count, (ofSets + seeds - 1) / seeds),
+                videos: max(ownVideos.count, ofSets))
         }
         usedVideos = variants.reduce(0) { $0 + $1.videos }
         decisions = rule.pairs.flatMap { pair in

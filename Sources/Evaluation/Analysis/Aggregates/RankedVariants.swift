@@ -62,10 +62,10 @@ public struct RankedVariants: Sendable, Codable, Equatable {
     private static func blocks(of variantIDs: [String], _ samples: [String: Set<String>]) -> [[String]] {
         var blockSamples: [Set<String>] = []
         for variantID in variantIDs {
-            let own = samples[variantID] ?? []
-            let touched = blockSamples.filter { !$0.isDisjoint(with: own) }
-            blockSamples.removeAll { !$0.isDisjoint(with: own) }
-            blockSamples.append(touched.reduce(own) { $0.union($1) })
+            let variantSamples = samples[variantID] ?? []
+            let touched = blockSamples.filter { !$0.isDisjoint(with: variantSamples) }
+            blockSamples.removeAll { !$0.isDisjoint(with: variantSamples) }
+            blockSamples.append(touched.reduce(variantSamples) { $0.union($1) })
         }
         let scored = variantIDs.filter { samples[$0]?.isEmpty == false }
         return scored.grouped { variantID in
@@ -127,8 +127,8 @@ package struct Shortage: Hashable, Sendable {
         func all(_ kept: [String: Set<String>]) -> [String: Shortage] {
             let counts = [String: Int](kept.values.joined().map { ($0, 1) }, uniquingKeysWith: +)
             let expected = counts.filter { 2 * $0.value >= kept.count }
-            let found = kept.compactMapValues { own in
-                Shortage(own.count { expected[$0] != nil }, of: expected.count)
+            let found = kept.compactMapValues { variantSamples in
+                Shortage(variantSamples.count { expected[$0] != nil }, of: expected.count)
             }
             // Without those that lack samples, others may have to be expected.
             return found.isEmpty
@@ -199,9 +199,9 @@ package struct CommonSamples: Sendable {
                 continue
             }
             var all = common(samples.keys, Shortage.all(samples))
-            let own = all.variantIDs.compactMap { samples[$0] }
-            all.names = own.dropFirst().reduce(own.first ?? []) { $0.intersection($1) }
-            all.isPartial = !all.names.isEmpty && own.contains { $0.count > all.names.count }
+            let sampleSets = all.variantIDs.compactMap { samples[$0] }
+            all.names = sampleSets.dropFirst().reduce(sampleSets.first ?? []) { $0.intersection($1) }
+            all.isPartial = !all.names.isEmpty && sampleSets.contains { $0.count > all.names.count }
             all.categories = Set(
                 scores.lazy.filter { all.names.contains($0.video.sample) }.map(\.video.category))
             found[metric] = all

@@ -145,8 +145,8 @@ extension VBenchDimension.Mode {
 extension Report {
     /// VBench-I2V's totals, unless the report has only the six dimensions that it shares with the other leaderboard.
     package var shownTotals: [VBenchTotals] {
-        let own = VBenchTotals.dimensions.filter { $0.part == .i2v }.map(\.metric)
-        return vbenchScores.isEmpty || content.metrics.contains { own.contains($0.id) } ? totals : []
+        let i2vMetrics = VBenchTotals.dimensions.filter { $0.part == .i2v }.map(\.metric)
+        return vbenchScores.isEmpty || content.metrics.contains { i2vMetrics.contains($0.id) } ? totals : []
     }
 
     /// The weights of the metrics behind a score.

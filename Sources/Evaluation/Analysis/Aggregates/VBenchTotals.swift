@@ -165,9 +165,9 @@ private struct DimensionScores {
         var sums: [String: Double] = [:]
         for dimension in VBenchTotals.dimensions {
             let slope = dimension.share(of: part) / (dimension.upper - dimension.lower)
-            guard slope > 0, let own = deviations[dimension.metric] else { continue }
-            guard own.count > 1 else { return nil }
-            for (sample, deviation) in own { sums[sample, default: 0] += slope * deviation }
+            guard slope > 0, let bySample = deviations[dimension.metric] else { continue }
+            guard bySample.count > 1 else { return nil }
+            for (sample, deviation) in bySample { sums[sample, default: 0] += slope * deviation }
         }
         return sums
     }

@@ -224,8 +224,8 @@ package final class Evidence: Sendable {
         // The scores have been tested already.
         var values = pair.model
         values.set?.sampleScores = nil
-        let own = ColumnPair(values, pair.baseline).assessment(method)
-        return own?.limited(toShare: equivalenceShare, samples: test.samples ?? 0)
+        let assessment = ColumnPair(values, pair.baseline).assessment(method)
+        return assessment?.limited(toShare: equivalenceShare, samples: test.samples ?? 0)
             .tested(by: kernel, test, hasGroups: !content.sampleGroups.isEmpty)
     }
 

@@ -55,10 +55,12 @@ package struct ColumnPair {
     /// A sequential test ends where its run did, which took the margin from one of the two models. So it is made in that direction.
     private var isSequenceOfBaseline: Bool {
         guard let theirs = baseline.sequence else { return false }
-        guard let own = model.sequence else { return true }
-        guard own.order == theirs.order else { return theirs.order.lexicographicallyPrecedes(own.order) }
-        if own.baselines.contains(theirs.position) { return false }
-        return theirs.baselines.contains(own.position) || theirs.position > own.position
+        guard let sequence = model.sequence else { return true }
+        guard sequence.order == theirs.order else {
+            return theirs.order.lexicographicallyPrecedes(sequence.order)
+        }
+        if sequence.baselines.contains(theirs.position) { return false }
+        return theirs.baselines.contains(sequence.position) || theirs.position > sequence.position
     }
 
     /// Measures the difference. It has a verdict once its family is corrected.

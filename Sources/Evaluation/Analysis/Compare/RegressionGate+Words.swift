@@ -60,12 +60,12 @@ extension RegressionGate {
     }
 
     private var extraSamples: String? {
-        let own = comparison.run.content.scoredSamples
+        let scoredSamples = comparison.run.content.scoredSamples
         let theirs = comparison.baselineRun.content.scoredSamples
         let extra = comparison.pairs.map { pair in
             let model = comparison.run.content.variant(called: pair.variantID)?.id ?? ""
             let baseline = comparison.baselineRun.content.variant(called: pair.baseline)?.id ?? ""
-            return own[model]?.subtracting(theirs[baseline] ?? []).count ?? 0
+            return scoredSamples[model]?.subtracting(theirs[baseline] ?? []).count ?? 0
         }
         guard let most = extra.max(), most > 0, comparison.columns.allSatisfy({ $0.sequence == nil }) else {
             return nil

@@ -206,8 +206,8 @@ extension RunComparison {
                 .reduce(into: [:]) { $0[$1.video.sample, default: []].insert($1.video.seed) }
         }
         let theirs = seeds(of: pair.baseline, in: baselineRun.content)
-        let common = seeds(of: pair.variantID, in: run.content).compactMap { sample, own in
-            theirs[sample].map { (own, $0) }
+        let common = seeds(of: pair.variantID, in: run.content).compactMap { sample, sampleSeeds in
+            theirs[sample].map { (sampleSeeds, $0) }
         }
         // A video without a seed is paired with every seed.
         return !common.isEmpty && common.allSatisfy { $0.isDisjoint(with: $1) && !$0.union($1).contains(nil) }

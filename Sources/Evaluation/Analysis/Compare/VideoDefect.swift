@@ -42,11 +42,13 @@ package struct VideoDefect: Sendable, Encodable {
         }
     }
 
-    private static func matches(_ own: [ReportContent.Timeline], _ others: [ReportContent.Timeline])
+    private static func matches(_ timelines: [ReportContent.Timeline], _ others: [ReportContent.Timeline])
         -> [Match<ReportContent.Timeline>]
     {
         let theirs = Dictionary(grouping: others, by: \.video.sample)
-        return own.flatMap { Match.all(of: $0, among: theirs[$0.video.sample] ?? [], seed: \.video.seed) }
+        return timelines.flatMap {
+            Match.all(of: $0, among: theirs[$0.video.sample] ?? [], seed: \.video.seed)
+        }
     }
 
     /// - Returns: nil if none of the model's videos was inspected.
@@ -55,8 +57,8 @@ package struct VideoDefect: Sendable, Encodable {
         let ids = zip(reports, [pair.variantID, pair.baseline]).map {
             $0.content.variant(called: $1)?.id ?? ""
         }
-        let own = timelines(of: ids[0], in: reports[0].content)
-        guard !own.isEmpty else { return nil }
+        let ownTimelines = timelines(of: ids[0], in: reports[0].content)
+        guard !ownTimelines.isEmpty else { return nil }
 
         let flaws = reports[0].aggregates.flaws.confounds(
             between: ids[0], ids[1], of: reports[1].aggregates.flaws)
@@ -66,13 +68,14 @@ package struct VideoDefect: Sendable, Encodable {
             }
             let samples = found.samples.sorted()
             let examples = samples.prefix(3).joined(separator: ", ") + (samples.count > 3 ? ", …" : "")
-            let isZoom = flaw == .frozen && own.areFreezesZooms
+            let isZoom = flaw == .frozen && ownTimelines.areFreezesZooms
             return "\(isZoom ? "only zooms" : "has \(flaw.title)") in \(found.difference.videos ?? 0) of "
-                + "\(CountText.text(own.count, "video")), unlike the baseline (\(examples))"
+                + "\(CountText.text(ownTimelines.count, "video")), unlike the baseline (\(examples))"
         }
         let texts: [Kind: String?] = [
             .blank: text(of: .blank), .frozen: text(of: .frozen),
-            .motion: lossOfMotion(in: matches(own, timelines(of: ids[1], in: reports[1].content)))?.text,
+            .motion: lossOfMotion(in: matches(ownTimelines, timelines(of: ids[1], in: reports[1].content)))?
+                .text,
         ]
         return Kind.allCases.compactMap { kind in
             texts[kind]?.map {

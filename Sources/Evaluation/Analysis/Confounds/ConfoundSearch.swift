@@ -149,11 +149,11 @@ struct Intentions: Sendable {
         let factors = design.factors.filter { $0.kind == .setting || $0.kind == .component }
         return factors.compactMap { factor in
             guard factor.name != VariantSetting.weights,
-                let own = variant.settings?.first(where: { $0.name == factor.name }),
+                let setting = variant.settings?.first(where: { $0.name == factor.name }),
                 let other = baseline.settings?.first(where: { $0.name == factor.name }),
-                own.value != other.value, own.origin != .name
+                setting.value != other.value, setting.origin != .name
             else { return nil }
-            return Match(model: own, baseline: other)
+            return Match(model: setting, baseline: other)
         }
     }
 }

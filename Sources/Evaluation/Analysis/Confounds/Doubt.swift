@@ -192,12 +192,14 @@ extension [Doubt.Entry] {
     private var oriented: [Doubt.Entry] {
         let first = self[0].doubt.difference
         return map { entry in
-            let own = entry.doubt.difference
-            guard !own.kind.isFlaw, own.value == first.baselineValue, own.baselineValue == first.value else {
+            let difference = entry.doubt.difference
+            guard !difference.kind.isFlaw, difference.value == first.baselineValue,
+                difference.baselineValue == first.value
+            else {
                 return entry
             }
             var doubt = entry.doubt
-            doubt.difference = own.reversed
+            doubt.difference = difference.reversed
             return Doubt.Entry(doubt, in: entry.metric, variant: entry.other, other: entry.variant)
         }
     }

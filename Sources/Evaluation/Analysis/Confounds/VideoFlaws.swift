@@ -102,10 +102,10 @@ struct VideoFlaws: Sendable {
 
     private static func differences(of match: Match<Video>) -> [BasisDifference] {
         Set(match.model.extents.keys).union(match.baseline.extents.keys).compactMap { kind in
-            let own = match.model.extents[kind, default: 0]
+            let extent = match.model.extents[kind, default: 0]
             let theirs = match.baseline.extents[kind, default: 0]
-            guard min(own, theirs) == 0 || abs(own - theirs) >= notableGap else { return nil }
-            return BasisDifference(kind: kind, value: "\(own)", baselineValue: "\(theirs)")
+            guard min(extent, theirs) == 0 || abs(extent - theirs) >= notableGap else { return nil }
+            return BasisDifference(kind: kind, value: "\(extent)", baselineValue: "\(theirs)")
         }
     }
 }

@@ -38,17 +38,18 @@ package struct ScoreBasis: Sendable, Hashable {
     /// The ways in which two scores were not computed alike, without those that are too small to matter.
     func notableDifferences(from other: ScoreBasis) -> [BasisDifference] {
         differences(from: other).filter { difference in
-            let own = difference.numbers
+            let numbers = difference.numbers
             let theirs = difference.reversed.numbers
             switch difference.kind {
             // Options that one command gives its models are meant to differ.
             case .frames, .crop: return run == nil || run != other.run
             // Another crop explains another size, and is either intended or named itself.
             case .size:
-                return values[.crop] == other.values[.crop] && !zip(own, theirs).allSatisfy(Self.areNearSides)
-            case .length: return zip(own, theirs).contains { !Self.areNearLengths($0, $1) }
-            case .rate: return zip(own, theirs).contains { FrameSelection.areDifferent($0, $1) }
-            case .bars: return zip(own, theirs).contains { abs($0 - $1) >= Double(FrameCrop.notableBars) }
+                return values[.crop] == other.values[.crop]
+                    && !zip(numbers, theirs).allSatisfy(Self.areNearSides)
+            case .length: return zip(numbers, theirs).contains { !Self.areNearLengths($0, $1) }
+            case .rate: return zip(numbers, theirs).contains { FrameSelection.areDifferent($0, $1) }
+            case .bars: return zip(numbers, theirs).contains { abs($0 - $1) >= Double(FrameCrop.notableBars) }
             case .compression: return PixelEncoding.areDifferent(difference.value, difference.baselineValue)
             default: return true
             }

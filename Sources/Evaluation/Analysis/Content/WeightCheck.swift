@@ -77,8 +77,10 @@ extension [WeightCheck] {
         let order: [WeightCheck.Verdict] = [.failed, .warning, .passed, .notChecked]
         let networks = grouped(by: \.network)
         return order.compactMap { verdict -> String? in
-            let names = networks.filter { own in order.first(where: own.map(\.verdict).contains) == verdict }
-                .map(\.[0].network)
+            let names = networks.filter { checks in
+                order.first(where: checks.map(\.verdict).contains) == verdict
+            }
+            .map(\.[0].network)
             guard !names.isEmpty else { return nil }
             let count = CountText.text(names.count, "network")
             return switch verdict {

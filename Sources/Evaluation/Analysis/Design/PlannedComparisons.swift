@@ -77,19 +77,21 @@ struct PlannedComparisons {
         let shapes = withFactor.map { Set($0.levels.keys) }.uniqued()
         var steps: [Design.Step] = []
         for variant in withFactor {
-            let own = variant.levels[name] ?? ""
+            let level = variant.levels[name] ?? ""
             for shape in shapes where shape.isSubset(of: variant.levels.keys) {
                 var key = variant.levels.filter { shape.contains($0.key) }
-                for partner in partners[own] ?? [] where partner.isLater || shape.count < variant.levels.count
-                {
+                for partner in partners[level] ?? []
+                where partner.isLater || shape.count < variant.levels.count {
                     key[name] = partner.level
                     guard let other = ids[key] else { continue }
                     var step: Design.Step =
                         partner.isLater
                         ? .init(
-                            factor: name, from: own, to: partner.level, baseline: variant.id, variant: other)
+                            factor: name, from: level, to: partner.level, baseline: variant.id, variant: other
+                        )
                         : .init(
-                            factor: name, from: partner.level, to: own, baseline: other, variant: variant.id)
+                            factor: name, from: partner.level, to: level, baseline: other, variant: variant.id
+                        )
                     step.isRemoval = factor.kind == .component
                     steps.append(step)
                 }

@@ -162,10 +162,10 @@ extension SlurmStatus.Task {
             let plan = try run.decodedPlan()
             let testSet = division.add(plan, samples: try store.samples(run: run.id))
             let part = testSet.applied(to: .shard(try Shard(position: shard, of: jobs.shards)))
-            let own = part.videos(try store.videos(run: run.id))
-            runVideos += own
-            scores += try store.countScores(run: run.id, videos: own.map(\.id))[.finished] ?? 0
-            if reason == nil, let failed = own.first(where: { $0.status == .failed }) {
+            let ownVideos = part.videos(try store.videos(run: run.id))
+            runVideos += ownVideos
+            scores += try store.countScores(run: run.id, videos: ownVideos.map(\.id))[.finished] ?? 0
+            if reason == nil, let failed = ownVideos.first(where: { $0.status == .failed }) {
                 reason =
                     "\(failed.sample) (\(plan.variants[failed.variantIndex].id), seed \(failed.seed)): \(failed.reason ?? "")"
             }

@@ -43,9 +43,9 @@ struct StudyDesign {
         return assigned.enumerated().map { pages(of: $0, $1, &random) }
     }
 
-    private func pages(of rater: Int, _ own: [Int], _ random: inout SplitMix64) -> [BlindStudy.Task] {
-        var pages = random.permutation(own.count).map { index in
-            BlindStudy.Task(clips: Self.shuffled(items[own[index]], &random))
+    private func pages(of rater: Int, _ raterTasks: [Int], _ random: inout SplitMix64) -> [BlindStudy.Task] {
+        var pages = random.permutation(raterTasks.count).map { index in
+            BlindStudy.Task(clips: Self.shuffled(items[raterTasks[index]], &random))
         }
         guard !pages.isEmpty else { return [] }
         let repeats = checksPerRater / 4

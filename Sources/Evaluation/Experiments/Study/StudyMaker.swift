@@ -109,20 +109,20 @@ package struct StudyMaker {
             $0.video.sample
         }
         var byCategory: [String: [[JoinedReport.Video]]] = [:]
-        for (_, own) in videos.sorted(by: { $0.key < $1.key }) {
+        for (_, ownVideos) in videos.sorted(by: { $0.key < $1.key }) {
             let seeds = variantIDs.map { variantID in
-                Set(own.lazy.filter { $0.video.variantID == variantID }.map(\.video.seed))
+                Set(ownVideos.lazy.filter { $0.video.variantID == variantID }.map(\.video.seed))
             }
             let shared = seeds.dropFirst().reduce(seeds[0]) { $0.intersection($1) }
             let choices = variantIDs.map { variantID in
-                own.filter {
+                ownVideos.filter {
                     $0.video.variantID == variantID && (shared.isEmpty || shared.contains($0.video.seed))
                 }
             }
             let fewest = choices.map(\.count).min() ?? 0
             guard fewest > 0 else { continue }
             let seed = random.index(below: fewest)
-            byCategory[own[0].video.category, default: []].append(choices.map { $0[seed] })
+            byCategory[ownVideos[0].video.category, default: []].append(choices.map { $0[seed] })
         }
         guard !byCategory.isEmpty else {
             throw RunnerError.option(

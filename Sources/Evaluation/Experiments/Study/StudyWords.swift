@@ -15,8 +15,9 @@ extension StudyWords {
     package init(_ form: BlindStudy.Form, file: String? = nil) throws {
         let name = "\(form.rawValue).yaml"
         let standard = try Self.read(Self.template(form), file: name)
-        let own = try file.map { try Self.read(ManifestText.read($0), file: $0, known: standard) } ?? [:]
-        let entries = standard.merging(own) { $1 }
+        let customWords =
+            try file.map { try Self.read(ManifestText.read($0), file: $0, known: standard) } ?? [:]
+        let entries = standard.merging(customWords) { $1 }
         let questions = (entries["questions"]?.fields ?? []).map { question in
             let explanation = entries["explanations"]?.fields?.first { $0.name == question.name }
             return Question(id: question.name, text: question.text, explanation: explanation?.text)

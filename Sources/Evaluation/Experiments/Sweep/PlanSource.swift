@@ -194,13 +194,13 @@ package struct PlanSource: Sendable {
             return node
         }
         let pairs = try fields.map { key, value in
-            guard let written = key.string, let own = names[written] else { return (key, value) }
-            guard fields[own] == nil else {
+            guard let written = key.string, let currentName = names[written] else { return (key, value) }
+            guard fields[currentName] == nil else {
                 let problem = PlanProblem(
-                    line: key.mark?.line ?? 1, "“\(written)” is another name for “\(own)”; keep one")
+                    line: key.mark?.line ?? 1, "“\(written)” is another name for “\(currentName)”; keep one")
                 throw RunnerError.plan(file: name, problems: [problem])
             }
-            return (Node.scalar(.init(own, .implicit, .any, key.mark)), value)
+            return (Node.scalar(.init(currentName, .implicit, .any, key.mark)), value)
         }
         return .mapping(Node.Mapping(pairs, .implicit, fields.style, fields.mark))
     }

@@ -183,11 +183,13 @@ public struct ShardMerge {
         let runs = try plans.map { plan in
             let hash = try plan.hash
             let matching = hashes.indices.filter { hashes[$0] == hash }
-            let own =
+            let sameIndex =
                 matching.first { known[$0].1.invocation.reportFolder == plan.invocation.reportFolder }
                 ?? matching.first
             let named = known.firstIndex { $0.1.invocation.reportFolder == plan.invocation.reportFolder }
-            guard let index = own ?? named ?? known.firstIndex(where: { $0.1.testSet.id == plan.testSet.id })
+            guard
+                let index = sameIndex ?? named
+                    ?? known.firstIndex(where: { $0.1.testSet.id == plan.testSet.id })
             else {
                 throw RunnerError.unlike(
                     planFile, folder.path, what: "the test sets",

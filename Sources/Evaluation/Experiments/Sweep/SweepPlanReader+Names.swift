@@ -57,7 +57,7 @@ extension SweepPlanReader {
         // Every run of the authors' training ends in `final_checkpoint`.
         let ending = label(text, folders: 0)
         let isCommon = folders > 0 && all.allSatisfy { label($0, folders: 0) == ending }
-        let own = label(text, folders: folders)
-        return isCommon && !ending.contains(",") ? String(own.dropLast(ending.count + 1)) : own
+        let title = label(text, folders: folders)
+        return isCommon && !ending.contains(",") ? String(title.dropLast(ending.count + 1)) : title
     }
 }

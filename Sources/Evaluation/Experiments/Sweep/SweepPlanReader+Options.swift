@@ -10,13 +10,13 @@ extension SweepPlanReader {
         let given = commandLineSettings(for: models)
         // Bundled models keep the plan's value of a setting that only custom models are given.
         let replaced = given.filter { !$0.isForCustomModels }.map(\.name)
-        let own = settings(
+        let ownSettings = settings(
             in: fields, weightsField: "generator_weights", origin: .plan, for: models,
             except: Set(replaced + givenValues.fixedSettings))
 
         guard !models.isEmpty || givenSettings.isEmpty else {
             problems.add(Self.noModelTakesOptions, at: PlanProblem.commandLine)
-            return own
+            return ownSettings
         }
         let declared = given.compactMap { setting -> GivenSetting? in
             if setting.isForCustomModels { return setting }
@@ -35,7 +35,7 @@ extension SweepPlanReader {
             let setting = GivenSetting(option.key, .init(.text(value.text)), origin: .commandLine)
             return checked(setting, as: GeneratorOption(option.name, .text, help: ""))
         }
-        return own + declared + named
+        return ownSettings + declared + named
     }
 
     /// `--generator-option` tells custom models from bundled ones. In a plan with one kind, it is a setting like any other.
@@ -68,7 +68,7 @@ extension SweepPlanReader {
         for models: [ChosenGenerator], except replaced: Set<String> = []
     ) -> [GivenSetting] {
         let named = [weightsField: VariantSetting.weights, "negative_prompt": VariantSetting.negativePrompt]
-        let own = [weightsField, "negative_prompt"].compactMap { field -> GivenSetting? in
+        let settings = [weightsField, "negative_prompt"].compactMap { field -> GivenSetting? in
             guard let node = fields.node(field), let name = named[field], !replaced.contains(name) else {
                 return nil
             }
@@ -76,7 +76,7 @@ extension SweepPlanReader {
                 name, writtenAs: field, node, option: GeneratorOption(name, .text, help: ""), origin)
         }
         let listed = fields.node("options").map { options($0, origin: origin, for: models, except: replaced) }
-        return (listed ?? []) + own
+        return (listed ?? []) + settings
     }
 
     /// The settings under `options`. Each has to be one of some of the models; those of custom models are checked later.

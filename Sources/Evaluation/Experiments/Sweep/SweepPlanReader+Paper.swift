@@ -85,35 +85,37 @@ extension SweepPlanReader {
         let known =
             [kind.rawValue, "name", "caption", "latex_caption", "samples"] + Self.selectionKeys
             + (kind == .table ? Self.tableKeys : ["frames"])
-        guard let (subject, own) = named(entry, in: "\(kind.rawValue)s", "NAME", known: known) else {
+        guard let (subject, ownFields) = named(entry, in: "\(kind.rawValue)s", "NAME", known: known) else {
             return nil
         }
         func fields(with key: String) -> PlanFields {
-            own.flatMap { $0.node(key) == nil ? nil : $0 } ?? common
+            ownFields.flatMap { $0.node(key) == nil ? nil : $0 } ?? common
         }
         func texts(_ key: String) -> [String] { fields(with: key).texts(key)?.map(\.value) ?? [] }
 
-        var request = ExcerptRequest(kind, subject.value, name: own?.text("name")?.value)
-        request.options.caption = own?.text("caption")?.value
+        var request = ExcerptRequest(kind, subject.value, name: ownFields?.text("name")?.value)
+        request.options.caption = ownFields?.text("caption")?.value
         request.options.width = width(in: fields(with: "width"))
         request.variants = texts("variants")
         request.metrics = texts("metrics")
         // Released plans say `testSets`. An entry's own choice counts, whichever key the common one has.
         let keys = ["test_sets", "suites"]
-        request.testSets = keys.first { own?.node($0) != nil }.map(texts) ?? keys.flatMap(texts)
+        request.testSets = keys.first { ownFields?.node($0) != nil }.map(texts) ?? keys.flatMap(texts)
         request.samples = texts("samples")
         request.frames = texts("frames")
         request.categories = texts("categories")
         request.hidden = texts("hide")
-        request.options.latex.caption = own?.text("latex_caption")?.value
-        let both = [common, own].compactMap(\.self)
+        request.options.latex.caption = ownFields?.text("latex_caption")?.value
+        let both = [common, ownFields].compactMap(\.self)
         request.renamings = both.flatMap { pairs("rename", in: $0, example: "my_model: Ours") }
         request.latexNames = both.flatMap { pairs("latex", in: $0, example: "guidance: '$w$'") }
         request.citations = both.flatMap { pairs("cite", in: $0, example: "SEINE: chen2023seine") }
         if kind == .table {
             // Common `marks` and `bold` go to the tables that have verdicts.
             let hasVerdicts = request.hasVerdicts
-            func verdictFields(with key: String) -> PlanFields? { hasVerdicts ? fields(with: key) : own }
+            func verdictFields(with key: String) -> PlanFields? {
+                hasVerdicts ? fields(with: key) : ownFields
+            }
             let bold = verdictFields(with: "bold")?.word("bold", of: Report.Bold.allCases.map(\.rawValue))
             request.bold = bold.flatMap(Report.Bold.init) ?? .best
             let plain = TableStyle.plain(
@@ -121,13 +123,13 @@ extension SweepPlanReader {
                 hasMarks: verdictFields(with: "marks")?.flag("marks") ?? false)
             request.style =
                 fields(with: "style").word("style", of: ["plain", "full"]) == "full" ? .full : plain
-            readAdditions(to: &request, own: own, common: common)
+            readAdditions(to: &request, ownFields: ownFields, common: common)
         }
 
         // Common formats go to the entries that have them.
         let excerptFormats = OutputFormat.ofTables + OutputFormat.ofCharts
         let unsuited = excerptFormats.filter { !request.possibleFormats.contains($0) }.map(\.rawValue)
-        let formats = texts("formats").filter { own?.node("formats") != nil || !unsuited.contains($0) }
+        let formats = texts("formats").filter { ownFields?.node("formats") != nil || !unsuited.contains($0) }
         do {
             try request.setFormats(formats.isEmpty ? ["latex"] : formats)
             try request.check()
@@ -147,9 +149,9 @@ extension SweepPlanReader {
     }
 
     /// Common keys go to the tables that can have them. Rows from other papers do not belong into an ablation.
-    private func readAdditions(to request: inout ExcerptRequest, own: PlanFields?, common: PlanFields) {
+    private func readAdditions(to request: inout ExcerptRequest, ownFields: PlanFields?, common: PlanFields) {
         func fields(with key: String, takesCommon: Bool) -> PlanFields? {
-            own?.node(key) == nil && takesCommon ? common : own
+            ownFields?.node(key) == nil && takesCommon ? common : ownFields
         }
         let isOfMeans = request.isPlainTableOfMeans
         request.showsSeconds = fields(with: "seconds", takesCommon: isOfMeans)?.flag("seconds") ?? false

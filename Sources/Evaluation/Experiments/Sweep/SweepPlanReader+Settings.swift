@@ -68,7 +68,7 @@ extension SweepPlanReader {
             } catch {
                 // `--rows` gives all variants in one text, so that may have one twice.
                 var expected = AblationRows.expected(of: components)
-                if case RunnerError.option(_, let own, _, _) = error { expected = own }
+                if case RunnerError.option(_, let expectation, _, _) = error { expected = expectation }
                 problems.add("ablations: expected \(expected), found “\(name.value)”", at: name.line)
                 continue
             }

@@ -10,8 +10,8 @@ extension SweepPlanReader {
     /// What holds for all test sets. The settings of models are read with their `options`.
     func commonValues(_ fields: PlanFields) -> PlanValues {
         let replaced = givenValues.replacedNames
-        let own = fields.values { $0.isCommon && !replaced.contains($0.name) }
-        let values = checked(own.replaced(by: givenValues.of(\.isCommon)))
+        let entryValues = fields.values { $0.isCommon && !replaced.contains($0.name) }
+        let values = checked(entryValues.replaced(by: givenValues.of(\.isCommon)))
 
         if let quality = values["crf"], values["lossless"] != nil {
             problems.add("crf cannot be combined with “lossless: true”; remove one", at: quality.line)

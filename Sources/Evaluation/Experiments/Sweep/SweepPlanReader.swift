@@ -146,14 +146,15 @@ extension SweepPlanReader {
         var entries: [Plan.PlannedTestSet] = []
         for node in nodes {
             let lacksTestSet = needsNoTestSet && node.value.mapping != nil && node.value["test_set"] == nil
-            guard let (read, own) = lacksTestSet ? entry(ofFolders: node) : entry(ofTestSet: node) else {
+            guard let (read, ownFields) = lacksTestSet ? entry(ofFolders: node) : entry(ofTestSet: node)
+            else {
                 continue
             }
             var entry = read
-            if let own { addSettings(own, to: &entry, generators, common: common) }
+            if let ownFields { addSettings(ownFields, to: &entry, generators, common: common) }
             let given = givenValues.of(
                 testSet: node.value, among: nodes.map(\.value), testSetRegistry: testSetRegistry)
-            entry.values = checked(defaults.replaced(by: own?.values(of: \.isOfTestSet) ?? [:], given))
+            entry.values = checked(defaults.replaced(by: ownFields?.values(of: \.isOfTestSet) ?? [:], given))
             if let images = entry.values["images"], !entry.scoresFolders {
                 problems.add(
                     "images: the test set “\(entry.name)” has its own input images; remove it",
@@ -170,10 +171,10 @@ extension SweepPlanReader {
     }
 
     private func entry(ofTestSet node: Placed<Node>) -> (Plan.PlannedTestSet, PlanFields?)? {
-        guard let (id, own) = named(node, in: "test_sets", "ID", known: Self.testSetFields) else {
+        guard let (id, fields) = named(node, in: "test_sets", "ID", known: Self.testSetFields) else {
             return nil
         }
-        return testSetEntry(id, own).map { ($0, own) }
+        return testSetEntry(id, fields).map { ($0, fields) }
     }
 
     /// Scores the plan's folders as `score` does.
@@ -332,12 +333,12 @@ extension SweepPlanReader {
                     at: node.line)
                 continue
             }
-            guard let (id, own) = named(node, in: "models", "NAME", known: Self.modelFields) else {
+            guard let (id, ownFields) = named(node, in: "models", "NAME", known: Self.modelFields) else {
                 continue
             }
             let folderCount = folders.count
             defer {
-                let named = own?.word("protocol", of: ComparisonProtocol.names)
+                let named = ownFields?.word("protocol", of: ComparisonProtocol.names)
                 if folders.count > folderCount {
                     protocols.append(Placed(value: named, line: id.line))
                 } else if named != nil {
@@ -347,19 +348,19 @@ extension SweepPlanReader {
                 }
             }
             if VideoArgument.isManifest(path(id.value)) {
-                folders += words(of: [path(id.value)], id, own)
+                folders += words(of: [path(id.value)], id, ownFields)
             } else if id.value.hasSuffix(".json") {
-                imported(id, own, &importedModels)
+                imported(id, ownFields, &importedModels)
             } else if GeneratorRegistry.ids.contains(id.value) {
-                generators.append(generator(id.value, at: id.line, own))
+                generators.append(generator(id.value, at: id.line, ownFields))
             } else if let program = program(id.value) {
-                generators.append(generator(program, at: id.line, own))
+                generators.append(generator(program, at: id.line, ownFields))
             } else if let known = GeneratorRegistry.ids.spelt(like: id.value) {
-                generators.append(generator(known, at: id.line, own))
+                generators.append(generator(known, at: id.line, ownFields))
             } else if case let paths = VideoArgument.expanding(path(id.value)), !paths.isEmpty {
-                folders += words(of: paths, id, own)
+                folders += words(of: paths, id, ownFields)
             } else if Spelling(id.value) == Spelling(ChosenGenerator.smallModel) {
-                generators.append(smallModel(at: id.line, own))
+                generators.append(smallModel(at: id.line, ownFields))
             } else {
                 let known = GeneratorRegistry.ids + [ChosenGenerator.smallModel] + WorkerProgram.adapterNames
                 problems.addUnknown("model", id.value, known, at: id.line)
@@ -374,14 +375,14 @@ extension SweepPlanReader {
     }
 
     /// - Parameter paths: what the entry stands for.
-    private func words(of paths: [String], _ entry: Placed<String>, _ own: PlanFields?) -> [String] {
+    private func words(of paths: [String], _ entry: Placed<String>, _ fields: PlanFields?) -> [String] {
         for field in ["options", "weights", "negative_prompt"] {
-            guard let odd = own?.node(field) else { continue }
+            guard let odd = fields?.node(field) else { continue }
             problems.add(
                 "models: “\(entry.value)” has finished videos, which take no “\(field)”; remove it",
                 at: odd.line)
         }
-        return own?.text("name").map { ["\($0.value)=\(path(entry.value))"] } ?? paths
+        return fields?.text("name").map { ["\($0.value)=\(path(entry.value))"] } ?? paths
     }
 
     /// The full path of a program beside the plan, or the name of an adapter; nil for neither.
@@ -394,15 +395,15 @@ extension SweepPlanReader {
             ? name : path
     }
 
-    private func generator(_ id: String, at line: Int, _ own: PlanFields?) -> NamedGenerator {
+    private func generator(_ id: String, at line: Int, _ fields: PlanFields?) -> NamedGenerator {
         var generator = NamedGenerator(
             choice: ChosenGenerator(
                 id, place: .init(file: file, line: isImplied ? PlanProblem.commandLine : line)), line: line)
-        guard let own else { return generator }
-        generator.optionsLine = own.node("options")?.line
+        guard let fields else { return generator }
+        generator.optionsLine = fields.node("options")?.line
         generator.choice.settings = settings(
-            in: own, weightsField: "weights", origin: .model, for: [generator.choice])
-        if let name = own.text("name") {
+            in: fields, weightsField: "weights", origin: .model, for: [generator.choice])
+        if let name = fields.text("name") {
             if name.value.allSatisfy(\.isWhitespace) {
                 problems.add("name: expected a display name, found “\(name.value)”", at: name.line)
             }
@@ -411,20 +412,20 @@ extension SweepPlanReader {
         return generator
     }
 
-    private func smallModel(at line: Int, _ own: PlanFields?) -> NamedGenerator {
-        if let weights = own?.node("weights") {
+    private func smallModel(at line: Int, _ fields: PlanFields?) -> NamedGenerator {
+        if let weights = fields?.node("weights") {
             problems.add(
                 "models: “small” has its own weights; remove “weights”, or write “consisti2v”",
                 at: weights.line)
         }
-        var small = generator(ConsistI2VGenerator.id, at: line, own)
+        var small = generator(ConsistI2VGenerator.id, at: line, fields)
         small.choice.weights = ChosenGenerator.smallModel
         return small
     }
 
-    private func imported(_ name: Placed<String>, _ own: PlanFields?, _ importedModels: inout [Imported]) {
+    private func imported(_ name: Placed<String>, _ fields: PlanFields?, _ importedModels: inout [Imported]) {
         for field in Self.modelFields.dropFirst().dropLast() {
-            guard let odd = own?.node(field) else { continue }
+            guard let odd = fields?.node(field) else { continue }
             problems.add(
                 "models: “\(name.value)” is an imported model, which takes no “\(field)”; remove it",
                 at: odd.line)
@@ -471,10 +472,10 @@ extension SweepPlanReader {
     /// - Parameter common: what the plan or the command line says.
     private func sharedProtocol(of models: Models, _ common: String?) -> String? {
         guard let shared = common ?? models.protocols.compactMap(\.value).first else { return nil }
-        for own in models.protocols where own.value ?? common ?? Variant.nativeProtocol != shared {
+        for given in models.protocols where given.value ?? common ?? Variant.nativeProtocol != shared {
             problems.add(
-                "contradictory protocols: other videos have \(shared), and these \(own.value ?? Variant.nativeProtocol); "
-                    + "give all folders the same “protocol”", at: own.line)
+                "contradictory protocols: other videos have \(shared), and these \(given.value ?? Variant.nativeProtocol); "
+                    + "give all folders the same “protocol”", at: given.line)
         }
         return shared
     }

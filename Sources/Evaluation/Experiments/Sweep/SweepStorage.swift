@@ -75,10 +75,12 @@ final class SweepStorage: ResultStorage {
     func take(_ work: [EarlierWork], into store: Store, observer: any RunObserver) throws {
         if part.isShard { try store.renewExperiment() } else { try folder.supersedeShards(in: store) }
 
-        let own = [folder, backup?.folder].compactMap(\.self)
-        let sources = own.map(\.whole).uniqued().flatMap { [$0] + $0.shardFolders.map(SweepFolder.init) }
+        let mainFolders = [folder, backup?.folder].compactMap(\.self)
+        let sources = mainFolders.map(\.whole).uniqued().flatMap {
+            [$0] + $0.shardFolders.map(SweepFolder.init)
+        }
         var count = 0
-        for source in sources where !own.contains(source) && source.lastSaved != nil {
+        for source in sources where !mainFolders.contains(source) && source.lastSaved != nil {
             if interruption.isRequested { break }
             func take() throws {
                 for testSet in work {

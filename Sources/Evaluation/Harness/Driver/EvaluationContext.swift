@@ -72,11 +72,11 @@ package struct EvaluationContext: Sendable {
     /// The databases of the other results folders in `runs/` and of their shards, if the command may take their finished work.
     var neighbours: [String] {
         guard folder.isDefault, !recomputes else { return [] }
-        let own = Set(stores.map { $0.parentFolder.realFolder })
+        let usedFolders = Set(stores.map { $0.parentFolder.realFolder })
         let folders = FolderAlias.otherNames(in: ResultFolder.root).map { "\(ResultFolder.root)/\($0)" }
         let ofShards = folders.flatMap { Store.paths(in: $0 + "/shards") }
         return (Store.paths(in: ResultFolder.root) + ofShards).filter {
-            !own.contains($0.parentFolder.realFolder)
+            !usedFolders.contains($0.parentFolder.realFolder)
         }
     }
 

@@ -133,20 +133,20 @@ extension EvaluationDriver {
         let ofImages = plan.samples.compactMap(\.imageHash).map(PictureFindings.key(of:))
         let extractors = FeatureCache(store, plan.plan).extractors(
             of: plan.metrics.map(\.descriptor).frameFeatures)
-        var own = try store.features(of: contents, by: extractors)
+        var storedFeatures = try store.features(of: contents, by: extractors)
         var lenders: [String] = []
         for other in others {
             guard
                 let neighbour = try? Store(neighbourAt: other),
                 let theirs = try? neighbour.features(of: contents, by: extractors),
-                !theirs.isSubset(of: own)
+                !theirs.isSubset(of: storedFeatures)
             else { continue }
             lenders.append(other)
             do {
-                let wanted = theirs.subtracting(own).map(\.content)
+                let wanted = theirs.subtracting(storedFeatures).map(\.content)
                 let missing = Set(wanted + wanted.compactMap { findings[$0] }).union(ofImages)
                 try store.copy(.features(of: missing, kernels: Compute.current.kernels), from: other)
-                own = try store.features(of: contents, by: extractors)
+                storedFeatures = try store.features(of: contents, by: extractors)
             } catch StoreError.locked {
                 // Another process takes features from this store at the same time; they are computed instead.
                 continue
@@ -163,9 +163,9 @@ extension EvaluationDriver {
         guard !request.task.isGenerating, !context.recomputes,
             try store?.runs().contains(where: { $0.planHash == hash }) != true
         else { return [] }
-        let own = URL(fileURLWithPath: context.storePath).standardizedFileURL
-        let around = own.deletingLastPathComponent().deletingLastPathComponent()
-        return Store.paths(in: around.path).filter { $0 != own.path }
+        let storeFile = URL(fileURLWithPath: context.storePath).standardizedFileURL
+        let around = storeFile.deletingLastPathComponent().deletingLastPathComponent()
+        return Store.paths(in: around.path).filter { $0 != storeFile.path }
     }
 
     /// Says which videos are no longer those of the last run.

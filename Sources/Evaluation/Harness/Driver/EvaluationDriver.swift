@@ -386,8 +386,9 @@ package struct EvaluationDriver: Sendable {
             let plan = assigned.resolved
             let part = division.add(plan.plan, samples: plan.samples).applied(to: part)
             // With a stopping rule, every worker needs the scores of all; they share each test's videos through claims.
-            let own: RunPart = plan.plan.hashed.stopping == nil ? .shard(part.divided(into: shard)) : .whole
-            let runner = try runner(for: assigned, in: store, part: own, observer, interruption)
+            let workerPart: RunPart =
+                plan.plan.hashed.stopping == nil ? .shard(part.divided(into: shard)) : .whole
+            let runner = try runner(for: assigned, in: store, part: workerPart, observer, interruption)
             runner.recordsEnd = false
             return Results(outcomes: [try runner.run()])
         }

@@ -150,7 +150,7 @@ package final class Runner {
         get throws { try recorded.wasFinished && recorded.store.isSuperseded(run: recorded.id) }
     }
 
-    private func runSuccessor(after own: RunOutcome) throws -> RunOutcome {
+    private func runSuccessor(after firstOutcome: RunOutcome) throws -> RunOutcome {
         let next = try makeSuccessor()
         successor = next
         next.delegate = delegate
@@ -162,7 +162,7 @@ package final class Runner {
 
         var outcome = try next.run()
         outcome.work.generated += share.done.generated
-        outcome.newVideos? += own.newVideos ?? 0
+        outcome.newVideos? += firstOutcome.newVideos ?? 0
         return outcome
     }
 

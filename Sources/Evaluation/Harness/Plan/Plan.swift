@@ -106,7 +106,7 @@ extension Plan {
         let selected = testSets.filter(\.isSelected)
         let known = selected.map(\.name)
         let wanted = try part.testSets.flatMap { name -> [String] in
-            if let own = known.spelt(like: name) { return [own] }
+            if let spelling = known.spelt(like: name) { return [spelling] }
             // The id of a test set stands for all entries that run it.
             let entries = selected.filter { Spelling($0.id) == Spelling(name) }.map(\.name)
             guard !entries.isEmpty else {
@@ -168,8 +168,8 @@ extension Plan {
         return folders.indices.map { index in
             // In `a/{suite}/videos` and `b/{suite}/videos`, the last part names no model.
             let others = parts.indices.filter { $0 != index }.map { parts[$0] }
-            let own = parts[index].last { part in !others.contains { $0.contains(part) } }
-            return own.map { "\($0)=\(folders[index])" } ?? folders[index]
+            let distinctPart = parts[index].last { part in !others.contains { $0.contains(part) } }
+            return distinctPart.map { "\($0)=\(folders[index])" } ?? folders[index]
         }
     }
 

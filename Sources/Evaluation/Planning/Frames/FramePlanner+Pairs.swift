@@ -124,7 +124,7 @@ extension FramePlanner {
                 fitting.matchesSize && pair.selection.referenceFit == nil && clips.cuts == nil
             try readHeaders(
                 of: video, and: path, into: &pair, clips.cuts, findsBars: mayCropReference, &reader)
-            guard let own = pair.video, let real = pair.real else { continue }
+            guard let header = pair.video, let real = pair.real else { continue }
             let name =
                 (frames.variants.count > 1 ? "\(video.variant.id)/" : "")
                 + (video.path?.fileName ?? sample.id)
@@ -138,9 +138,9 @@ extension FramePlanner {
             case .shortReference: kinds.append(.shortReference)
             case .stride, .open: break
             }
-            if mayCropReference, own.size.hasOtherShape(than: real.size) { kinds.append(.aspectRatio) }
+            if mayCropReference, header.size.hasOtherShape(than: real.size) { kinds.append(.aspectRatio) }
             remarks += kinds.map {
-                Remark(kind: $0, variant: video.variant.id, name: name, video: own, reference: real)
+                Remark(kind: $0, variant: video.variant.id, name: name, video: header, reference: real)
             }
         }
         result.facts = remarks.grouped(by: \.kind).map(Self.fact)
@@ -154,13 +154,13 @@ extension FramePlanner {
     ) throws {
         let selection = pair.selection
         let expected = cuts?.rules[video.address.variantIndex].format ?? video.expected
-        guard var own = try video.path.map({ try reader.header(of: $0) }) ?? expected else { return }
+        guard var header = try video.path.map({ try reader.header(of: $0) }) ?? expected else { return }
         var crop = selection.crop
         if crop == .auto, findsBars, let file = video.path {
             crop = try reader.picture(of: file).map(FrameCrop.window)
         }
-        own.apply(rate: selection.rate, crop: crop)
-        if video.isCustom { own.frames = video.declaredFrames }
+        header.apply(rate: selection.rate, crop: crop)
+        if video.isCustom { header.frames = video.declaredFrames }
 
         let source = cuts?.sources[video.address.sample]
         guard var real = try source?.header ?? reader.header(of: path) else { return }
@@ -169,17 +169,17 @@ extension FramePlanner {
                 rate: frames.selection(ofReference: try? FileHash.of(path)).referenceRate,
                 crop: selection.referenceCrop)
         }
-        if own.rate != real.rate || own.rate == nil || video.isCustom {
-            own.frames = try own.frames ?? video.path.flatMap { try reader.length(of: $0) }
+        if header.rate != real.rate || header.rate == nil || video.isCustom {
+            header.frames = try header.frames ?? video.path.flatMap { try reader.length(of: $0) }
             if source == nil {
-                let limit = own.frames.map {
+                let limit = header.frames.map {
                     VideoHeader.lengthBeyond(
-                        $0, stride: real.rate(over: own) ?? 1, offset: selection.offset ?? 0)
+                        $0, stride: real.rate(over: header) ?? 1, offset: selection.offset ?? 0)
                 }
                 real.frames = try reader.length(of: path, exactUpTo: video.isCustom ? .max : limit ?? .max)
             }
         }
-        pair.video = own
+        pair.video = header
         pair.real = real
         pair.inputFrame = source?.inputFrame ?? 0
     }
@@ -188,26 +188,26 @@ extension FramePlanner {
         of pair: inout PlannedPair, _ video: Video, name: String, hasProtocol: Bool
     ) throws {
         let selection = pair.selection
-        guard let own = pair.video, let real = pair.real, selection.alignment != .index,
+        guard let header = pair.video, let real = pair.real, selection.alignment != .index,
             selection.referenceStride == nil
         else { return }
 
         if selection.alignment == .time {
-            guard real.rate(over: own) != nil else {
+            guard real.rate(over: header) != nil else {
                 throw RunnerError.option(
                     "--align", expected: "known frame rates for “time”",
-                    found: "\(own.rate == nil ? "" : "the reference of ")\(name), which states none",
-                    advice: "Give the rate with \(own.rate == nil ? "--fps" : "--reference-fps").")
+                    found: "\(header.rate == nil ? "" : "the reference of ")\(name), which states none",
+                    advice: "Give the rate with \(header.rate == nil ? "--fps" : "--reference-fps").")
             }
-            pair.pace = ClipPace(followingRatesOf: own, in: real)
+            pair.pace = ClipPace(followingRatesOf: header, in: real)
             if video.isCustom { pair.pendingRule = .ratesAlone }
             return
         }
 
-        pair.pace = ClipPace(of: own, in: real, inputFrame: pair.inputFrame, offset: selection.offset ?? 0)
+        pair.pace = ClipPace(of: header, in: real, inputFrame: pair.inputFrame, offset: selection.offset ?? 0)
         if hasProtocol {
             // A dataset that prescribes no stride pairs its longer videos by time.
-            if pair.pace == .open { pair.pace = ClipPace(followingRatesOf: own, in: real) }
+            if pair.pace == .open { pair.pace = ClipPace(followingRatesOf: header, in: real) }
             return
         }
         if let stride = video.modelStride {

@@ -157,8 +157,8 @@ struct FramePlanner: Sendable {
         }
         let needed = videos.filter { frames.variants[$0.address.variantIndex].rate == nil }
         let paths = Set(needed.compactMap(\.path))
-        let own = try rates(of: found.filter { $0.video.map(paths.contains) ?? false })
-        for video in needed { frames.rates[video.address.key] = video.path.flatMap { own[$0] } }
+        let foundRates = try rates(of: found.filter { $0.video.map(paths.contains) ?? false })
+        for video in needed { frames.rates[video.address.key] = video.path.flatMap { foundRates[$0] } }
         for (path, rate) in try rates(of: frames.shared.referenceRate == nil ? references : []).sorted(by: <)
         {
             if let content = try? FileHash.of(path) { frames.referenceRates[content] = rate }

@@ -38,13 +38,13 @@ extension PlanResolver {
         finished.append(try folders(configuration, of: selection, in: testSet, patterns))
 
         let references = try GivenReferences(configuration.reference)
-        let own = Self.realVideos(of: testSet, in: files, namedBy: references)
+        let realVideos = Self.realVideos(of: testSet, in: files, namedBy: references)
         var sources = RunSources(
             testSet: testSet, selection: selection,
             weights: configuration.metricWeights(on: testSet.definition),
             finished: finished, references: references,
             matching: try ClipMatching(
-                own.isEmpty ? references.videos : [], with: testSet.samples, configuration),
+                realVideos.isEmpty ? references.videos : [], with: testSet.samples, configuration),
             files: testSet.files, notes: finished.summary.map(Note.routine),
             groups: RunSources.groups(of: samples))
         sources.files?.select(samples.count)
@@ -61,7 +61,7 @@ extension PlanResolver {
         sources.warnings += sources.matching.warnings.texts
         sources.generators = generators
         sources.readInput = try firstFrames(of: samples, in: testSet)
-        sources.testSetVideos = own
+        sources.testSetVideos = realVideos
         sources.scoresRealClips = configuration.scoresRealClips && testSet.definition.source != .procedural
         return sources
     }
@@ -148,10 +148,10 @@ extension PlanResolver {
         let isByOrder = configuration.match == .order
 
         // A correction needs the videos of all samples.
-        let mayFillGap = all.grouped(by: \.model).contains { own in
-            let served = own.map(\.sample.id).filter(selected.contains)
+        let mayFillGap = all.grouped(by: \.model).contains { ownRows in
+            let served = ownRows.map(\.sample.id).filter(selected.contains)
             let seeds = served.grouped(by: \.self).map(\.count).max() ?? 1
-            return !own.allSatisfy(\.hasSample) && served.count < seeds * selected.count
+            return !ownRows.allSatisfy(\.hasSample) && served.count < seeds * selected.count
         }
         let needsAll = isByOrder || mayFillGap
         var starts = try InputImageCheck(
@@ -169,8 +169,8 @@ extension PlanResolver {
 
         let rows = starts.check.table.rows
         let table = isByOrder ? starts.check.table : found.table
-        let variants = zip(table.importedModels, table.models).map { importedModel, own in
-            var model = PlannedVariant(importedModel, label: table.rows[own[0]].label)
+        let variants = zip(table.importedModels, table.models).map { importedModel, modelRows in
+            var model = PlannedVariant(importedModel, label: table.rows[modelRows[0]].label)
             model.wrongStarts = starts.wrongStarts(of: importedModel.name)
             return model
         }

@@ -82,8 +82,8 @@ package struct PlannedRatings: Sendable {
         let ids = metrics.map(\.descriptor.id)
         columns += plan.metrics.filter { ids.contains($0.id) }
         let names = Set(metrics.map(\.name))
-        for own in table.entries.filter({ names.contains($0.metric) }).grouped(by: \.variantID) {
-            let name = own[0].variantID
+        for ownEntries in table.entries.filter({ names.contains($0.metric) }).grouped(by: \.variantID) {
+            let name = ownEntries[0].variantID
             let id = variants.called(name)?.id ?? variants.map(\.id).spelt(like: name)
             guard
                 let position = variants.firstIndex(where: { $0.id == name })
@@ -95,7 +95,7 @@ package struct PlannedRatings: Sendable {
                         "it rates “\(name)”, but the models are \(variants.map(\.id).joined(separator: ", ")); "
                         + "name them in a column “model”")
             }
-            for entry in own {
+            for entry in ownEntries {
                 entries[Key(variantIndex: position, sample: entry.sample, seed: entry.index), default: []]
                     .append(
                         entry)

@@ -53,9 +53,9 @@ extension RunPlan.Hashed {
 extension RunPlan {
     /// Whether the networks of another plan's metrics have the same weights and arithmetic.
     package func scoresAlike(_ other: RunPlan) -> Bool {
-        let differsInArithmetic = hashed.networks.contains { own in
+        let differsInArithmetic = hashed.networks.contains { network in
             other.hashed.networks.contains {
-                $0.extractor == own.extractor && $0.arithmetic != own.arithmetic
+                $0.extractor == network.extractor && $0.arithmetic != network.arithmetic
             }
         }
         return weights == other.weights && scoringArithmetic == other.scoringArithmetic

@@ -156,8 +156,11 @@ public struct RunPlan: Sendable, Hashable, Codable {
         let generating = configuration.compute.generating(isFullSize: hasFullSizeModel).arithmeticLabel
         let variants = planned.map { source in
             var variant = source.variant
-            let own = configuration.compute.generating(isFullSize: source.isFullSize).arithmeticLabel
-            if variant.kind == .generated, own != generating { variant.arithmetic = own }
+            let variantArithmetic = configuration.compute.generating(isFullSize: source.isFullSize)
+                .arithmeticLabel
+            if variant.kind == .generated, variantArithmetic != generating {
+                variant.arithmetic = variantArithmetic
+            }
             return variant
         }
         let areMade = variants.contains { $0.kind != .imported }

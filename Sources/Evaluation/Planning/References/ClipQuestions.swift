@@ -34,8 +34,9 @@ package struct ClipQuestions: Sendable, Equatable {
         let paired = videos.filter {
             variants[$0.pair.address.variantIndex].competes && pairs.hasClip($0.pair)
         }
-        for own in paired.grouped(by: \.pair.address.variantIndex) {
-            asked[own[0].pair.address.variantIndex] = try Self.question(about: own, in: pairs, &reader)
+        for ownVideos in paired.grouped(by: \.pair.address.variantIndex) {
+            asked[ownVideos[0].pair.address.variantIndex] = try Self.question(
+                about: ownVideos, in: pairs, &reader)
         }
     }
 

@@ -224,12 +224,13 @@ extension ClipTable.VariantClips {
 
     /// nil unless the model's settings contradict it.
     func otherStride(than model: Variant) -> ScoreFact? {
-        guard !seemsCutAlready, rule.strideOrigin == .option, let own = rule.modelStride, pace != .stride(own)
+        guard !seemsCutAlready, rule.strideOrigin == .option, let modelStride = rule.modelStride,
+            pace != .stride(modelStride)
         else { return nil }
         let note =
-            "\(model.withShownTitle.title) generates at stride \(FrameNoteText.number(own)), but the options cut its "
+            "\(model.withShownTitle.title) generates at stride \(FrameNoteText.number(modelStride)), but the options cut its "
             + "reference clips at \(strideText), so they show other moments"
-        return ScoreFact(.otherStride(own), variants: [model.id], note: note)
+        return ScoreFact(.otherStride(modelStride), variants: [model.id], note: note)
     }
 
     /// nil unless most first frames contradict the window.

@@ -85,8 +85,8 @@ package struct ClipTable {
 extension FramePlanner {
     /// What the files of finished videos tell about their reference clips, by the position of the variant.
     ///
-    /// - Parameter own: the real videos to compare first frames with; nil reads only headers.
-    func finishedVideos(checkedAgainst own: CutPlanner.Result? = nil) throws -> [Int: [ClipTable.VariantClips
+    /// - Parameter cuts: the real videos to compare first frames with; nil reads only headers.
+    func finishedVideos(checkedAgainst cuts: CutPlanner.Result? = nil) throws -> [Int: [ClipTable.VariantClips
         .Video]]
     {
         var reader = VideoHeader.Reader(makeDecoder)
@@ -100,9 +100,9 @@ extension FramePlanner {
 
             let sample = video.address.sample
             var found = ClipTable.VariantClips.Video(sample: sample, format: format)
-            if let own, let real = own.files[sample] {
+            if let cuts, let real = cuts.files[sample] {
                 var start = selection
-                start.offset = own.cuts.firstFrame(of: sample, variantIndex: video.address.variantIndex)
+                start.offset = cuts.cuts.firstFrame(of: sample, variantIndex: video.address.variantIndex)
                 found.fits = try reader.match(of: path, to: real, start)?.fits
             }
             result[video.address.variantIndex, default: []].append(found)

@@ -188,23 +188,23 @@ struct CutPlanner {
 extension CutPlanner {
     /// By the id of the variant.
     private func rules(of variants: [PlannedVariant], realLengths: Set<Int>) -> [String: CutRules.Rule] {
-        let own = variants.map { rule(of: $0, realLengths: realLengths) }
-        let stated = own.indices.filter { own[$0].strideOrigin != .videos }
+        let ownRules = variants.map { rule(of: $0, realLengths: realLengths) }
+        let stated = ownRules.indices.filter { ownRules[$0].strideOrigin != .videos }
         func slowest(_ indices: [Int]) -> CutRules.Rule? {
-            indices.map { own[$0] }.min { $0.stride ?? .infinity < $1.stride ?? .infinity }
+            indices.map { ownRules[$0] }.min { $0.stride ?? .infinity < $1.stride ?? .infinity }
         }
 
         var rules: [String: CutRules.Rule] = [:]
-        for (planned, var rule) in zip(variants, own) {
+        for (planned, var rule) in zip(variants, ownRules) {
             // A control has the format of its model, and follows it. Without one, it follows the slowest stated stride.
             let isControl = planned.variant.isControl == true
-            let alike = own.indices.filter {
+            let alike = ownRules.indices.filter {
                 isControl && variants[$0].variant.competes && variants[$0].videoFormat == planned.videoFormat
             }
             let statedAlike = alike.filter(stated.contains)
             let followsVideos = !alike.isEmpty && statedAlike.isEmpty
             if isControl, rule.strideOrigin == .videos, !followsVideos {
-                let leader = slowest(statedAlike) ?? slowest(stated.filter { own[$0].stride != nil })
+                let leader = slowest(statedAlike) ?? slowest(stated.filter { ownRules[$0].stride != nil })
                 rule.strideOrigin = .assumed
                 rule.stride = leader == nil ? 1 : leader?.stride
                 rule.acceptsCutVideos = leader?.acceptsCutVideos

@@ -60,10 +60,10 @@ extension FramePlanner {
         let decoder = try makeDecoder()
         let samples = Dictionary(
             uniqueKeysWithValues: sampleRecords.filter { $0.imageHash != nil }.map { ($0.id, $0.sample) })
-        let own = testSet.finishedVideos(of: sampleRecords.map(\.sample))
+        let samplesOfVideos = testSet.finishedVideos(of: sampleRecords.map(\.sample))
         var images: [String: InputImage] = [:]
         func imageSize(of video: Video) -> ReferenceWindow.Size? {
-            let listed = own[video.key].flatMap { $0.image == nil ? nil : $0 }
+            let listed = samplesOfVideos[video.key].flatMap { $0.image == nil ? nil : $0 }
             guard let sample = listed ?? samples[video.address.sample] else { return nil }
             let name = sample.image ?? sample.id
             images[name] =

@@ -28,35 +28,35 @@ extension PlanResolver {
         var links = try ReferenceLinks(sources, samples, frames, configuration)
         var planner = CutPlanner(sources, frames, configuration)
         let readsClips = sources.selection.reads(.realClip) || sources.selection.reads(.referenceSet)
-        var own = try planner.plan(links.files, variants, needsClips: readsClips || sources.scoresRealClips)
+        var cuts = try planner.plan(links.files, variants, needsClips: readsClips || sources.scoresRealClips)
         if sources.scoresRealClips {
             let given = sources.testSetVideos.isEmpty ? sources.references.planned?.hash : nil
             let column = try RealClipColumn(
-                own, variants: variants.variants, videosHash: testSetHash + (given ?? ""), frames)
+                cuts, variants: variants.variants, videosHash: testSetHash + (given ?? ""), frames)
             variants.variants.append(column.variant)
             variants.notes.append(.routine(column.note))
-            own?.cuts.rules.append(column.rule)
+            cuts?.cuts.rules.append(column.rule)
             frames.add(column, samples: samples.map(\.id))
         }
 
         var reference = reference(sources, variants.variants)
-        if let own { reference.take(own.files, of: sources.samples) }
+        if let cuts { reference.take(cuts.files, of: sources.samples) }
         let testSet = sources.testSet
         let readsPairs = sources.selection.reads(.realClip)
         let mayCutSet = !testSet.definition.prescribesClips && testSet.definition.source != .procedural
         var checked: VideoPairs?
         if readsPairs || readsClips && mayCutSet {
             checked = try VideoPairs(
-                sources.matching, own: own, for: sources.samples, in: testSet, hash: testSetHash,
+                sources.matching, ownCuts: cuts, for: sources.samples, in: testSet, hash: testSetHash,
                 configuration,
                 frames)
         }
         try checked?.questions.requireAnswers(for: Self.named(sources.selection.metrics, in: configuration))
-        if own == nil, let checked, checked.areReferenceSet, checked.areLinked {
+        if cuts == nil, let checked, checked.areReferenceSet, checked.areLinked {
             reference.thin(by: checked.stridesByTime(of: frames.videos))
         }
         return PlannedClips(
-            variants: variants, frames: frames, cuts: own?.cuts, reference: reference,
+            variants: variants, frames: frames, cuts: cuts?.cuts, reference: reference,
             otherInputFrames: readsClips ? try links.samplesWithOtherInputFrame() : [],
             pairs: readsPairs ? checked : nil, checkedPairs: checked)
     }

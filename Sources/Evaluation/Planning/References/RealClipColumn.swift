@@ -16,22 +16,22 @@ package struct RealClipColumn {
     ///
     /// - Parameter videosHash: changes with the content of any real video.
     /// - Throws: `RunnerError.option` if there is no such model.
-    init(_ own: CutPlanner.Result?, variants: [PlannedVariant], videosHash: String, _ planner: FramePlanner)
+    init(_ cuts: CutPlanner.Result?, variants: [PlannedVariant], videosHash: String, _ planner: FramePlanner)
         throws
     {
-        guard let own else {
+        guard let cuts else {
             throw RunnerError.option(
                 "--real-clips", expected: "a real video for each sample",
                 found: "images alone, a published protocol or unrelated reference videos",
                 advice: "Remove the option.")
         }
-        let videos = try planner.finishedVideos(checkedAgainst: own)
+        let videos = try planner.finishedVideos(checkedAgainst: cuts)
         let hasModel = variants.contains(where: \.variant.competes)
         for (index, planned) in variants.enumerated() {
             guard hasModel ? planned.variant.competes : planned.variant.isControl == true else { continue }
-            let clips = ClipTable.VariantClips(own.cuts, variantIndex: index, videos: videos[index] ?? [])
+            let clips = ClipTable.VariantClips(cuts.cuts, variantIndex: index, videos: videos[index] ?? [])
             guard let rule = clips.completeRule else { continue }
-            guard !planned.variant.competes || !own.files.keys.contains(where: clips.isOpen) else {
+            guard !planned.variant.competes || !cuts.files.keys.contains(where: clips.isOpen) else {
                 throw RunnerError.option(
                     "--real-clips", expected: "a known stride for \(planned.variant.withShownTitle.title)",
                     found: "longer real videos of another or an unknown frame rate",
@@ -39,7 +39,7 @@ package struct RealClipColumn {
             }
 
             self.rule = rule
-            variant = Self.variant(cutBy: rule, own, videosHash: videosHash, planner)
+            variant = Self.variant(cutBy: rule, cuts, videosHash: videosHash, planner)
             note =
                 "the column “real clips” has the reference clips of \(planned.variant.withShownTitle.title) (\(clips.cut.formatText)), "
                 + "encoded like generated videos"
@@ -59,11 +59,11 @@ package struct RealClipColumn {
     }
 
     private static func variant(
-        cutBy rule: CutRules.Rule, _ own: CutPlanner.Result, videosHash: String, _ planner: FramePlanner
+        cutBy rule: CutRules.Rule, _ ownCuts: CutPlanner.Result, videosHash: String, _ planner: FramePlanner
     )
         -> PlannedVariant
     {
-        var cuts = own.cuts
+        var cuts = ownCuts.cuts
         cuts.rules = [rule]
         let clips = ClipTable.VariantClips(cuts, variantIndex: 0, videos: [])
         // Motion metrics read frames by time, so the clips play at the rate of the model's videos.
@@ -77,7 +77,7 @@ package struct RealClipColumn {
         var planned = PlannedVariant(
             variant,
             .reference { sample in
-                guard let path = own.files[sample.id],
+                guard let path = ownCuts.files[sample.id],
                     let clip = clips.clip(of: sample.id, framesPerSecond: rate)
                 else { return nil }
                 let reader = try ClipReader(clip, in: VideoReader(path: path))

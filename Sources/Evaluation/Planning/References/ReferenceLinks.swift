@@ -33,7 +33,7 @@ struct ReferenceLinks {
         if all.isEmpty, sources.references.planned == nil {
             all = Self.oneForEachSample(sources.finished.all.map(\.sample))
         } else if all.isEmpty {
-            all = try confirmed(namesakes).merging(copiesOfOwnVideos) { _, own in own }
+            all = try confirmed(namesakes).merging(copiesOfOwnVideos) { _, preferred in preferred }
         }
         for sample in samples { files[sample.id] = all[sample.id] }
     }
@@ -63,8 +63,8 @@ struct ReferenceLinks {
         let scored = Set(sources.finished.all.map(\.video))
         var files: [String: String] = [:]
         for sample in sources.samples {
-            guard let own = sample.reference ?? sample.video, !scored.contains(own),
-                let content = try? FileHash.of(own)
+            guard let sampleVideo = sample.reference ?? sample.video, !scored.contains(sampleVideo),
+                let content = try? FileHash.of(sampleVideo)
             else { continue }
             files[sample.id] = given[content]?.first
         }
@@ -84,8 +84,8 @@ struct ReferenceLinks {
         let videos = sources.finished.all.filter { named[$0.sample.id] != nil }
         let isConfirmed =
             try confirms(Array(ofImages.values))
-            || videos.grouped(by: \.model).contains { own in
-                let inspected = own.sorted { $0.sample.id < $1.sample.id }.prefix(Self.inspectedVideos)
+            || videos.grouped(by: \.model).contains { rows in
+                let inspected = rows.sorted { $0.sample.id < $1.sample.id }.prefix(Self.inspectedVideos)
                 return confirms(try inspected.map { try likeness(of: $0, in: named) })
             }
         guard isConfirmed else { return [:] }

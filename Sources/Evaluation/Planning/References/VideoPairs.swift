@@ -77,19 +77,19 @@ package struct VideoPairs: Sendable {
     let cuts: CutRules?
 
     /// - Parameters:
-    ///   - own: the samples' own videos, if they are the references.
+    ///   - ownCuts: the samples' own videos, if they are the references.
     ///   - hash: the test set's; making it reads every file of a data set.
     init(
-        _ matching: ClipMatching, own: CutPlanner.Result?, for samples: [Sample],
+        _ matching: ClipMatching, ownCuts: CutPlanner.Result?, for samples: [Sample],
         in testSet: any TestSet, hash: String,
         _ configuration: RunConfiguration, _ frames: FramePlanner
     ) throws {
         (self.testSet, self.hash, fitting) = (testSet, hash, configuration.fitting)
-        cuts = own?.cuts.areCutAlready == true ? nil : own?.cuts
+        cuts = ownCuts?.cuts.areCutAlready == true ? nil : ownCuts?.cuts
         prescribed = testSet.definition.clipStride == nil ? nil : testSet.protocolSettings
         let matched = matching.files
         hasProtocol = testSet.definition.source == .procedural || testSet.definition.prescribesClips
-        areLinked = own != nil || configuration.reference.isEmpty
+        areLinked = ownCuts != nil || configuration.reference.isEmpty
         areReferenceSet = !hasProtocol && (areLinked || !matched.isEmpty)
         notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
@@ -98,7 +98,7 @@ package struct VideoPairs: Sendable {
         for key in matching.keys {
             guard let sample = finished[key] ?? chosen[key.sample] else { continue }
             var reason: Reason?
-            let linked = own == nil ? try? matched[key]?.get() : own?.files[sample.id]
+            let linked = ownCuts == nil ? try? matched[key]?.get() : ownCuts?.files[sample.id]
             if let file = linked ?? sample.reference {
                 files[key] = file
                 if let content = try? FileHash.of(file) {
@@ -195,14 +195,15 @@ package struct VideoPairs: Sendable {
         let sample = video.sample
         let pairing = pairing(of: video)
         if let cuts,
-            var own = cuts.clip(of: sample.id, variantIndex: video.address.variantIndex, step: pairing.step)
+            var ownClip = cuts.clip(
+                of: sample.id, variantIndex: video.address.variantIndex, step: pairing.step)
         {
             let variantIndex = video.address.variantIndex
             let isCut =
                 alignment.awaitingLength.contains(variantIndex)
                 && cuts.isCutAlready(sample.id, variantIndex: variantIndex, videoLength: video.frames)
-            own.pairing = FramePairing(pairing.selection, step: isCut ? 1 : pairing.step)
-            return own
+            ownClip.pairing = FramePairing(pairing.selection, step: isCut ? 1 : pairing.step)
+            return ownClip
         }
 
         let fit = pairing.selection.referenceFit ?? (fitting.matchesSize ? .crop : nil)

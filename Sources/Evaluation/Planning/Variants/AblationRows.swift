@@ -44,10 +44,11 @@ public struct AblationRows: Sendable, Hashable {
 
     /// The rows that a model with these components can run; nil if it can remove nothing that is named, and so is a rival.
     package func limited(to components: [ModelComponent]) -> AblationRows? {
-        var own = self
-        own.rows = rows.filter { Self.can(run: $0, components) }
-        let isRival = components.isEmpty || own.rows != rows && own.rows.allSatisfy { $0 == .without([]) }
-        return isRival ? nil : own
+        var ownRows = self
+        ownRows.rows = rows.filter { Self.can(run: $0, components) }
+        let isRival =
+            components.isEmpty || ownRows.rows != rows && ownRows.rows.allSatisfy { $0 == .without([]) }
+        return isRival ? nil : ownRows
     }
 
     /// Whether some of the models can run each row.

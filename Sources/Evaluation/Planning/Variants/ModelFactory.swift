@@ -87,8 +87,8 @@ struct BundledFactory: ModelFactory {
         if standsInForOfficial, setup.weights.includesOfficial {
             // They have the shapes, and so the cost, of the official ones. The salt keeps checkpoints apart.
             let standIn = WeightChoice.synthetic(salt: "stand-in for \(weights)")
-            let own = setup.weights.entries.prefix { $0 != .official }
-            setup.weights = own.isEmpty ? standIn : .list(own + [standIn])
+            let customEntries = setup.weights.entries.prefix { $0 != .official }
+            setup.weights = customEntries.isEmpty ? standIn : .list(customEntries + [standIn])
             // The demo's test sets would make random weights small.
             setup.size = .full
         }
@@ -196,12 +196,12 @@ struct CustomFactory: ModelFactory {
             ![VariantSetting.weights, VariantSetting.negativePrompt].contains($0.name)
         }
         // The program rejects an option of its own entry that it does not have. Others may be meant for other models.
-        let own = options.filter { $0.origin == .model }.map(\.name)
+        let modelOptions = options.filter { $0.origin == .model }.map(\.name)
         let values = SettingValues(options.map { ($0.name, $0.values[0]) }) { $1 }.filter {
             !$0.value.isDefault
         }
         first = try programs.generator(
-            Self.program(path, values, required: own), processes, host)
+            Self.program(path, values, required: modelOptions), processes, host)
         firstValues = values.mapValues(\.parsed)
     }
 
@@ -298,9 +298,9 @@ struct ReferenceFactory: ModelFactory {
             preconditionFailure("the adapter has no setting that gives another generator")
         }
         let setup = try ReferenceSetup(generator)
-        let own = values.filter { !bundled.settingNames.contains($0.key) }
+        let customValues = values.filter { !bundled.settingNames.contains($0.key) }
         var built = try adapter.build(
-            own.merging(setup.options.mapValues { .init($0) }) { $1 }, reference: setup)
+            customValues.merging(setup.options.mapValues { .init($0) }) { $1 }, reference: setup)
         built.values = built.values.filter { $0.name != ReferenceSetup.modelOption } + original.values
         built.warnings = original.warnings
         return built

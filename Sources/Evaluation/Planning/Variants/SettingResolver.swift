@@ -29,10 +29,10 @@ package struct SettingResolver {
             setting.isForCustomModels = true
             return setting
         }
-        let own = Self.settings(
+        let settings = Self.settings(
             (choice.options ?? [:]).merging(choice.workerOptions) { $1 }, weights: choice.weights,
             negativePrompt: choice.negativePrompt, origin: .model)
-        return (testSetSettings + common + ofPrograms + configuration.settings + own + choice.settings)
+        return (testSetSettings + common + ofPrograms + configuration.settings + settings + choice.settings)
             .filter { isCustom || !$0.isForCustomModels }
             .map { choice.original?.inOwnTerms($0) ?? $0 }
     }
@@ -145,10 +145,12 @@ extension BundledGenerator {
         guard let name = settingName(like: setting.name),
             let option = settings.first(where: { $0.name == name })
         else { return setting }
-        var own = setting
-        own.name = name
-        own.values = setting.values.map { option.isLeftUnset(by: $0.text) ? .standard(called: $0.text) : $0 }
-        return own
+        var ownSetting = setting
+        ownSetting.name = name
+        ownSetting.values = setting.values.map {
+            option.isLeftUnset(by: $0.text) ? .standard(called: $0.text) : $0
+        }
+        return ownSetting
     }
 }
 

@@ -38,9 +38,9 @@ struct VariantPlanner {
 
         var settings: [GivenSetting] {
             winners.compactMap { setting in
-                var own = setting
-                own.name = ownName(of: setting) ?? ""
-                return own.name.isEmpty ? nil : own
+                var ownSetting = setting
+                ownSetting.name = ownName(of: setting) ?? ""
+                return ownSetting.name.isEmpty ? nil : ownSetting
             }
         }
     }
@@ -134,9 +134,10 @@ struct VariantPlanner {
             type, setup, weights: weights, standsInForOfficial: resolver.hasStandInGenerators)
         guard choice.bundled == nil else { return bundled }
         bundled.setup.runsAuthorsCode = true
-        let own = settings.filter { !bundled.settingNames.contains($0.name) }
+        let ownSettings = settings.filter { !bundled.settingNames.contains($0.name) }
         return ReferenceFactory(
-            bundled: bundled, adapter: try CustomFactory(choice, settings: own, configuration, resolver))
+            bundled: bundled,
+            adapter: try CustomFactory(choice, settings: ownSettings, configuration, resolver))
     }
 
     /// An ablation applies to the models that have its components, but some model has to have each.

@@ -25,11 +25,11 @@ package struct BundleWriter {
 
     /// False if the folder is that of the results themselves.
     private var needsDatabases: Bool {
-        let own = folder.resolvingSymlinksInPath().path + "/"
+        let target = folder.resolvingSymlinksInPath().path + "/"
         return !results.contains { results in
             let home = ResultsBundle(of: results.store)?.folder ?? results.folder
             let homes = [home] + results.runs.map(\.home)
-            return homes.contains { $0.resolvingSymlinksInPath().path + "/" == own }
+            return homes.contains { $0.resolvingSymlinksInPath().path + "/" == target }
         }
     }
 

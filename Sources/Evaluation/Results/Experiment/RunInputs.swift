@@ -74,8 +74,8 @@ package struct RunInputs {
                 inputs.plan.seeds = part.plan.seeds
                 inputs.plan.encoding = part.plan.encoding
                 inputs.plan.arithmetic = part.plan.arithmetic
-            } else if let own = inputs.plan.arithmeticOfSmallModels {
-                inputs.plan.arithmetic = own
+            } else if let smallModelArithmetic = inputs.plan.arithmeticOfSmallModels {
+                inputs.plan.arithmetic = smallModelArithmetic
                 inputs.plan.variants = inputs.plan.variants.map { variant in
                     var variant = variant
                     variant.arithmetic = nil

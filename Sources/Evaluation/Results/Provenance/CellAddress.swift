@@ -129,10 +129,10 @@ public struct CellAddress: Sendable, Hashable {
     private static func video(_ variantID: String, _ metric: String, _ rest: String, _ content: ReportContent)
         throws -> Meaning
     {
-        let own = content.scores.filter { $0.video.variantID == variantID && $0.metric == metric }.map(
+        let videos = content.scores.filter { $0.video.variantID == variantID && $0.metric == metric }.map(
             \.video)
-        let (sample, seedText) = try first(of: rest, kind: "sample", own.map { ($0.sample, $0.sample) })
-        let seeds = own.filter { $0.sample == sample }.map(\.seed)
+        let (sample, seedText) = try first(of: rest, kind: "sample", videos.map { ($0.sample, $0.sample) })
+        let seeds = videos.filter { $0.sample == sample }.map(\.seed)
         let names = seeds.compactMap { $0.map(String.init) }
         if seedText.isEmpty, seeds.count != 1 {
             throw RunnerError.option(

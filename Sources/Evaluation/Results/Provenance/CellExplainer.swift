@@ -138,10 +138,10 @@ public struct CellExplainer {
         value: Double?, text: String
     )? {
         guard let shown = report.content.set(variantID, metric) else { return nil }
-        let own = try run.ownContent()
-        guard own.set(variantID, metric)?.videos != shown.videos else { return nil }
+        let content = try run.ownContent()
+        guard content.set(variantID, metric)?.videos != shown.videos else { return nil }
 
-        let shared = try own.sharingSets(of: [run], usesCache: false)
+        let shared = try content.sharingSets(of: [run], usesCache: false)
         guard let value = shared.set(variantID, metric), value.videos == shown.videos else {
             return (nil, "not possible: the cached features were pruned")
         }

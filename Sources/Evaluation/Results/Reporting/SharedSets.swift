@@ -100,11 +100,11 @@ package struct SharedSets {
             let result = try result(of: column, on: kept, isReduced: isShared || seeds != nil)
 
             var value = column.value
-            if var own = result.value {
+            if var ownValue = result.value {
                 // These also say how the files were read.
-                own.cautions = value.result.cautions
-                own.blocks = own.blocks ?? []
-                value.result = own
+                ownValue.cautions = value.result.cautions
+                ownValue.blocks = ownValue.blocks ?? []
+                value.result = ownValue
                 value.pairing = result.pairing
             }
             value.sampleScores = result.scores

@@ -35,9 +35,9 @@ extension SampleGrouping {
     /// further samples of the same groups.
     init(_ run: StoredRun) {
         let samples = run.samples.map { sample in
-            var own = sample
-            own.imageHash = run.samplesByID[sample.id]?.imageHash ?? sample.imageHash
-            return own
+            var ownSample = sample
+            ownSample.imageHash = run.samplesByID[sample.id]?.imageHash ?? sample.imageHash
+            return ownSample
         }
         self.init(samples, declared: { run.plan.inputs.declaredGroups?[run.ownNames[$0] ?? $0] })
         guard !groups.isEmpty, var resampling = notes.popLast()?.text else { return }

@@ -8,9 +8,9 @@ import StoredWork
 extension StoredRun {
     /// The frame options of a video. The plan has them under the run's own name of the sample.
     func frameSelection(of video: RunVideo) -> FrameSelection {
-        var own = video
-        own.sample = ownNames[video.sample] ?? video.sample
-        return plan.frameSelection(of: own)
+        var ownVideo = video
+        ownVideo.sample = ownNames[video.sample] ?? video.sample
+        return plan.frameSelection(of: ownVideo)
     }
 
     /// What the frames of a video show; nil if they were never read, as for imported scores.

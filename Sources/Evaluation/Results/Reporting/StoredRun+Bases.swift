@@ -28,9 +28,9 @@ extension StoredRun {
         // Whatever a metric reads, a generated video depends on its prompt and its image.
         let read = inputs.restricted(
             to: metric.readInputs + (variant.kind == .generated ? [.prompt, .firstFrame] : []))
-        var own = video
-        own.sample = ownSample ?? video.sample
-        let selection = plan.frameSelection(of: own, for: metric)
+        var ownVideo = video
+        ownVideo.sample = ownSample ?? video.sample
+        let selection = plan.frameSelection(of: ownVideo, for: metric)
         var basis = format(of: video, crop: selection.crop)
         basis.cut = cut(of: metric, variantIndex: video.variantIndex)
         // The cut says at which pace the reference was read, whether an option has stated it or not.
@@ -180,7 +180,7 @@ extension StoredRun {
             rule.order = rule.order.map { names[$0] ?? $0 }
             return rule
         }
-        let own = plan.hashed.stopping.map(renamed).map { rule in
+        let sequences = plan.hashed.stopping.map(renamed).map { rule in
             plannedIDs.indices.map { SampleSequence(rule, position: $0, among: plannedIDs) }
         }
         var found: [ReportContent.Column: SampleSequence] = [:]
@@ -192,7 +192,7 @@ extension StoredRun {
                     origin.map { SampleSequence(rule, position: $0.variantIndex, among: stopping.variantIDs) }
                 }
             }
-            for (variant, sequence) in zip(plan.variants, own ?? earlier ?? []) {
+            for (variant, sequence) in zip(plan.variants, sequences ?? earlier ?? []) {
                 found[.init(variantID: variant.id, metric: metric.id)] = sequence
             }
         }

@@ -194,9 +194,9 @@ extension StoredRun {
             var times = WarmTimes(store)
             return try plan.variants.enumerated().compactMap { index, variant in
                 guard variant.kind == .generated else { return nil }
-                let own = runVideos.filter { $0.variantIndex == index }.map(\.id)
+                let videoIDs = runVideos.filter { $0.variantIndex == index }.map(\.id)
                 let stages = try store.stages(run: record.id, variantIndex: index).map {
-                    try times.withoutWarmUp($0, of: own)
+                    try times.withoutWarmUp($0, of: videoIDs)
                 }
                 // It is missing if no video could be timed apart from loading the model.
                 let whole = stages.first { $0.stage == Self.generation }

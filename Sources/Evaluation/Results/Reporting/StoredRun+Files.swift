@@ -61,11 +61,14 @@ extension StoredRun {
 
     /// The studies of a run in their usual places: its own, then those of other runs over the same videos.
     package static func studies(store: Store, run: Int64) throws -> [URL] {
-        let own = studyFolder(store: store, run: run)
+        let defaultFolder = studyFolder(store: store, run: run)
         // Most results have no study, and looking through thousands of videos takes a while.
-        let names = try? FileManager.default.contentsOfDirectory(atPath: own.deletingLastPathComponent().path)
+        let names = try? FileManager.default.contentsOfDirectory(
+            atPath: defaultFolder.deletingLastPathComponent().path)
         guard names?.contains(where: { $0.hasPrefix("study-") }) == true else { return [] }
-        return ([own] + (try store.runs(sharingFilesWith: run)).map { studyFolder(store: store, run: $0) })
+        return
+            ([defaultFolder]
+            + (try store.runs(sharingFilesWith: run)).map { studyFolder(store: store, run: $0) })
             .filter {
                 FileManager.default.fileExists(atPath: $0.appendingPathComponent(BlindStudy.fileName).path)
             }

@@ -183,8 +183,8 @@ extension PlanEstimate {
         let each = resolved.plan.videoCount / max(1, resolved.samples.count)
         var open: [String: Int] = [:]
         for sample in resolved.samples {
-            let own = videos[sample.id] ?? []
-            for var runVideo in own {
+            let ownVideos = videos[sample.id] ?? []
+            for var runVideo in ownVideos {
                 runVideo.inputs = inputs.inputs(of: runVideo)
                 let video = runVideo.file.map {
                     inputs.scored(runVideo, at: store?.absolute($0.path) ?? $0.path, content: $0.sha256)
@@ -194,8 +194,8 @@ extension PlanEstimate {
                     open[metric.id, default: 0] += 1
                 }
             }
-            for metric in missing.metrics(for: sample, nil, nil) where own.count < each {
-                open[metric.descriptor.id, default: 0] += each - own.count
+            for metric in missing.metrics(for: sample, nil, nil) where ownVideos.count < each {
+                open[metric.descriptor.id, default: 0] += each - ownVideos.count
             }
         }
         return open

@@ -61,15 +61,15 @@ final class FailureStreaks {
         state.withLock { state in
             guard video.status != .failed, !state.stopped.contains(video.variantIndex) else { return nil }
             let model = models[video.variantIndex]
-            let own = extend(&state.ofVariants[video.variantIndex, default: Streak()], by: video)
+            let streak = extend(&state.ofVariants[video.variantIndex, default: Streak()], by: video)
             let shared = extend(&state.ofModels[model, default: Streak()], by: video)
             if !shared.hasSucceeded, shared.variantIndices.count > 1, isLong(shared) {
                 state.stopped.formUnion(models.indices.filter { models[$0] == model })
                 return shared.videos
             }
-            guard isLong(own) else { return nil }
+            guard isLong(streak) else { return nil }
             state.stopped.insert(video.variantIndex)
-            return own.videos
+            return streak.videos
         }
     }
 

@@ -221,11 +221,11 @@ package struct VideoFiles {
             let mean = measured.reduce(0, +) / Double(measured.count)
             for video in variant where generating[video.id] == nil {
                 guard let whole = loading[video.id] else { continue }
-                let own = min(mean, whole)
+                let withoutLoading = min(mean, whole)
                 let timings = [
-                    Timing(stage: "generate", seconds: own),
-                    Timing(stage: "generate.\(ExternalGenerator.id)", seconds: own),
-                    Timing(stage: "generate.load", seconds: whole - own),
+                    Timing(stage: "generate", seconds: withoutLoading),
+                    Timing(stage: "generate.\(ExternalGenerator.id)", seconds: withoutLoading),
+                    Timing(stage: "generate.load", seconds: whole - withoutLoading),
                 ]
                 try store.revise(timings, video: video.id, origin: run.origin)
             }

@@ -137,9 +137,9 @@ extension ReferenceFeatures {
 
     /// Those that a variant is compared with.
     func of(variantIndex: Int) -> ReferenceFeatures {
-        var own = self
-        own.videos.removeAll { $0.variantIndex != nil && $0.variantIndex != variantIndex }
-        return own
+        var features = self
+        features.videos.removeAll { $0.variantIndex != nil && $0.variantIndex != variantIndex }
+        return features
     }
 
     /// What the store lists for a run.

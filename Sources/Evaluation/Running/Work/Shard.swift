@@ -54,10 +54,10 @@ package enum RunPart: Sendable, Hashable {
 
     /// One of several equal shares of this part, as a shard of the whole plan.
     package func divided(into share: Shard) -> Shard {
-        guard case .shard(let own) = self else { return share }
-        var result = own
-        result.position = own.position + own.count * (share.position - 1)
-        result.count = own.count * share.count
+        guard case .shard(let shard) = self else { return share }
+        var result = shard
+        result.position = shard.position + shard.count * (share.position - 1)
+        result.count = shard.count * share.count
         return result
     }
 

@@ -41,9 +41,9 @@ final class WithheldScores {
 
     /// The first videos may suggest another option than all of them do.
     private static func hasEnoughVideos(_ variantIndex: Int, among videos: [RunVideo]) -> Bool {
-        let own = videos.filter { $0.variantIndex == variantIndex }
-        return own.count { $0.file != nil } >= ClipQuestions.inspectedVideos
-            || !own.contains { $0.status == .planned }
+        let ownVideos = videos.filter { $0.variantIndex == variantIndex }
+        return ownVideos.count { $0.file != nil } >= ClipQuestions.inspectedVideos
+            || !ownVideos.contains { $0.status == .planned }
     }
 
     /// Says what was not known before the first video.

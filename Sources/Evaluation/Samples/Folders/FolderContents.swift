@@ -72,7 +72,9 @@ struct FileTree {
         FileDigests.current.see(absolute(folder))
         let names = try FileManager.default.contentsOfDirectory(atPath: absolute(folder))
             .sorted(by: NaturalOrder.precedes)
-        if let own = Self.status(absolute(folder), followingLinks: true) { visited.insert(own.identity) }
+        if let folderStatus = Self.status(absolute(folder), followingLinks: true) {
+            visited.insert(folderStatus.identity)
+        }
         let position = folders.count
         folders.append(Folder(path: folder, files: []))
         if names.contains(where: [ExportRecord.reportName, ExportRecord.excerptsName].contains) {

@@ -319,7 +319,7 @@ extension Manifest {
 extension [String] {
     /// The file of one of some names and endings, those that come first before others; models and people differ in capitals.
     fileprivate func first(named names: [String], _ endings: [String]) -> String? {
-        let own = Dictionary(map { ($0.lowercased(), $0) }) { first, _ in first }
-        return names.lazy.flatMap { name in endings.lazy.compactMap { own["\(name).\($0)"] } }.first
+        let spellings = Dictionary(map { ($0.lowercased(), $0) }) { first, _ in first }
+        return names.lazy.flatMap { name in endings.lazy.compactMap { spellings["\(name).\($0)"] } }.first
     }
 }

@@ -44,10 +44,10 @@ extension FolderContents {
     private static func areOfVideos(
         _ folders: [String], _ around: [String: (videos: Int, frames: Int)]
     ) -> Bool {
-        zip(folders, folders.dropFirst()).contains { outer, own in
-            let words = own.fileName.lowercased().split { "_- .".contains($0) }
+        zip(folders, folders.dropFirst()).contains { outer, inner in
+            let words = inner.fileName.lowercased().split { "_- .".contains($0) }
             let videos = around[outer]?.videos ?? 0
-            return words.contains("frames") && videos > 0 && around[own]?.frames ?? 0 <= videos
+            return words.contains("frames") && videos > 0 && around[inner]?.frames ?? 0 <= videos
         }
     }
 

@@ -111,16 +111,16 @@ extension ModelVideoFolder {
             let settings = group[0].row.settings
             let model = group[0].model ?? (isNamed ? name : nil)
             let prefix = group[0].variant.map { $0 + "/" } ?? ""
-            var own = position == 0 ? given : VideoSet()
-            own.unmatchedImages = given.unmatchedImages
-            own.unmatchedPrompts = given.unmatchedPrompts
-            own.samples = group
-            for index in group.indices { own.samples[index].id.trimPrefix(prefix) }
+            var videoSet = position == 0 ? given : VideoSet()
+            videoSet.unmatchedImages = given.unmatchedImages
+            videoSet.unmatchedPrompts = given.unmatchedPrompts
+            videoSet.samples = group
+            for index in group.indices { videoSet.samples[index].id.trimPrefix(prefix) }
             guard !settings.isEmpty else {
-                return ModelVideoFolder(name: model ?? "unnamed", isNamed: true, given: own)
+                return ModelVideoFolder(name: model ?? "unnamed", isNamed: true, given: videoSet)
             }
             return ModelVideoFolder(
-                name: VariantFolders.name(of: model, settings), isNamed: true, given: own,
+                name: VariantFolders.name(of: model, settings), isNamed: true, given: videoSet,
                 label: VariantLabel(model: model ?? Variant.unnamed, settings: settings))
         }
     }

@@ -105,10 +105,10 @@ extension FolderScan {
     /// - Throws: `TestSetError` with the option or pattern for each reading.
     func requireOneInput(among described: [Sample]) throws {
         guard pattern == nil else { return }
-        let own = scanned(among: described)
-        let paths = own.map { tree.relative($0.file ?? "") }
+        let samples = scanned(among: described)
+        let paths = samples.map { tree.relative($0.file ?? "") }
         func areUntold(_ files: [SampleFolders.File]) -> Bool {
-            files.count > 1 && Set(files.compactMap { own[$0.index].prompt }).count < 2
+            files.count > 1 && Set(files.compactMap { samples[$0.index].prompt }).count < 2
         }
 
         let found = SampleFolders(paths.map(FolderLocation.init(path:)))
@@ -118,7 +118,7 @@ extension FolderScan {
             found.areNumbered
             || doubtful.joined().contains {
                 Self.inputSuffix(of: $0.role) != nil || FolderKind($0.role) == .derived
-                    || own[$0.index].prompt != nil
+                    || samples[$0.index].prompt != nil
             }
             || doubtful.contains { Set($0.map(\.isVideo)).count > 1 }
         if !hasSigns || doubtful.isEmpty { doubtful = Self.namesakesOfInputs(in: paths).filter(areUntold) }
@@ -144,9 +144,9 @@ extension FolderScan {
 
     /// Last frames do not become samples unasked, unless they have prompts of their own.
     func requireFirstFrames(among described: [Sample]) throws {
-        let own = scanned(among: described)
-        guard pattern == nil, 2 * Set(own.compactMap(\.prompt)).count <= own.count,
-            let frames = FramePairs(own.map { tree.relative($0.file ?? "") })
+        let samples = scanned(among: described)
+        guard pattern == nil, 2 * Set(samples.compactMap(\.prompt)).count <= samples.count,
+            let frames = FramePairs(samples.map { tree.relative($0.file ?? "") })
         else { return }
 
         let selection = frames.pairs.map { pair in

@@ -30,10 +30,10 @@ struct SuspectFiles {
 
     /// - Parameter paths: the videos of each model.
     init(_ paths: [[String]]) {
-        for own in paths where own.count > 1 {
-            let root = Self.commonFolder(of: own)
-            models.append(videos.count..<videos.count + own.count)
-            videos += own.map { path in
+        for alikePaths in paths where alikePaths.count > 1 {
+            let root = Self.commonFolder(of: alikePaths)
+            models.append(videos.count..<videos.count + alikePaths.count)
+            videos += alikePaths.map { path in
                 let below = path.dropFirst(root.isEmpty ? 0 : root.count + 1)
                 let parts = String(below).withoutEnding.split(separator: "/").map(String.init)
                 return Video(path: path, root: root, parts: parts.isEmpty ? [path] : parts)
@@ -133,8 +133,8 @@ extension SuspectFiles {
         let shared = words.dropFirst().reduce(Self.realWords.intersection(words[0])) { $0.intersection($1) }
         let markers = model.map { index in
             videos[index].parts.flatMap { part in
-                let own = Self.words(part)
-                return part.contains(" ") ? Array(own.suffix(1)) : own
+                let partWords = Self.words(part)
+                return part.contains(" ") ? Array(partWords.suffix(1)) : partWords
             }.last { Self.realWords.contains($0.lowercased()) && !shared.contains($0.lowercased()) }
         }
         let marked = markers.indices.filter { markers[$0] != nil }

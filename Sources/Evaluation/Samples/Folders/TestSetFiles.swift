@@ -157,10 +157,11 @@ package struct TestSetFiles: Sendable {
         var read: [String] = []
         for indices in samples.indices.grouped(by: { pattern.filled(with: values[$0]) }) {
             let files = pattern.existingPaths(with: values[indices[0]])
-            let own = indices.map { samples[$0] }
+            let ownSamples = indices.map { samples[$0] }
             guard let file = files.first else { continue }
             guard files.count == 1 else {
-                let tables = try join.addNamedRows(of: files, to: own + excluded, in: scan?.tree, options)
+                let tables = try join.addNamedRows(
+                    of: files, to: ownSamples + excluded, in: scan?.tree, options)
                 guard !tables.isEmpty else {
                     throw TestSetError.severalPromptFiles(files, fitting: pattern.text)
                 }
@@ -171,11 +172,11 @@ package struct TestSetFiles: Sendable {
             let source = PromptSource(file: file, by: options.match, options: options)
             if let prompt = try pattern.fields.contains(FieldPattern.sample)
                 ? Caption.prompt(in: file)
-                : source.sharedPrompt(of: own, isOfCategory: file.fileEnding == "txt")
+                : source.sharedPrompt(of: ownSamples, isOfCategory: file.fileEnding == "txt")
             {
                 for index in indices { samples[index].prompt = prompt }
             } else {
-                try join.add(source, to: own, besides: excluded, in: scan?.tree)
+                try join.add(source, to: ownSamples, besides: excluded, in: scan?.tree)
             }
             read.append(file)
         }
@@ -244,9 +245,9 @@ extension InputOptions {
     /// With a file of prompts, the stated columns are those of that file.
     fileprivate var besidePrompts: InputOptions {
         guard prompts != nil else { return self }
-        var own = self
-        own.columns = [:]
-        own.needsPrompts = false
-        return own
+        var options = self
+        options.columns = [:]
+        options.needsPrompts = false
+        return options
     }
 }

@@ -281,8 +281,8 @@ extension Matcher {
             counts[key, default: [:]][items[name].list, default: 0] += 1
         }
         var lone: [Int: [Int32]] = [:]
-        for (key, own) in counts where own.values.contains(where: { $0 > 1 }) {
-            for (list, count) in own where count == 1 { lone[list, default: []].append(key) }
+        for (key, countsOfKey) in counts where countsOfKey.values.contains(where: { $0 > 1 }) {
+            for (list, count) in countsOfKey where count == 1 { lone[list, default: []].append(key) }
         }
         let few = lone.filter { list, keys in 2 * keys.count < counts.values.count { $0[list] != nil } }
         let split = Set(few.values.joined())

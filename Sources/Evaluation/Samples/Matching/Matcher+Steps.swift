@@ -169,9 +169,9 @@ extension Matcher {
             func found(_ column: [Int32]) -> Int {
                 column.count { $0 >= 0 && owners[Int($0)] != list }
             }
-            var own = base[list]
-            if let bare = bare[list], found(bare) > found(own) { (own, plain[list]) = (bare, true) }
-            for (name, key) in zip(lists[list], own) where key >= 0 {
+            var listKeys = base[list]
+            if let bare = bare[list], found(bare) > found(listKeys) { (listKeys, plain[list]) = (bare, true) }
+            for (name, key) in zip(lists[list], listKeys) where key >= 0 {
                 columns.keys[name] = key
                 columns.seeds[name] = seed(items[name], rule, plain: plain[list])
             }
@@ -251,9 +251,9 @@ extension Matcher {
         let sorted = texts.indices.sorted { texts[$0].letters.lexicographicallyPrecedes(texts[$1].letters) }
         let indicesByText = Dictionary(uniqueKeysWithValues: sorted.enumerated().map { ($1, $0) })
         var several: [(name: Int, texts: [Int])] = []
-        let own = columns.keys
-        for name in items.indices where own[name] >= 0 {
-            let (text, list) = (Int(own[name]), items[name].list)
+        let oldKeys = columns.keys
+        for name in items.indices where oldKeys[name] >= 0 {
+            let (text, list) = (Int(oldKeys[name]), items[name].list)
             guard texts[text].isLong, holder(text, outside: list) == nil, let index = indicesByText[text]
             else {
                 continue

@@ -131,8 +131,8 @@ struct Series: Hashable {
         func letters(_ series: Series) -> [Vocabulary.Word] {
             (series.before + [1] + series.after).map { Vocabulary.isNumber($0) ? 1 : $0 }
         }
-        let own = letters(main)
-        return counts.keys.contains { $0 != main && letters($0) == own } ? nil : main
+        let mainLetters = letters(main)
+        return counts.keys.contains { $0 != main && letters($0) == mainLetters } ? nil : main
     }
 
     /// Names without the words that all of them begin with, then end with; at least one word stays.

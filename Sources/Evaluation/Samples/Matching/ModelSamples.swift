@@ -44,10 +44,10 @@ struct ModelSamples {
         self.references = references
         let readings = readings(of: models)
         for (number, model) in models.enumerated() {
-            var own = Self.videos(of: model, number: number, readings[number])
-            if !model.areSeedsCategories { nameRows(of: &own) }
-            groupEqualPrompts(of: &own)
-            videos += own
+            var ownVideos = Self.videos(of: model, number: number, readings[number])
+            if !model.areSeedsCategories { nameRows(of: &ownVideos) }
+            groupEqualPrompts(of: &ownVideos)
+            videos += ownVideos
         }
         if rowNote == nil { seedNote = zip(readings, models).compactMap { $0.note(on: $1) }.first }
     }
@@ -105,28 +105,30 @@ struct ModelSamples {
     }
 
     /// A list may repeat each prompt for its seeds. One or two prompts for all videos say nothing about seeds.
-    private mutating func groupEqualPrompts(of own: inout [Video]) {
-        let prompted = own.indices.filter {
-            own[$0].group == nil && !own[$0].isStated && own[$0].found.prompt != nil
+    private mutating func groupEqualPrompts(of videos: inout [Video]) {
+        let prompted = videos.indices.filter {
+            videos[$0].group == nil && !videos[$0].isStated && videos[$0].found.prompt != nil
         }
-        let families = prompted.twins { own[$0].found.prompt }.filter {
-            Set($0.map { own[$0].sample }).count > 1
+        let families = prompted.twins { videos[$0].found.prompt }.filter {
+            Set($0.map { videos[$0].sample }).count > 1
         }
         guard families.count >= SeedReading.fewestGroups,
-            families.allSatisfy({ family in mayBeOneSample(family.map { own[$0].found }) })
+            families.allSatisfy({ family in mayBeOneSample(family.map { videos[$0].found }) })
         else { return }
-        for index in families.joined() { own[index].group = own[index].found.prompt.map(PresumedGroup.label) }
+        for index in families.joined() {
+            videos[index].group = videos[index].found.prompt.map(PresumedGroup.label)
+        }
     }
 
     /// Finds an id and seeds for the videos of one row, where their names have none in common. Those in different folders, or
     /// with different input images, only stay a group.
-    private mutating func nameRows(of own: inout [Video]) {
-        let found = own.map(\.found)
+    private mutating func nameRows(of videos: inout [Video]) {
+        let found = videos.map(\.found)
         let files = found.map { FileName($0.id) }
-        let rows = found.indices.filter { PresumedGroup.isLabel(found[$0].group) && !own[$0].isStated }
+        let rows = found.indices.filter { PresumedGroup.isLabel(found[$0].group) && !videos[$0].isStated }
             .grouped { [found[$0].group ?? ""] + files[$0].folders }
             .filter { row in row.map { found[$0] }.haveEqualInputs }
-        let divided = rows.filter { Set($0.map { own[$0].sample }).count > 1 }
+        let divided = rows.filter { Set($0.map { videos[$0].sample }).count > 1 }
         guard let example = divided.first else { return }
 
         let names = files.map { SeededName($0.stem) }
@@ -141,7 +143,7 @@ struct ModelSamples {
         // A sample may have lost all its seeds but one.
         let usualSeeds = Set(divided.joined().map { seeds[$0] })
         let lone = rows.filter {
-            $0.count == 1 && own[$0[0]].seed == nil && usualSeeds.contains(seeds[$0[0]])
+            $0.count == 1 && videos[$0[0]].seed == nil && usualSeeds.contains(seeds[$0[0]])
         }
         var taken: Set<String> = []
         for row in areStemsShared ? divided + lone : rows {
@@ -153,10 +155,10 @@ struct ModelSamples {
             // Other numbers may be times of day, which would pair no videos of two models.
             let keepsSeeds = areStemsShared || haveOwnSeeds(row) && row.allSatisfy { names[$0].isCertain }
             for (position, index) in row.enumerated() {
-                own[index].assign(
+                videos[index].assign(
                     sample: sample, seed: keepsSeeds ? seeds[index] ?? position : position)
-                own[index].sampleID = sample
-                if !areStemsShared { own[index].name.prompt = nil }
+                videos[index].sampleID = sample
+                if !areStemsShared { videos[index].name.prompt = nil }
             }
         }
         guard rowNote == nil else { return }

@@ -78,10 +78,10 @@ struct SampleAssignment {
             write(equalNames(acrossModels: models.count > 1), isShared: true)
             return
         }
-        let own = equalNames(acrossModels: false)
-        let shared = match(own)
+        let placement = equalNames(acrossModels: false)
+        let shared = match(placement)
         isShared = shared != nil
-        write(shared ?? own, isShared: isShared)
+        write(shared ?? placement, isShared: isShared)
     }
 
     /// The models in groups that have samples in common. Those that fit the others best come first, so that a model with odd names
@@ -111,7 +111,7 @@ struct SampleAssignment {
     private static let mostComparedModels = 8
 
     /// Joins the samples of each model. nil if the models have no samples in common.
-    private mutating func match(_ own: Placement) -> Placement? {
+    private mutating func match(_ ownPlacement: Placement) -> Placement? {
         let subject = models.map(\.name).joined(separator: ", ")
         var matching: SampleMatching?
         var text: String?
@@ -124,9 +124,10 @@ struct SampleAssignment {
         }
 
         let named = matching.map { placement($0.matches, by: $0) }
-        if let inputs = SharedInputs(videos, samples: own.samples, namedBy: matching?.rule),
+        if let inputs = SharedInputs(videos, samples: ownPlacement.samples, namedBy: matching?.rule),
             let placed = place(
-                by: inputs, named ?? equalNames(acrossModels: true), rule: matching?.rule, own: own),
+                by: inputs, named ?? equalNames(acrossModels: true), rule: matching?.rule,
+                placement: ownPlacement),
             placed.samples != named?.samples
         {
             notes.append("\(subject): matched by equal \(inputs.link == .image ? "input images" : "prompts")")
@@ -169,10 +170,10 @@ extension SampleAssignment {
     private enum Key: Hashable { case inputs(Int), name(Int), alone(Int) }
 
     /// - Parameter rule: by which the names were matched; nil if they are only compared letter by letter.
-    /// - Parameter own: the samples and seeds within each model.
+    /// - Parameter placement: the samples and seeds within each model.
     /// - Returns: nil if a model stays without a partner, or if the names are the better evidence.
     private func place(
-        by inputs: SharedInputs, _ named: Placement, rule: SampleMatching.Rule?, own: Placement
+        by inputs: SharedInputs, _ named: Placement, rule: SampleMatching.Rule?, placement: Placement
     ) -> Placement? {
         let contradicted = named.samples.filter(inputs.contradict).joined()
         guard contradicted.allSatisfy({ named.origins[$0] == .guessed }) else { return nil }
@@ -183,7 +184,7 @@ extension SampleAssignment {
         let areGuessesVoid = rule == nil || !contradicted.isEmpty
         guard areGuessesVoid || !inputs.areRepeated else { return nil }
 
-        var placed = own
+        var placed = placement
         var numbers = Numbering<Key>()
         for namesakes in named.samples {
             let ofNamesakes = namesakes.compactMap { inputs.samples[$0] }.first.map(Key.inputs)
@@ -196,7 +197,7 @@ extension SampleAssignment {
                     key = .inputs(sample)
                     placed.origins[index] = found.row.origins[inputs.link] ?? .name
                 } else if named.origins[index] == .guessed, areGuessesVoid || defiesOrder {
-                    key = .alone(own.matches[index].sample)
+                    key = .alone(placement.matches[index].sample)
                 }
                 placed.matches[index].sample = numbers.number(of: key)
             }
@@ -245,11 +246,11 @@ extension SampleAssignment {
     /// - Parameter matches: by model and video.
     private func placement(_ matches: [[MatchedSample]], by matching: SampleMatching?) -> Placement {
         var placement = Placement(matches: Array(matches.joined()), origins: [])
-        for (model, own) in matches.enumerated() {
+        for (model, places) in matches.enumerated() {
             let names = models[model].videos.map(\.id)
             let origins =
                 matching?.origins(of: names, in: model, by: choice)
-                ?? SampleMatching.origins(ofEqual: names, own, by: choice)
+                ?? SampleMatching.origins(ofEqual: names, places, by: choice)
             placement.origins += zip(models[model].videos, origins).map { $0.row.origins[.sample] ?? $1 }
         }
         let families = zip(videos, placement.matches).filter { video, _ in !video.isStated }.grouped {

@@ -166,9 +166,9 @@ extension SampleMatching {
         trying names: [[Name]], with others: [Name], for use: Use, by choice: Choice? = nil
     ) throws(Failure) {
         var first: Failure?
-        for own in names {
+        for ownNames in names {
             do throws(Failure) {
-                self = try SampleMatching([own, others], for: use, by: choice)
+                self = try SampleMatching([ownNames, others], for: use, by: choice)
                 return
             } catch {
                 first = first ?? error

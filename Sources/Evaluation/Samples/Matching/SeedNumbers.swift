@@ -44,8 +44,8 @@ struct SeedNumbers {
         pairsDifferentSeeds = pools.values.contains { $0.count > 1 }
 
         var counted: [MatchedSample: Int] = [:]
-        for (sample, own) in pools {
-            for (number, seed) in own.flatMap({ $0.sorted().enumerated() }) {
+        for (sample, pool) in pools {
+            for (number, seed) in pool.flatMap({ $0.sorted().enumerated() }) {
                 counted[MatchedSample(sample: sample, seed: seed)] = number
             }
         }

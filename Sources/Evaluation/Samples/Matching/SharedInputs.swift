@@ -32,21 +32,21 @@ struct SharedInputs {
             return nil
         }
         self = best
-        for own in videos.indices.grouped(by: { videos[$0].model })
-        where 2 * own.count(where: { best.samples[$0] != nil }) > own.count {
-            sharingModels.insert(videos[own[0]].model)
+        for modelVideos in videos.indices.grouped(by: { videos[$0].model })
+        where 2 * modelVideos.count(where: { best.samples[$0] != nil }) > modelVideos.count {
+            sharingModels.insert(videos[modelVideos[0]].model)
         }
     }
 
     private init(
-        _ videos: [ModelSamples.Video], samples own: [[Int]], keys: [[String?]], link: VideoRow.Link,
+        _ videos: [ModelSamples.Video], samples groups: [[Int]], keys: [[String?]], link: VideoRow.Link,
         areNamesVoid: Bool
     ) {
         self.link = link
         self.videos = videos
         samples = videos.map { _ in nil }
         // Pictures beside the seeds of a sample differ if they are previews.
-        let keyed = own.filter { indices in
+        let keyed = groups.filter { indices in
             !keys[indices[0]].contains(nil) && Set(indices.map { keys[$0] }).count == 1
         }
         for alike in keyed.twins(by: { keys[$0[0]] }) {

@@ -11,8 +11,8 @@ extension ManifestRecord {
         let ofVideo = fields.filter { $0 != list }
         return list.value.nestedMoments.map { moment in
             // Where both have a field, such as `id`, the video's is the one that names its file.
-            let own = moment.fields.filter { field in !ofVideo.contains { $0.column == field.column } }
-            return ManifestRecord(file: file, line: moment.line, fields: ofVideo + own)
+            let fields = moment.fields.filter { field in !ofVideo.contains { $0.column == field.column } }
+            return ManifestRecord(file: file, line: moment.line, fields: ofVideo + fields)
         }
     }
 

@@ -29,14 +29,16 @@ struct CategoryFolders {
     ///
     /// - Parameter cell: what names the file. A folder that it names is the right one.
     func isForeign(_ file: String, to category: String?, cell: String) -> Bool {
-        guard let own = category.map(Self.key), let path = foldersByFile[file], !path.contains(own) else {
+        guard let categoryKey = category.map(Self.key), let path = foldersByFile[file],
+            !path.contains(categoryKey)
+        else {
             return false
         }
         let named = Set(cell.split { "/\\".contains($0) }.dropLast().map { Self.key(String($0)) })
         let isImage = FileKind(path: file) == .image
         return path.indices.contains { depth in
             guard !named.contains(path[depth]) else { return false }
-            let ownFolder = Folder(path: path[..<depth] + [own], holdsImages: isImage)
+            let ownFolder = Folder(path: path[..<depth] + [categoryKey], holdsImages: isImage)
             return categories.contains(path[depth])
                 || FolderKind(path[depth]) == nil && folders.contains(ownFolder)
         }

@@ -310,7 +310,7 @@ extension ManifestRecord {
         }
         try addLabels(to: &sample)
         sample.framesPerSecond = try frameRate(of: sample.video) ?? sample.framesPerSecond
-        sample.generatorColumns.merge(generatorColumns) { _, own in own }
+        sample.generatorColumns.merge(generatorColumns) { _, preferred in preferred }
     }
 
     var statesCategory: Bool { field(ManifestColumns.category) != nil }

@@ -82,9 +82,9 @@ struct PromptSource {
         for (index, var (partners, origin)) in zip(indices, zip(assignment.matching.partners, origins)) {
             // A video's own caption finds its row more surely than a position does.
             if isGuess, samples[index].row.origins[.prompt] != .guessed, let caption = samples[index].prompt,
-                let own = rowsByPrompt[caption], own.count == 1
+                let promptRows = rowsByPrompt[caption], promptRows.count == 1
             {
-                partners = own
+                partners = promptRows
                 origin = .name
             }
             partners.removeAll { row in

@@ -82,8 +82,10 @@ package struct ScoreTable: Sendable {
                     found: "another one on line \(other); name the judges in a column “judge”")
             }
             entry.value = value
-            let own = bySample[entry.sample]?.first { $0.model == entry.variantID && $0.index == entry.index }
-            entry.file = PathKind(at: video.file) == nil ? own?.file : video.file
+            let ownVideo = bySample[entry.sample]?.first {
+                $0.model == entry.variantID && $0.index == entry.index
+            }
+            entry.file = PathKind(at: video.file) == nil ? ownVideo?.file : video.file
             entries.append(entry)
         }
         guard !entries.isEmpty else {
@@ -105,8 +107,10 @@ package struct ScoreTable: Sendable {
     /// The name of the folder that a video is in, apart from the folders of its sample: `SEINE` for `SEINE/boats/1.mp4`.
     private static func folder(of video: String, above sample: Sample) -> String? {
         var folders = video.parentFolder.split(separator: "/").filter { $0 != "." }
-        let own = sample.id.parentFolder.split(separator: "/")
-        if folders.suffix(own.count).elementsEqual(own) { folders.removeLast(own.count) }
+        let sampleFolders = sample.id.parentFolder.split(separator: "/")
+        if folders.suffix(sampleFolders.count).elementsEqual(sampleFolders) {
+            folders.removeLast(sampleFolders.count)
+        }
         return folders.last.map(String.init)
     }
 }

@@ -164,8 +164,8 @@ extension TestSetTable {
         }
         var found: [Sample] = []
         for row in rows {
-            guard let own = owners[row.file] else { continue }
-            var described = try sample(row, from: own)
+            guard let ownSample = owners[row.file] else { continue }
+            var described = try sample(row, from: ownSample)
             if row.record.field(ManifestColumns.prompt) != nil { described.promptSource = column }
             found.append(described)
         }

@@ -190,11 +190,13 @@ struct TestSetTable {
     }
 
     /// Completes the sample of a row's file, which keeps that file.
-    func sample(_ row: Row, from own: Sample) throws -> Sample {
-        var sample = own
-        sample.image = own.video == nil ? own.image ?? row.files[.image] : row.files[.image] ?? own.image
-        sample.video = own.video ?? row.files[.video]
-        sample.reference = row.files[.reference] ?? own.reference
+    func sample(_ row: Row, from ownSample: Sample) throws -> Sample {
+        var sample = ownSample
+        sample.image =
+            ownSample.video == nil
+            ? ownSample.image ?? row.files[.image] : row.files[.image] ?? ownSample.image
+        sample.video = ownSample.video ?? row.files[.video]
+        sample.reference = row.files[.reference] ?? ownSample.reference
         if sample.video == sample.reference { sample.video = nil }
         try row.record.describe(&sample)
         sample.row.moment = row.moment
@@ -216,10 +218,10 @@ struct TestSetTable {
                 row.files[.video] ?? (isImage || row.files[.reference] == row.file ? row.files[.image] : nil)
                 ?? row.file
             let id = try row.record.text(ManifestColumns.id)?.text
-            let own = Sample(
+            let ownSample = Sample(
                 id: id ?? main.fileName.withoutEnding, category: Manifest.defaultCategory,
                 image: isImage ? row.file : nil, video: isImage ? nil : row.file)
-            var sample = try sample(row, from: own)
+            var sample = try sample(row, from: ownSample)
             if sample.prompt != nil { sample.promptSource = roles.promptColumn ?? sample.promptSource }
             samples.append(sample)
             paths.append(main.hasPrefix(tree.root + "/") ? tree.relative(main) : main.fileName)

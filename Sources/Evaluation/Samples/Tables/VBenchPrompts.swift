@@ -72,15 +72,15 @@ package struct VBenchPrompts: Sendable {
             }
             // In VBench's layout, a prompt with two entries has its videos in two folders.
             let inFolder = all.filter { $0.folder == samples[index].category }
-            let own = inFolder.isEmpty ? all : inFolder
+            let matching = inFolder.isEmpty ? all : inFolder
             samples[index].prompt = prompt
             samples[index].promptSource = nil
             samples[index].promptIssue = nil
-            samples[index].category = own.map(\.folder).joined(separator: "+")
-            samples[index].objects = own.flatMap(\.objects)
-            samples[index].scene = own.compactMap(\.scene).first
-            samples[index].labels = own.reduce(SemanticLabels()) { $0.completed(by: $1.labels) }.nonEmpty
-            samples[index].row.dimensions = own.flatMap(\.dimensions)
+            samples[index].category = matching.map(\.folder).joined(separator: "+")
+            samples[index].objects = matching.flatMap(\.objects)
+            samples[index].scene = matching.compactMap(\.scene).first
+            samples[index].labels = matching.reduce(SemanticLabels()) { $0.completed(by: $1.labels) }.nonEmpty
+            samples[index].row.dimensions = matching.flatMap(\.dimensions)
         }
         guard let example = others.first else { return }
         guard others.count < samples.count else {
@@ -121,13 +121,14 @@ extension VideoSet {
             let parts = indices.grouped { Set(samples[$0].row.dimensions ?? []) }
             let dimensions = parts.map { samples[$0[0]].row.dimensions ?? [] }
             let isFirstEnough = Set(dimensions.map(\.first)).count == parts.count
-            for (part, own) in zip(parts, dimensions) {
-                var name = own.prefix(isFirstEnough ? 1 : own.count).joined(separator: "+")
+            for (part, partDimensions) in zip(parts, dimensions) {
+                var name = partDimensions.prefix(isFirstEnough ? 1 : partDimensions.count).joined(
+                    separator: "+")
                 if category != Manifest.defaultCategory {
                     name = parts.count == 1 ? category : "\(category) (\(name))"
                 }
                 for index in part { samples[index].category = name }
-                vbenchDimensions[name] = own
+                vbenchDimensions[name] = partDimensions
             }
         }
     }

@@ -45,8 +45,8 @@ extension VideoTable {
             var sample = rows[indices[0]].sample
             sample.video = nil
             for video in videos { sample.complete(by: video) }
-            let own = InputCell.all.filter { $0.values(in: videos).subtracting([nil]).count > 1 }
-            for index in indices { rows[index].ownCells = own }
+            let cells = InputCell.all.filter { $0.values(in: videos).subtracting([nil]).count > 1 }
+            for index in indices { rows[index].ownCells = cells }
 
             // Different pictures beside the videos may be their first frames. If all videos have the same, it is no guess.
             let pictured = sample.image == nil ? videos.filter { $0.image != nil } : []
@@ -164,9 +164,9 @@ extension Sample {
 extension VideoTable {
     /// Gives the float arrays of each model one range; see `ArrayRanges`.
     mutating func settleArrayRanges() {
-        for own in models {
-            let ranges = ArrayRanges(of: own.map { rows[$0].video })
-            for index in own {
+        for modelRows in models {
+            let ranges = ArrayRanges(of: modelRows.map { rows[$0].video })
+            for index in modelRows {
                 rows[index].sample.video = rows[index].sample.video.map(ranges.applied)
                 rows[index].found.video = rows[index].found.video.map(ranges.applied)
             }

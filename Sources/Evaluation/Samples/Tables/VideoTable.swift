@@ -55,23 +55,25 @@ package struct VideoTable: Sendable {
 
     /// The videos of each model that have a sample. A file that cannot be read fails by itself, when it is scored.
     package var importedModels: [ImportedModel] {
-        rows.grouped(by: \.model).map { own in
-            let videos = own.filter(\.hasSample).map { row in
+        rows.grouped(by: \.model).map { rows in
+            let videos = rows.filter(\.hasSample).map { row in
                 ImportedModel.Video(
                     sample: row.sample.id, index: row.seed, file: row.video,
                     sha256: (try? FileHash.of(row.video)) ?? "")
             }
-            return ImportedModel(name: own[0].model, testSet: "", testSetHash: "", videos: videos)
+            return ImportedModel(name: rows[0].model, testSet: "", testSetHash: "", videos: videos)
         }
     }
 
     /// Numbers the videos of each sample. Returns what becomes of models whose seeds differ.
     mutating func numberSeeds() -> String? {
         var samples = Numbering<String>()
-        let matched = models.map { own in own.filter { rows[$0].hasSample } }
+        let matched = models.map { modelRows in modelRows.filter { rows[$0].hasSample } }
         let seeds = SeedNumbers(
-            matched.map { own in
-                own.map { .init(sample: samples.number(of: rows[$0].sample.id), seed: rows[$0].namedSeed) }
+            matched.map { modelRows in
+                modelRows.map {
+                    .init(sample: samples.number(of: rows[$0].sample.id), seed: rows[$0].namedSeed)
+                }
             })
         for (index, number) in zip(matched.joined(), seeds.numbers.joined()) { rows[index].seed = number }
         return seeds.note(on: rows.map(\.model).uniqued())
@@ -82,10 +84,10 @@ package struct VideoTable: Sendable {
 
     /// The same for each seed of each model. A counter starts again in each of them.
     package var series: [[Int]] {
-        models.flatMap { own in
-            let seeds = own.grouped { rows[$0].seed }
-            let mostVideos = own.grouped { rows[$0].sample.id }.map(\.count).max()
-            return seeds.count == mostVideos ? seeds : [own]
+        models.flatMap { modelRows in
+            let seeds = modelRows.grouped { rows[$0].seed }
+            let mostVideos = modelRows.grouped { rows[$0].sample.id }.map(\.count).max()
+            return seeds.count == mostVideos ? seeds : [modelRows]
         }
     }
 }

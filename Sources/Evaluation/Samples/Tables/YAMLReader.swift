@@ -38,12 +38,12 @@ package enum YAMLReader {
             return .sequence(
                 Node.Sequence(try list.map { try merged($0, file: file) }, .implicit, list.style, list.mark))
         case .mapping(let mapping):
-            var own: [(Node, Node)] = []
+            var pairs: [(Node, Node)] = []
             var inherited: [(Node, Node)] = []
             for (key, entry) in mapping {
                 let value = try merged(entry, file: file)
                 guard key.scalar?.string == "<<", key.scalar?.style == .plain else {
-                    own.append((key, value))
+                    pairs.append((key, value))
                     continue
                 }
                 for source in value.sequence.map(Array.init) ?? [value] {
@@ -55,8 +55,8 @@ package enum YAMLReader {
                     inherited += fields.map { ($0.key, $0.value) }
                 }
             }
-            var names = Set(own.map(\.0.scalar?.string))
-            let fields = inherited.filter { names.insert($0.0.scalar?.string).inserted } + own
+            var names = Set(pairs.map(\.0.scalar?.string))
+            let fields = inherited.filter { names.insert($0.0.scalar?.string).inserted } + pairs
             return .mapping(Node.Mapping(fields, .implicit, mapping.style, mapping.mark))
         case .alias: return node
         }

@@ -78,15 +78,15 @@ struct PatternMatches {
         matches = zip(candidates, chosen).map { Match(path: $0.path, reading: $1) }
         let matched = candidates.flatMap(\.videos)
         let paths = Set(matched.map(\.path))
-        let own = Set(matched.flatMap(\.files))
+        let matchedFiles = Set(matched.flatMap(\.files))
         let root = fullRoot
-        let counted = Set(tree.files.filter { !own.contains($0) && isCounted(root + $0) })
+        let counted = Set(tree.files.filter { !matchedFiles.contains($0) && isCounted(root + $0) })
         let strays = videos.filter { !paths.contains($0.path) && !$0.files.allSatisfy(counted.contains) }
         if namesFolders {
             counts.seen += strays.count
         } else {
             let used = try describe(matched, options)
-            counts.see(tree, using: used.union(own).union(strays.flatMap(\.files)), except: counted)
+            counts.see(tree, using: used.union(matchedFiles).union(strays.flatMap(\.files)), except: counted)
         }
         name(strays)
     }

@@ -150,13 +150,13 @@ extension VariantFolders {
         for index in all.indices {
             let earlierRoots = all[..<index].map(\.fullRoot)
             let root = all[index].fullRoot
-            let own = Set(all[index].claims)
+            let claims = Set(all[index].claims)
             try all[index].read(options: options) { file in
-                if references.contains(file), !own.contains(file) { return true }
+                if references.contains(file), !claims.contains(file) { return true }
                 guard arguments.count > 1 else { return false }
                 let below = sequence(first: file) { $0.parentFolder }.prefix { $0.count >= root.count }
                 return earlierRoots.contains(where: file.hasPrefix)
-                    || below.contains { named.contains($0) && !own.contains($0) }
+                    || below.contains { named.contains($0) && !claims.contains($0) }
             }
         }
         return all
@@ -174,10 +174,10 @@ extension VariantFolders {
     /// - Parameter videos: those of each variant.
     func requireOneModel(forEachOf videos: [[Sample]]) throws {
         var owners: [String: String] = [:]
-        for (variant, own) in zip(variants, videos) where !ManifestText.isTable(variant.source) {
+        for (variant, samples) in zip(variants, videos) where !ManifestText.isTable(variant.source) {
             let sources = variant.parts.filter { $0.video == nil }.map(\.path)
             if sources.contains(where: { Manifest.file(in: $0) != nil }) { continue }
-            for file in own.compactMap(\.video) {
+            for file in samples.compactMap(\.video) {
                 guard let other = owners.updateValue(variant.source, forKey: file.standardizedPath),
                     other.standardizedPath != variant.source.standardizedPath
                 else { continue }

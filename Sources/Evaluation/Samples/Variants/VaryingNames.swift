@@ -93,9 +93,9 @@ package struct VaryingNames {
             Set(column).count == 1 || column.allSatisfy { $0.first?.isNumber == true }
         }
         let columns = names[0].indices.map { depth -> [[String]] in
-            let own = names.map { $0[depth] }
-            guard Set(own).count > 1 else { return [own] }
-            let rows = own.map(parts)
+            let namesAtDepth = names.map { $0[depth] }
+            guard Set(namesAtDepth).count > 1 else { return [namesAtDepth] }
+            let rows = namesAtDepth.map(parts)
             let fewest = rows.map(\.count).min() ?? 0
             let fromStart = (0..<fewest).map { position in rows.map { $0[position] } }
             guard rows.contains(where: { $0.count > fewest }) else { return fromStart }

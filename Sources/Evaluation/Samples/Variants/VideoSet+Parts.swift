@@ -60,10 +60,10 @@ extension VideoSet {
         counts.add(found.counts)
         var known: [String: String] = [:]
         for variant in found.variants {
-            var own = VideoSet()
-            try own.add(variant.parts)
-            counts.add(own.counts)
-            for clip in own.samples {
+            var videoSet = VideoSet()
+            try videoSet.add(variant.parts)
+            counts.add(videoSet.counts)
+            for clip in videoSet.samples {
                 let file = clip.video ?? ""
                 guard let first = known[clip.id] else {
                     known[clip.id] = file

@@ -88,7 +88,7 @@ public struct ResultFolder: Sendable {
         let first = "\(Self.root)/\(name)"
         if isClaimed(first) { return first }
         // These inputs may have `runs/test-2` although `runs/test` has been deleted since.
-        if let own = numberedFolders(of: name).first(where: isClaimed) { return own }
+        if let claimed = numberedFolders(of: name).first(where: isClaimed) { return claimed }
 
         var path = first
         var number = 1
@@ -112,11 +112,11 @@ public struct ResultFolder: Sendable {
     /// The stores of the other default folders that have scored some of the same inputs: adding a variant changes the folder's name.
     package var relatedStores: [String] {
         guard isScoring else { return [] }
-        let own = path
+        let thisFolder = path
         let scored = Set(inputs.map(Self.portable))
         return Store.paths(in: Self.root).filter { store in
             let folder = store.parentFolder
-            return folder != own && owner(of: folder)?.contains(where: scored.contains) == true
+            return folder != thisFolder && owner(of: folder)?.contains(where: scored.contains) == true
         }
     }
 

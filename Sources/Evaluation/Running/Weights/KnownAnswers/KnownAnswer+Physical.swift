@@ -130,9 +130,9 @@ extension KnownAnswer {
             RGBImage(width: image.width, height: image.height, pixels: mirrored),
             try bench.image(CheckInputs.iceCream),
         ]
-        let own = try bench.feature(.dreamSimFrame, of: [image])
+        let features = try bench.feature(.dreamSimFrame, of: [image])
         let distances = try others.map {
-            1 - Cosine.of(own, 0, try bench.feature(.dreamSimFrame, of: [$0]), 0)
+            1 - Cosine.of(features, 0, try bench.feature(.dreamSimFrame, of: [$0]), 0)
         }
         return [distances[0] / distances[1]]
     }
