@@ -67,14 +67,14 @@ package struct MainTable {
         testSets = sources.enumerated().map { index, source in
             PageTestSet(
                 source.name, source.context, metrics: measures.filter { $0.source == index }.map(\.metric),
-                columns: variants, labels: labels)
+                shownVariants: variants, labels: labels)
         }
         markedTestSets = testSets.map { testSet in
             guard testSet.context.report.selection.variants != nil else { return testSet }
             let whole = testSet.context.withAllVariants
             let all = whole.content.variants
             return PageTestSet(
-                testSet.name, whole, metrics: testSet.metrics, columns: all,
+                testSet.name, whole, metrics: testSet.metrics, shownVariants: all,
                 labels: VariantLabels(all, whole.design))
         }
         variantCount = Set(sources.flatMap { $0.context.content.variants.map(\.id) }).count

@@ -51,10 +51,10 @@ struct PageTestSet {
     private let bestVariants: [String: String]
 
     /// - Parameters:
-    ///   - columns: the variants of the main table, some of which may belong to other test sets.
+    ///   - shownVariants: the variants of the main table, some of which may belong to other test sets.
     ///   - block: ids of the variants that it is limited to.
     init(
-        _ name: String?, _ context: ReportContext, metrics: [MetricInfo], columns: [Variant],
+        _ name: String?, _ context: ReportContext, metrics: [MetricInfo], shownVariants: [Variant],
         labels: VariantLabels, block: [String]? = nil
     ) {
         design = block.map { Design($0.compactMap { context.variantsByID[$0] }) } ?? context.design
@@ -63,7 +63,7 @@ struct PageTestSet {
         self.context = context
         self.metrics = metrics
         self.labels = labels
-        variants = columns.compactMap { context.variantsByID[$0.id] }
+        variants = shownVariants.compactMap { context.variantsByID[$0.id] }
         competitorIDs = variants.filter(\.competes).map(\.id)
         let variantIndices = Dictionary(zip(competitorIDs, 0...)) { first, _ in first }
         self.variantIndices = variantIndices
@@ -72,7 +72,7 @@ struct PageTestSet {
         }
         let removals = Set(
             context.design.steps.filter { $0.component != nil }.map { [$0.baseline, $0.variant] })
-        let positions = columns.indices.filter { variantIndices[columns[$0].id] != nil }
+        let positions = shownVariants.indices.filter { variantIndices[shownVariants[$0].id] != nil }
         let isChain =
             zip(competitorIDs, competitorIDs.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
             && zip(positions, positions.dropFirst()).allSatisfy { $0 + 1 == $1 }
@@ -97,7 +97,7 @@ struct PageTestSet {
     /// With all metrics and variants.
     init(whole context: ReportContext) {
         self.init(
-            nil, context, metrics: context.scoredMetrics, columns: context.content.variants,
+            nil, context, metrics: context.scoredMetrics, shownVariants: context.content.variants,
             labels: VariantLabels(context.content.variants, context.design))
     }
 
@@ -107,9 +107,9 @@ struct PageTestSet {
     var comparableParts: [PageTestSet] {
         guard reference == .withinBlock else { return [self] }
         return context.sampleBlocks.filter { $0.count > 1 }.map { block in
-            let columns = variants.filter { block.contains($0.id) }
+            let shownVariants = variants.filter { block.contains($0.id) }
             return PageTestSet(
-                name, context, metrics: metrics, columns: columns, labels: labels, block: block)
+                name, context, metrics: metrics, shownVariants: shownVariants, labels: labels, block: block)
         }
     }
 

@@ -95,10 +95,10 @@ public struct PlanResolver: Sendable {
         _ features: FeatureExtractors, _ configuration: RunConfiguration
     ) throws -> RunPlan {
         let variants = clips.variants.variants
-        var columns = try sources.selection.metrics.map { try Self.column($0, features) }
-        clips.pairs?.mark(&columns)
+        var metrics = try sources.selection.metrics.map { try Self.info($0, features) }
+        clips.pairs?.mark(&metrics)
         var plan = RunPlan(
-            configuration, testSet, sources.samples, variants, columns, weights: sources.weights)
+            configuration, testSet, sources.samples, variants, metrics, weights: sources.weights)
         if testSet.settings != sources.testSet.protocolSettings {
             plan.prescribed = sources.testSet.protocolSettings
         }
@@ -115,7 +115,7 @@ public struct PlanResolver: Sendable {
         plan.findings.notes += sources.notes + clips.variants.notes
         plan.findings.hasRecordedFactors = true
 
-        if columns.contains(where: \.readsImageWindow) {
+        if metrics.contains(where: \.readsImageWindow) {
             let windows = try clips.frames.imageWindows(
                 of: variants, samples, in: sources.testSet)
             if windows.contains(where: { $0 != nil }) { plan.hashed.imageWindows = windows }
@@ -137,8 +137,8 @@ public struct PlanResolver: Sendable {
         let referenceClips = try ClipTable(plan, planner: clips.frames)
         if let referenceClips { reference.cut(to: referenceClips) }
         plan.reference = reference.planned
-        let available = zip(sources.selection.metrics, plan.metrics).compactMap { metric, column in
-            column.unavailable == nil && !(metric is RatedMetric) ? metric : nil
+        let available = zip(sources.selection.metrics, plan.metrics).compactMap { metric, info in
+            info.unavailable == nil && !(metric is RatedMetric) ? metric : nil
         }
         let rated = try sources.ratings(in: plan)
         plan.findings.notes += rated.notes
@@ -172,21 +172,21 @@ public struct PlanResolver: Sendable {
     }
 
     /// The metric as a column; without its weights, the reason and the remedy.
-    static func column(_ metric: any Metric, _ features: FeatureExtractors) throws -> MetricInfo {
-        var column = metric.descriptor.info
-        guard !(metric is RatedMetric) else { return column }
-        column.describesSets = metric is any SetMetric
-        column.inputs = metric.descriptor.inputs.isEmpty ? nil : metric.descriptor.inputs
+    static func info(_ metric: any Metric, _ features: FeatureExtractors) throws -> MetricInfo {
+        var info = metric.descriptor.info
+        guard !(metric is RatedMetric) else { return info }
+        info.describesSets = metric is any SetMetric
+        info.inputs = metric.descriptor.inputs.isEmpty ? nil : metric.descriptor.inputs
         do {
-            column.components =
+            info.components =
                 try (metric as? ExternalJudge).map { [$0.component] }
                 ?? features.weights(of: metric.descriptor)
         } catch let error as CheckpointError {
             guard var absence = error.absence else { throw error }
             absence.remedy = absence.remedy.replacing("\n", with: " ")
-            column.unavailable = absence
+            info.unavailable = absence
         }
-        return column
+        return info
     }
 
     /// After a test set's version was raised, the same command starts a new run. This says how to continue the old one.

@@ -114,19 +114,19 @@ package struct PlanWarnings {
 
     /// Generated videos that will be too short, too small or too few. Finished videos may differ from each other, and are told
     /// one by one.
-    private func shortcomings(of column: MetricInfo) -> [Problem] {
-        guard resolved.missingReference(of: column) == nil, let metric = try? MetricRegistry.metric(column.id)
+    private func shortcomings(of info: MetricInfo) -> [Problem] {
+        guard resolved.missingReference(of: info) == nil, let metric = try? MetricRegistry.metric(info.id)
         else {
             return []
         }
         let demands = metric.demands(framesPerSecond: plan.testSet.settings.framesPerSecond)
-        let samples = resolved.samples.count { plan.lack(of: column, on: $0) == nil }
+        let samples = resolved.samples.count { plan.lack(of: info, on: $0) == nil }
         let texts = zip(plan.variants, resolved.sources).compactMap { variant, source -> String? in
             guard samples > 0, let size = source.size else { return nil }
             if size.frames < demands.frames {
                 return "the videos have \(size.frames) frames, and at least \(demands.frames) are needed"
             }
-            if column.weights != .demo, min(size.width, size.height) < demands.side {
+            if info.weights != .demo, min(size.width, size.height) < demands.side {
                 return "the frames are \(size.width)×\(size.height), and both sides need at least "
                     + "\(demands.side) pixels"
             }
@@ -136,7 +136,7 @@ package struct PlanWarnings {
             let needed = (demands.vectors + vectorsPerVideo - 1) / vectorsPerVideo
             return "each model has \(CountText.text(videos, "video")), and at least \(needed) are needed"
         }
-        return texts.uniqued().map { Problem(metric: column.id, text: "will fail: \($0)") }
+        return texts.uniqued().map { Problem(metric: info.id, text: "will fail: \($0)") }
     }
 
     /// The models that the report will compare. Folders of finished videos are what they are, so only plans that generate

@@ -42,9 +42,9 @@ extension ResolvedPlan {
     package var impossibleMetrics: [ImpossibleMetric] {
         namedMetrics.compactMap { named in
             // A stopping rule may have replaced a metric, and then says so itself.
-            let columns = plan.metrics.filter { named.ids.contains($0.id) }
-            let reasons = columns.compactMap(obstacleForAllSamples)
-            guard reasons.count == columns.count, let reason = reasons.first else { return nil }
+            let metrics = plan.metrics.filter { named.ids.contains($0.id) }
+            let reasons = metrics.compactMap(obstacleForAllSamples)
+            guard reasons.count == metrics.count, let reason = reasons.first else { return nil }
             return ImpossibleMetric(name: named.name, reason: reason)
         }
     }
@@ -74,8 +74,8 @@ extension ResolvedPlan {
     }
 
     /// Only videos that are still to be generated have a length and size that is known for all of them.
-    private func shortcomingOfAllVideos(for column: MetricInfo) -> String? {
-        guard let metric = try? MetricRegistry.metric(column.id) else { return nil }
+    private func shortcomingOfAllVideos(for info: MetricInfo) -> String? {
+        guard let metric = try? MetricRegistry.metric(info.id) else { return nil }
         let models = sources.filter { $0.variant.kind != .reference }
         let sizes = models.compactMap(\.size)
         guard sizes.count == models.count, let longest = sizes.map(\.frames).max(),
@@ -87,7 +87,7 @@ extension ResolvedPlan {
             return
                 "the videos will have \(CountText.text(longest, "frame")), and at least \(demands.frames) are needed"
         }
-        if column.weights != .demo, largest < demands.side {
+        if info.weights != .demo, largest < demands.side {
             return
                 "the shorter side of the frames will have \(largest) pixels, and at least \(demands.side) are needed"
         }

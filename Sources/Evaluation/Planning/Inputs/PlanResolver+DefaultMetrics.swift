@@ -99,7 +99,7 @@ extension PlanResolver {
         // No plan can be made with a metric whose file of weights is damaged, so these go first.
         let unusable = try optional.compactMap { metric -> Omission? in
             do {
-                _ = try Self.column(metric, draft.features)
+                _ = try Self.info(metric, draft.features)
                 return nil
             } catch let error as any UserFacingError {
                 return Omission(metric: metric.descriptor.info, reason: "\(error)".withoutFullStop)

@@ -39,17 +39,17 @@ package struct RatedMetric: Metric {
         self.table = table
         let judges = table.judges(of: name)
         let judge = judges.count > 1 ? "\(judges.count) judges" : judges.first ?? "external"
-        var column = MetricInfo(
+        var metric = MetricInfo(
             id: ExternalJudge.id(name), version: 1, title: "\(name) (\(judge))",
             direction: isLowerBetter ? .lower : .higher,
             scale: 1, source: "imported from \(table.file.fileName)")
-        column.components = [NetworkWeights(extractor: judge, version: 1, weights: weights)]
+        metric.components = [NetworkWeights(extractor: judge, version: 1, weights: weights)]
 
         var descriptor = MetricDescriptor(
-            id: column.id, version: 1, family: .realism, title: column.title,
+            id: metric.id, version: 1, family: .realism, title: metric.title,
             range: -.infinity...Double.infinity,
-            direction: column.direction, features: [], source: "")
-        descriptor.info = column
+            direction: metric.direction, features: [], source: "")
+        descriptor.info = metric
         self.descriptor = descriptor
     }
 }
@@ -71,7 +71,7 @@ package struct PlannedRatings: Sendable {
         var seed: Int
     }
 
-    package private(set) var columns: [MetricInfo] = []
+    package private(set) var infos: [MetricInfo] = []
     private var entries: [Key: [ScoreTable.Entry]] = [:]
 
     package init() {}
@@ -80,7 +80,7 @@ package struct PlannedRatings: Sendable {
     package mutating func add(_ metrics: [RatedMetric], from table: ScoreTable, in plan: RunPlan) throws {
         let variants = plan.variants
         let ids = metrics.map(\.descriptor.id)
-        columns += plan.metrics.filter { ids.contains($0.id) }
+        infos += plan.metrics.filter { ids.contains($0.id) }
         let names = Set(metrics.map(\.name))
         for ownEntries in table.entries.filter({ names.contains($0.metric) }).grouped(by: \.variantID) {
             let name = ownEntries[0].variantID

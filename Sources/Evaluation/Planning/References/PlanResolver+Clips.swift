@@ -66,9 +66,9 @@ extension PlanResolver {
         let ids = (configuration.metrics ?? []).filter { !MetricRegistry.isGroup($0) }.flatMap(
             MetricRegistry.ids)
         return metrics.map(\.descriptor).filter { ids.contains($0.id) }.map { descriptor in
-            var column = descriptor.info
-            column.inputs = descriptor.inputs
-            return column
+            var metric = descriptor.info
+            metric.inputs = descriptor.inputs
+            return metric
         }
     }
 }

@@ -54,8 +54,8 @@ package struct RealClipColumn {
     }
 
     /// The settings of such a column, without the hash of its sources.
-    package static func cut(of column: Variant) -> [String: String]? {
-        column.generator?.settings.filter { $0.key != "videos" }
+    package static func cut(of variant: Variant) -> [String: String]? {
+        variant.generator?.settings.filter { $0.key != "videos" }
     }
 
     private static func variant(

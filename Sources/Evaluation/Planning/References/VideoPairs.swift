@@ -160,16 +160,16 @@ package struct VideoPairs: Sendable {
     }
 
     /// Tells the columns that compare with these clips from those of other clips.
-    func mark(_ columns: inout [MetricInfo]) {
+    func mark(_ metrics: inout [MetricInfo]) {
         let lines =
             pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
             + unanswered.map { "\($0.key) unanswered" }.sorted()
         let stride = prescribed == nil ? "" : " at stride \(testSet.definition.clipStride ?? 1)"
-        for index in columns.indices where columns[index].neededInputs.contains(.realClip) {
-            columns[index].counterpart =
+        for index in metrics.indices where metrics[index].neededInputs.contains(.realClip) {
+            metrics[index].counterpart =
                 "real clips \(fitting.label)\(areRendered ? " \(hash)" : "")\(stride)"
-            columns[index].pairing = lines.isEmpty ? nil : SHA256.hex(of: lines.joined(separator: "\n").utf8)
-            if fitting.matchesSize { columns[index].title += ", real clips scaled" }
+            metrics[index].pairing = lines.isEmpty ? nil : SHA256.hex(of: lines.joined(separator: "\n").utf8)
+            if fitting.matchesSize { metrics[index].title += ", real clips scaled" }
         }
     }
 

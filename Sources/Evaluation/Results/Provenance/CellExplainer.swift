@@ -88,7 +88,7 @@ public struct CellExplainer {
         _ variantID: String, _ metric: String, address: String, category: String? = nil,
         isCommon: Bool = false, single: Bool = false, _ videos: [CellExplanation.Video]
     ) throws -> CellExplanation {
-        guard let column = report.content.metrics.first(where: { $0.id == metric }) else {
+        guard let info = report.content.metrics.first(where: { $0.id == metric }) else {
             preconditionFailure("an address names metrics of its report")
         }
         let group = report.aggregates.group(variantID: variantID, metric: metric, category: category)
@@ -104,7 +104,7 @@ public struct CellExplainer {
             : try againOnSharedVideos(variantID, metric)
                 ?? self.again(variantID, metric, isSet: isSet && category == nil, values)
         func printed(_ value: Double?) -> String {
-            NumberFormat.fixed(value, decimals: column.decimals, scale: column.scale)
+            NumberFormat.fixed(value, decimals: info.decimals, scale: info.scale)
         }
         let rule: String
         if single {
@@ -119,7 +119,7 @@ public struct CellExplainer {
                 "mean over \(values.count) of \(CountText.text(videos.count, "video"))"
                 + (isCommon ? " of samples that all ranked models have" : "") + (interval ?? "")
         }
-        let source = column.carriedFrom.map { ", computed by \($0)" } ?? ""
+        let source = info.carriedFrom.map { ", computed by \($0)" } ?? ""
         var agreement: CellExplanation.Agreement?
         if let value, let again = again?.value {
             agreement = value == again ? .identical : printed(value) == printed(again) ? .printed : .differs

@@ -142,12 +142,12 @@ extension StoredRun {
         return row
     }
 
-    func column(_ metric: MetricInfo) -> MetricInfo {
-        var column = metric.withRegisteredTraits
-        (column.components, column.terms, column.describesSets) = (nil, nil, nil)
-        column.frameLayout = nil
-        column.frameCurve = metric.declaredCurve
-        return column
+    func info(_ metric: MetricInfo) -> MetricInfo {
+        var info = metric.withRegisteredTraits
+        (info.components, info.terms, info.describesSets) = (nil, nil, nil)
+        info.frameLayout = nil
+        info.frameCurve = metric.declaredCurve
+        return info
     }
 }
 

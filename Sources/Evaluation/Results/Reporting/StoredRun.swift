@@ -239,7 +239,7 @@ package struct StoredRun {
         let twins = areFinished && plan.files != nil ? try equalVideos : []
         var content = ReportContent(
             title: testSet.title, testSet: testSet, variants: rows,
-            metrics: plan.metrics.map(column), scores: runVideos.expected.flatMap(scores(of:)),
+            metrics: plan.metrics.map(info), scores: runVideos.expected.flatMap(scores(of:)),
             setValues: setValues, setGaps: setGaps, reference: plan.hashed.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,

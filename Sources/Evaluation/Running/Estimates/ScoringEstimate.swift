@@ -135,8 +135,8 @@ struct ScoringEstimate {
     {
         var videos = 1
         for plan in plans {
-            let known = plan.metrics.filter { $0.unavailable == nil }.compactMap { column in
-                metrics.first { $0.descriptor.id == column.id } ?? (try? MetricRegistry.metric(column.id))
+            let known = plan.metrics.filter { $0.unavailable == nil }.compactMap { metric in
+                metrics.first { $0.descriptor.id == metric.id } ?? (try? MetricRegistry.metric(metric.id))
             }
             let theirs = known.map(\.descriptor).frameFeatures.filter { $0.extractor == network }
             if theirs.isEmpty { continue }
@@ -299,15 +299,15 @@ extension ResolvedPlan {
     /// The metrics whose inputs some sample has.
     var applicableMetrics: [any Metric] {
         metrics.filter { metric in
-            let column = planned(metric)
-            return samples.contains { plan.lack(of: column, on: $0) == nil }
+            let info = planned(metric)
+            return samples.contains { plan.lack(of: info, on: $0) == nil }
         }
     }
 
     /// The part of the samples that one of the metrics is computed on.
     fileprivate func share(of metrics: [any Metric]) -> Double {
-        let columns = metrics.map { planned($0) }
-        let computed = samples.count { sample in columns.contains { plan.lack(of: $0, on: sample) == nil } }
+        let infos = metrics.map { planned($0) }
+        let computed = samples.count { sample in infos.contains { plan.lack(of: $0, on: sample) == nil } }
         return Double(computed) / Double(max(1, samples.count))
     }
 }

@@ -67,7 +67,7 @@ package final class RecordedRun {
 
     /// Gives each finished video the values that tables have for it.
     package func saveRatings() throws {
-        guard !resolved.ratings.columns.isEmpty else { return }
+        guard !resolved.ratings.infos.isEmpty else { return }
         try store.together {
             for video in try videos() where video.file != nil {
                 for score in resolved.ratings.scores(of: video) {
@@ -134,7 +134,7 @@ package final class RecordedRun {
         let lacking = videos.map { missing.metrics(for: sample($0), $0, settled[$0.id]) }
         let open = lacking.map(\.count)
         outcome.scoredVideos = zip(videos, open).count { $0.status == .finished && $1 == 0 }
-        outcome.scores = videos.count * (resolved.metrics.count + resolved.ratings.columns.count)
+        outcome.scores = videos.count * (resolved.metrics.count + resolved.ratings.infos.count)
         outcome.finishedScores = scores[.finished] ?? 0
         outcome.failedScores = scores[.failed] ?? 0
         outcome.skippedScores = outcome.scores - outcome.finishedScores - open.reduce(0, +)
@@ -160,11 +160,11 @@ package final class RecordedRun {
 /// Tells what a video still lacks: the metrics without a value that its sample can have.
 struct MissingScores {
     private let plan: RunPlan
-    private let columns: [(metric: any Metric, info: MetricInfo)]
+    private let metrics: [(metric: any Metric, info: MetricInfo)]
 
     init(_ resolved: ResolvedPlan) {
         plan = resolved.plan
-        columns = resolved.metrics.map { ($0, resolved.planned($0)) }
+        metrics = resolved.metrics.map { ($0, resolved.planned($0)) }
     }
 
     /// - Parameters:
@@ -176,7 +176,7 @@ struct MissingScores {
     )
         -> [any Metric]
     {
-        columns.filter { metric, info in
+        metrics.filter { metric, info in
             (settled?.contains(info.id) != true || isPruned && metric is any SetMetric)
                 && plan.lack(of: info, on: sample, video: video) == nil
         }.map(\.metric)

@@ -54,11 +54,11 @@ struct StoredVideos {
         let cut = RealClipColumn.cut(of: plan.variants[variantIndex])
         return try store.runs().compactMap { run in
             guard let earlier = try? run.decodedPlan(), let real = earlier.hashed.cuts?.sources,
-                let column = earlier.variants.first(where: {
+                let variant = earlier.variants.first(where: {
                     $0.kind == .reference && RealClipColumn.cut(of: $0) == cut
                 })
             else { return nil }
-            let hash = try column.generatorHash(arithmetic: earlier.arithmetic)
+            let hash = try variant.generatorHash(arithmetic: earlier.arithmetic)
             let unchanged = cuts.sources.filter {
                 real[$0.key]?.content == $0.value.content && real[$0.key]?.inputFrame == $0.value.inputFrame
             }

@@ -210,18 +210,18 @@ package struct VideoScorer {
     {
         let areImages = try MediaContents.areImages(at: path)
         return try metrics.reduce(into: [:]) { found, metric in
-            let column = resolved.planned(metric)
+            let info = resolved.planned(metric)
             if areImages, !metric.descriptor.takesImages {
                 var score = ScoreRecord(
-                    column, status: .skipped, cause: .plain(.fileOfImages), engine: run.origin.engine)
-                score.key = video.keyOfSkip(for: column).digest
-                found[column.id] = score
-            } else if let reason = withheld.reason(for: column, of: runVideo) {
-                found[column.id] = ScoreRecord(
-                    column, status: .failed, cause: reason, engine: run.origin.engine)
-            } else if column.describesSets != true {
+                    info, status: .skipped, cause: .plain(.fileOfImages), engine: run.origin.engine)
+                score.key = video.keyOfSkip(for: info).digest
+                found[info.id] = score
+            } else if let reason = withheld.reason(for: info, of: runVideo) {
+                found[info.id] = ScoreRecord(
+                    info, status: .failed, cause: reason, engine: run.origin.engine)
+            } else if info.describesSets != true {
                 // Metrics of sets are here for their features, which may have been pruned.
-                found[column.id] = try run.storedScores.score(column, of: video)
+                found[info.id] = try run.storedScores.score(info, of: video)
             }
         }
     }

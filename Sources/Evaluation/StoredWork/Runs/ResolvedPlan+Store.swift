@@ -99,7 +99,7 @@ extension PlannedRatings {
     /// The value of a video is the mean over its judges.
     package func scores(of video: RunVideo) -> [ScoreRecord] {
         let judged = Dictionary(grouping: entries(of: video)) { ExternalJudge.id($0.metric) }
-        return columns.map { metric in
+        return infos.map { metric in
             guard let values = judged[metric.id]?.map(\.value) else {
                 return ScoreRecord(metric, status: .skipped, reason: "the table has no value for this video")
             }
