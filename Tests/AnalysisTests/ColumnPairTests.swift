@@ -21,7 +21,7 @@ struct ColumnPairTests {
         return content
     }
 
-    private func changed(_ content: ReportContent, in kind: BasisDifference.Kind, to value: Int)
+    private func changed(_ content: ReportContent, in kind: ConditionDifference.Kind, to value: Int)
         -> ReportContent
     {
         var content = content
@@ -30,7 +30,7 @@ struct ColumnPairTests {
         case .weights: content.metrics[0].identity = "\(value)"
         default:
             for index in content.scores.indices {
-                content.scores[index].basis = ScoreBasis([kind: "\(10 * value)"])
+                content.scores[index].conditions = ScoreConditions([kind: "\(10 * value)"])
             }
         }
         return content
@@ -44,9 +44,10 @@ struct ColumnPairTests {
     }
 
     @Test(arguments: [
-        BasisDifference.Kind.version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut,
+        ConditionDifference.Kind.version, .weights, .frames, .crop, .images, .prompts, .labels, .reference,
+        .cut,
     ])
-    func everyDifferenceInScoringIsNamedAndKeepsTheGateUndecided(_ kind: BasisDifference.Kind) throws {
+    func everyDifferenceInScoringIsNamedAndKeepsTheGateUndecided(_ kind: ConditionDifference.Kind) throws {
         let new = changed(run("new"), in: kind, to: 2)
         let old = changed(run("old"), in: kind, to: 3)
         let found = try gate(new, old)
@@ -65,7 +66,7 @@ struct ColumnPairTests {
         // What is unknown counts as equal.
         #expect(try gate(new, run("old")).outcome == .passed)
         let joined = try Report(#require(try ReportContent.joined([new, old])))
-        let differences = joined.grid.caveats().compactMap { caveat -> BasisDifference.Kind? in
+        let differences = joined.grid.caveats().compactMap { caveat -> ConditionDifference.Kind? in
             if case .doubt(let doubt) = caveat.kind { doubt.difference.kind } else { nil }
         }
         #expect(differences == [kind])

@@ -37,7 +37,9 @@ struct RouteTests {
                     #expect(abs(difference) < 1e-9, "\(route): \(metric) of \(model)")
                 }
             }
-            #expect(Set(report.content.scores.map { $0.basis.values[.rate] }) == ["\(draw.rate)"], "\(route)")
+            #expect(
+                Set(report.content.scores.map { $0.conditions.values[.rate] }) == ["\(draw.rate)"], "\(route)"
+            )
             #expect(verdicts(report) == verdicts(scored), "\(route)")
             #expect(caveats(report, on: route) == caveats(scored, on: route), "\(route)")
         }

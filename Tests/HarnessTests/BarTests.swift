@@ -48,7 +48,8 @@ final class BarTests {
         return evaluation
     }
 
-    private func differences(_ new: EvaluationReport, _ old: EvaluationReport) throws -> [BasisDifference] {
+    private func differences(_ new: EvaluationReport, _ old: EvaluationReport) throws -> [ConditionDifference]
+    {
         let gate = RegressionGate(try RunComparison(new.report, with: old.report))
         return gate.checks.flatMap { $0.assessment?.differences ?? [] }
     }

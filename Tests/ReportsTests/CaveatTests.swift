@@ -148,13 +148,15 @@ struct CaveatTests {
         case .size, .length:
             let values = fault == .size ? ["64×64", "32×32"] : ["16", "8"]
             for index in content.scores.indices {
-                content.scores[index].basis = ScoreBasis([
+                content.scores[index].conditions = ScoreConditions([
                     fault == .size ? .size : .length: values[own.contains(index) ? 1 : 0]
                 ])
             }
         case .prompts:
             for index in content.scores.indices {
-                content.scores[index].basis = ScoreBasis([.prompts: own.contains(index) ? "a dog" : "a cat"])
+                content.scores[index].conditions = ScoreConditions([
+                    .prompts: own.contains(index) ? "a dog" : "a cat"
+                ])
             }
         case .unequalSets: content.setValues[1].videos = 36
         case .partialSet: for index in content.setValues.indices { content.setValues[index].videos = 7 }

@@ -72,7 +72,7 @@ import Testing
             var content = PlantedScores.content(metrics: metrics)
             for index in content.scores.indices {
                 let isNew = content.scores[index].video.variantID == "new"
-                content.scores[index].basis = ScoreBasis([.rate: isNew ? "6" : "8"])
+                content.scores[index].conditions = ScoreConditions([.rate: isNew ? "6" : "8"])
             }
             return try PlantedScores.report(content)
         }

@@ -7,12 +7,12 @@ import Testing
 @Suite("No verdict that a defect explains")
 struct ConfoundTests {
     private static let flicker = "temporal_flickering"
-    private static let defects: [BasisDifference.Kind] = [
+    private static let defects: [ConditionDifference.Kind] = [
         .bars, .panels, .repeats, .blank, .frozen, .rate, .size, .compression,
     ]
 
     /// The values of a video without and with each difference in format.
-    private static let formats: [BasisDifference.Kind: [String]] = [
+    private static let formats: [ConditionDifference.Kind: [String]] = [
         .bars: ["0", "30"], .rate: ["8", "24"], .size: ["256×256", "128×128"], .length: ["16", "5"],
         .compression: ["lossless", "CRF 10"],
     ]
@@ -36,15 +36,15 @@ struct ConfoundTests {
     }
 
     private func planting(
-        _ kind: BasisDifference.Kind, in content: ReportContent,
+        _ kind: ConditionDifference.Kind, in content: ReportContent,
         where hasDefect: (_ variant: String, _ sample: Int) -> Bool = { variant, _ in variant == "new" }
     ) -> ReportContent {
         var content = content
         for (index, score) in content.scores.enumerated() {
             let video = score.video
             let isAffected = hasDefect(video.variantID, Int(video.sample.dropFirst()) ?? 0)
-            let format = ScoreBasis(Self.formats[kind].map { [kind: $0[isAffected ? 1 : 0]] } ?? [:])
-            content.scores[index].basis = format
+            let format = ScoreConditions(Self.formats[kind].map { [kind: $0[isAffected ? 1 : 0]] } ?? [:])
+            content.scores[index].conditions = format
 
             var stored = ReportContent.StoredVideo(
                 sample: video.sample, contents: video.variantID, format: format)
@@ -119,7 +119,9 @@ struct ConfoundTests {
         #expect(bold(in: try PlantedScores.report(content)) == ["large"])
     }
 
-    @Test(arguments: defects) func aLeadThatADefectExplainsIsNotTestedAnywhere(_ kind: BasisDifference.Kind)
+    @Test(arguments: defects) func aLeadThatADefectExplainsIsNotTestedAnywhere(
+        _ kind: ConditionDifference.Kind
+    )
         throws
     {
         let found = try outputs(planting(kind, in: content { _ in 2 }))
@@ -130,14 +132,14 @@ struct ConfoundTests {
         #expect(found.gate == .undecided)
     }
 
-    @Test(arguments: defects) func aLossInSpiteOfADefectStands(_ kind: BasisDifference.Kind) throws {
+    @Test(arguments: defects) func aLossInSpiteOfADefectStands(_ kind: ConditionDifference.Kind) throws {
         let found = try outputs(planting(kind, in: content { _ in -2 }))
         #expect(found.verdict == .worse)
         #expect(found.bold == ["old"])
         #expect(found.gate == .failed)
     }
 
-    @Test(arguments: defects) func aDefectOfBothCostsNothing(_ kind: BasisDifference.Kind) throws {
+    @Test(arguments: defects) func aDefectOfBothCostsNothing(_ kind: ConditionDifference.Kind) throws {
         let found = try outputs(planting(kind, in: content { _ in 2 }) { _, _ in true })
         #expect(found.verdict == .better)
         #expect(found.gate == .passed)
@@ -162,7 +164,7 @@ struct ConfoundTests {
         #expect(found.verdict == .better)
     }
 
-    @Test(arguments: defects) func allowingADefectGivesTheVerdict(_ kind: BasisDifference.Kind) throws {
+    @Test(arguments: defects) func allowingADefectGivesTheVerdict(_ kind: ConditionDifference.Kind) throws {
         var content = planting(kind, in: content { _ in 2 })
         content.allowed = Allowances([kind.rawValue])
         let found = try outputs(content)
@@ -171,7 +173,9 @@ struct ConfoundTests {
         #expect(found.gate == .passed)
     }
 
-    @Test(arguments: defects) func aFewAffectedSamplesCountOnlyIfTheyMakeTheLead(_ kind: BasisDifference.Kind)
+    @Test(arguments: defects) func aFewAffectedSamplesCountOnlyIfTheyMakeTheLead(
+        _ kind: ConditionDifference.Kind
+    )
         throws
     {
         func planted(lead: (Int) -> Double) -> ReportContent {
@@ -185,7 +189,7 @@ struct ConfoundTests {
     }
 
     @Test(arguments: [
-        (BasisDifference.Kind.size, "subject_consistency", 2.0, false), (.size, "clipsim", 2, false),
+        (ConditionDifference.Kind.size, "subject_consistency", 2.0, false), (.size, "clipsim", 2, false),
         (.size, "psnr", 2, true), (.frozen, "psnr", 2, true), (.repeats, "psnr", 2, true),
         (.rate, "clipsim", 2, false), (.rate, "subject_consistency", 2, true),
         (.rate, "dynamic_degree", 20, false), (.length, "subject_consistency", 2, true),
@@ -195,7 +199,7 @@ struct ConfoundTests {
         (.size, "judge@external", 2, true),
     ])
     func onlyTheAffectedMetricsAreWithheld(
-        kind: BasisDifference.Kind, metric: String, lead: Double, isWithheld: Bool
+        kind: ConditionDifference.Kind, metric: String, lead: Double, isWithheld: Bool
     ) throws {
         #expect(
             try outputs(planting(kind, in: content(metric: metric) { _ in lead })).isWithheld == isWithheld)
@@ -244,17 +248,17 @@ struct ConfoundTests {
     }
 
     @Test(arguments: [
-        (BasisDifference.Kind.size, "448×256", "446×250", false), (.size, "256×256", "224×224", true),
+        (ConditionDifference.Kind.size, "448×256", "446×250", false), (.size, "256×256", "224×224", true),
         (.length, "49", "48", false), (.length, "16", "8", true), (.rate, "29.97", "30", false),
         (.bars, "40", "44", false), (.bars, "40", "45", true), (.compression, "CRF 18", "CRF 23", false),
         (.compression, "CRF 18", "CRF 35", true), (.compression, "compressed", "CRF 35", false),
     ])
     func smallDifferencesInFormatAreIgnored(
-        kind: BasisDifference.Kind, old: String, new: String, isWithheld: Bool
+        kind: ConditionDifference.Kind, old: String, new: String, isWithheld: Bool
     ) throws {
         var content = content(metric: kind == .length ? "subject_consistency" : Self.flicker) { _ in 2 }
         for index in content.scores.indices {
-            content.scores[index].basis = ScoreBasis([
+            content.scores[index].conditions = ScoreConditions([
                 kind: content.scores[index].video.variantID == "new" ? new : old
             ])
         }

@@ -44,7 +44,9 @@ struct DoubtTests {
     @Test func theTerminalOmitsADoubtThatWasForeseen() throws {
         var content = PlantedScores.content(metrics: ["clipsim"], samples: 12)
         for index in content.scores.indices {
-            content.scores[index].basis = ScoreBasis([.prompts: content.scores[index].video.variantID])
+            content.scores[index].conditions = ScoreConditions([
+                .prompts: content.scores[index].video.variantID
+            ])
         }
         let report = try PlantedScores.report(content)
         let finding = try #require(FirstPage(report).findings.first { $0.kind == .unlike })
@@ -60,13 +62,14 @@ struct DoubtTests {
         let variants = shifts.keys.sorted().map { Variant(id: $0) }
         let formats = Dictionary(
             uniqueKeysWithValues: variants.map {
-                ($0.id, ScoreBasis([.size: $0.id == "large" ? "256×256" : "128×128"]))
+                ($0.id, ScoreConditions([.size: $0.id == "large" ? "256×256" : "128×128"]))
             })
         var content = PlantedScores.content(variants, metrics: ["temporal_flickering"], samples: 12) {
             variant, _, _ in shifts[variant.id]
         }
         for index in content.scores.indices {
-            content.scores[index].basis = formats[content.scores[index].video.variantID] ?? ScoreBasis()
+            content.scores[index].conditions =
+                formats[content.scores[index].video.variantID] ?? ScoreConditions()
         }
         let foreseen = Doubt.foreseen(
             among: variants, formats: formats, metrics: content.metrics, allowed: Allowances())
@@ -99,7 +102,7 @@ struct DoubtTests {
         var content = PlantedScores.content(variants, metrics: ["clipsim"], samples: 12)
         for index in content.scores.indices {
             let isOdd = content.scores[index].video.variantID == "odd"
-            content.scores[index].basis = ScoreBasis([.prompts: isOdd ? "a dog" : "a cat"])
+            content.scores[index].conditions = ScoreConditions([.prompts: isOdd ? "a dog" : "a cat"])
         }
         let sides = try #require(PlantedScores.report(content).doubts.first).split(separator: " from ")
         #expect(

@@ -80,7 +80,7 @@ import Testing
             try obstacles { $0.setValues[0].result.videos = 4096 } == [.setSize(found: 4096, published: 2048)]
         )
         #expect(
-            try obstacles { $0.setValues[0].basis.frameOptions = ["--crop left"] } == [
+            try obstacles { $0.setValues[0].conditions.frameOptions = ["--crop left"] } == [
                 .frameOptions("--crop left")
             ])
         #expect(try obstacles { $0.provenance.testSetStatus = .outdated } == [.status(.outdated)])

@@ -237,14 +237,14 @@ extension ReportContent {
     }
 
     /// By metric: a difference that makes its values in two runs different quantities.
-    private static func conflicts(among contents: [ReportContent]) -> [String: BasisDifference] {
+    private static func conflicts(among contents: [ReportContent]) -> [String: ConditionDifference] {
         let columns = contents.flatMap { content in
             content.computedMetrics.map { metric in
                 let variantID = content.setValues.first { $0.metric == metric.id }?.variantID
                 return ScoreColumn(variantID ?? "", metric, in: content, scores: [])
             }
         }
-        var found: [String: BasisDifference] = [:]
+        var found: [String: ConditionDifference] = [:]
         for alike in columns.grouped(by: \.metric.id) {
             let differences = alike.dropFirst().flatMap {
                 ColumnPair(alike[0], $0).confounds.map(\.difference)

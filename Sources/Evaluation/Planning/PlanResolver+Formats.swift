@@ -30,7 +30,7 @@ extension PlanResolver {
         }
         var reader = VideoHeader.Reader(clips.frames.makeDecoder)
         var variants: [Variant] = []
-        var formats: [String: ScoreBasis] = [:]
+        var formats: [String: ScoreConditions] = [:]
         for (position, planned) in clips.variants.variants.enumerated() {
             var variant = planned.variant
             variant.protocols = variant.comparisonProtocols(planned.videoForm)
@@ -44,13 +44,13 @@ extension PlanResolver {
             let first = clips.frames.videos.first { $0.address.variantIndex == position }
             if let path = first?.path { header = try reader.headerWithLength(of: path) }
 
-            var format = ScoreBasis()
+            var format = ScoreConditions()
             if let header {
                 let selection = first.flatMap { plan.hashed.frames?.selection(of: $0.address) }
                 // What a crop keeps is known only from the frames.
                 if selection?.crop == nil { format.values[.size] = "\(header.width)×\(header.height)" }
                 format.values[.length] = header.frames.map(String.init)
-                format.values[.rate] = (selection?.rate ?? header.rate).map(ScoreBasis.text(ofRate:))
+                format.values[.rate] = (selection?.rate ?? header.rate).map(ScoreConditions.text(ofRate:))
             }
             let rateFactor =
                 first?.path.map(RateFactor.of) ?? Double(plan.encoding.trimmingPrefix("h264-crf"))

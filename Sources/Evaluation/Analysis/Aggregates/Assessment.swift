@@ -41,7 +41,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     /// For IS, and for a distance to paired reference videos. The p value is then that of this test.
     package private(set) var kernel: KernelTest?
     /// The confounds that could change the metric, also if they cost no verdict; nil for none.
-    package internal(set) var differences: [BasisDifference]?
+    package internal(set) var differences: [ConditionDifference]?
 
     /// Corrected over the whole report. Where there is one, it decides about equivalence.
     private(set) var jointInterval: Interval?
@@ -105,7 +105,7 @@ package struct Assessment: Sendable, Codable, Equatable {
         return other
     }
 
-    mutating func withhold(because causes: [BasisDifference.Kind]) {
+    mutating func withhold(because causes: [ConditionDifference.Kind]) {
         // The values of so small a set are not ranked anyway.
         guard notTested?.reason != .smallSet else { return }
         dropTest(Shortfall(reason: .confounded, samples: samples ?? 0, causes: causes))
@@ -438,7 +438,7 @@ package struct Shortfall: Sendable, Codable, Hashable {
     /// True if the numbers count groups of related samples.
     var countsGroups: Bool?
     /// The kinds of the confounds.
-    var causes: [BasisDifference.Kind]?
+    var causes: [ConditionDifference.Kind]?
 
     private enum CodingKeys: String, CodingKey { case reason, samples, needed, countsGroups, causes }
 

@@ -188,7 +188,7 @@ public struct Comparison: Sendable, Codable, Equatable {
     package var margin: Double?
     package var tests: Int?
     package var notTested: Shortfall?
-    package var differences: [BasisDifference]?
+    package var differences: [ConditionDifference]?
     package var kernel: KernelTest?
     private var pageVerdict: Verdict?
     private var pageMargin: Double?

@@ -156,8 +156,10 @@ extension Aggregates {
 
     /// The ways in which the reference clips of some variants were cut.
     package func cuts(of variantIDs: [String], in metric: String) -> Set<ClipCut> {
-        let bases = variantIDs.compactMap { self.set($0, metric)?.basis ?? all($0, metric).first?.basis }
-        return Set(bases.compactMap(\.cut))
+        let allConditions = variantIDs.compactMap {
+            self.set($0, metric)?.conditions ?? all($0, metric).first?.conditions
+        }
+        return Set(allConditions.compactMap(\.cut))
     }
 }
 

@@ -61,7 +61,7 @@ package struct Comparability {
             {
                 obstacles.append(.setSize(found: set.videos, published: published))
             }
-            if set.basis.values[.reference] != nil, content.hasOtherReferences {
+            if set.conditions.values[.reference] != nil, content.hasOtherReferences {
                 obstacles.append(.otherReferences)
             }
         }
@@ -133,10 +133,10 @@ package struct Comparability {
         if lacksScores || isPartial || content.stopping != nil { obstacles.append(.missingVideos) }
 
         for metric in metrics {
-            let basis =
-                content.set(variant.id, metric.id)?.basis
-                ?? report.aggregates.all(variant.id, metric.id).first?.basis
-            obstacles += (basis?.frameOptions ?? []).map(Obstacle.frameOptions)
+            let conditions =
+                content.set(variant.id, metric.id)?.conditions
+                ?? report.aggregates.all(variant.id, metric.id).first?.conditions
+            obstacles += (conditions?.frameOptions ?? []).map(Obstacle.frameOptions)
         }
     }
 

@@ -21,24 +21,24 @@ package struct ColumnPair {
     var confounds: [Confound] {
         var found = Self.differences(between: model.metric, baseline.metric)
         if let set = model.set, let other = baseline.set {
-            found += set.basis.notableDifferences(from: other.basis)
+            found += set.conditions.notableDifferences(from: other.conditions)
         }
 
-        var bases = paired.matches.map {
-            (sample: $0.model.video.sample, own: $0.model.basis, other: $0.baseline.basis)
+        var allConditions = paired.matches.map {
+            (sample: $0.model.video.sample, own: $0.model.conditions, other: $0.baseline.conditions)
         }
         if model.scores.isEmpty {
-            bases = model.videos.paired(with: baseline.videos).map {
+            allConditions = model.videos.paired(with: baseline.videos).map {
                 ($0.model.sample, $0.model.format, $0.baseline.format)
             }
         }
-        let cases = bases.flatMap { pair in
+        let cases = allConditions.flatMap { pair in
             pair.own.notableDifferences(from: pair.other).map {
                 Confound.Case(sample: pair.sample, difference: $0)
             }
         }
         return found.map(Confound.init)
-            + Confound.all(in: cases, sharedSamples: Set(bases.map(\.sample)).count)
+            + Confound.all(in: cases, sharedSamples: Set(allConditions.map(\.sample)).count)
     }
 
     /// nil for a distribution metric, whose value needs all samples.
@@ -93,14 +93,16 @@ package struct ColumnPair {
             set.result.looks ?? [], against: baseline.set?.result.looks ?? [], in: sequence, method)
     }
 
-    private static func differences(between metric: MetricInfo, _ other: MetricInfo) -> [BasisDifference] {
+    private static func differences(between metric: MetricInfo, _ other: MetricInfo) -> [ConditionDifference]
+    {
         guard metric.version == other.version else {
             return [
-                BasisDifference(kind: .version, value: "\(metric.version)", baselineValue: "\(other.version)")
+                ConditionDifference(
+                    kind: .version, value: "\(metric.version)", baselineValue: "\(other.version)")
             ]
         }
         guard let own = metric.identity, let theirs = other.identity, own != theirs else { return [] }
-        return [BasisDifference(kind: .weights, value: own, baselineValue: theirs)]
+        return [ConditionDifference(kind: .weights, value: own, baselineValue: theirs)]
     }
 }
 
@@ -119,7 +121,7 @@ package struct ProtocolChange {
     var baselineValue: String?
 
     /// The setting that each difference in format concerns.
-    static let settings: [BasisDifference.Kind: ReportContent.Setting.Form] = [
+    static let settings: [ConditionDifference.Kind: ReportContent.Setting.Form] = [
         .length: .frames, .size: .size, .rate: .rate,
     ]
 
@@ -175,8 +177,8 @@ package struct PairedScores {
                     ))
                 ownNames.append(
                     min(
-                        score.basis.ownSample ?? video.sample,
-                        found[0].baseline.basis.ownSample ?? video.sample))
+                        score.conditions.ownSample ?? video.sample,
+                        found[0].baseline.conditions.ownSample ?? video.sample))
             }
             clusters[clusters.count - 1].pairs += found.map { (score.value ?? 0, $0.baseline.value ?? 0) }
             matches += found

@@ -16,16 +16,16 @@ struct ScoreColumn {
     var videos: [ReportContent.StoredVideo] = []
 
     /// Equal for two columns that were scored in the same way.
-    var bases: some Hashable {
+    var allConditions: some Hashable {
         struct Entry: Hashable {
             var sample: String?
-            var basis: ScoreBasis
+            var conditions: ScoreConditions
         }
         guard scores.isEmpty else {
-            return Set(scores.map { Entry(sample: $0.video.sample, basis: $0.basis) })
+            return Set(scores.map { Entry(sample: $0.video.sample, conditions: $0.conditions) })
         }
-        let ofSet = set.map { [Entry(basis: $0.basis)] } ?? []
-        return Set(ofSet + videos.map { Entry(sample: $0.sample, basis: $0.format) })
+        let ofSet = set.map { [Entry(conditions: $0.conditions)] } ?? []
+        return Set(ofSet + videos.map { Entry(sample: $0.sample, conditions: $0.format) })
     }
 }
 
@@ -79,7 +79,7 @@ extension ReportContent {
     func withReference(_ value: SetValue) -> SetValue {
         guard value.referenceVideos != nil || value.referenceVectors != nil else { return value }
         var value = value
-        value.basis.values[.reference] = value.basis.values[.reference] ?? referenceHash
+        value.conditions.values[.reference] = value.conditions.values[.reference] ?? referenceHash
         return value
     }
 }

@@ -28,7 +28,7 @@ package struct RegressionGate: Sendable {
         /// About how many samples would decide it, if the difference and its spread stay as they are.
         package fileprivate(set) var samplesNeeded: Int?
         /// How the scores were not computed alike, also where that is allowed.
-        fileprivate var differences: [BasisDifference] = []
+        fileprivate var differences: [ConditionDifference] = []
         /// Why no result of the test counts.
         fileprivate var obstacle: String?
         fileprivate var missingVideos = 0

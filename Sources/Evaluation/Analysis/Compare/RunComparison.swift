@@ -52,7 +52,7 @@ package final class RunComparison: Sendable {
     package struct PairedColumns: Sendable {
         var pair: Pair
         var metric: MetricInfo
-        var differences: [BasisDifference]
+        var differences: [ConditionDifference]
         package var sequence: SampleSequence?
     }
 
@@ -263,7 +263,7 @@ extension RunComparison {
         }
     }
 
-    private static func reason(_ difference: BasisDifference) -> String {
+    private static func reason(_ difference: ConditionDifference) -> String {
         let values = [difference.value, difference.baselineValue]
         return switch difference.kind {
         case .version: "computed as version \(values[0]) here and version \(values[1]) there"

@@ -62,7 +62,7 @@ package struct VideoDefect: Sendable, Encodable {
 
         let flaws = reports[0].aggregates.flaws.confounds(
             between: ids[0], ids[1], of: reports[1].aggregates.flaws)
-        func text(of flaw: BasisDifference.Kind) -> String? {
+        func text(of flaw: ConditionDifference.Kind) -> String? {
             guard let found = flaws.first(where: { $0.kind == flaw && $0.suspect == .model }) else {
                 return nil
             }

@@ -4,7 +4,7 @@ package struct Allowances: Sendable, Hashable {
     private var names: [String] = []
 
     package static let known =
-        (BasisDifference.Kind.allCases.filter { $0 != .cut }.map(\.rawValue)
+        (ConditionDifference.Kind.allCases.filter { $0 != .cut }.map(\.rawValue)
         + VideoDefect.Kind.allCases.map(\.rawValue)).uniqued()
 
     package init() {}
@@ -30,7 +30,7 @@ extension Allowances: Codable {
     package func encode(to encoder: any Encoder) throws { try text.encode(to: encoder) }
 }
 
-extension BasisDifference {
+extension ConditionDifference {
     /// Values against different references have no blocks in common, so they cannot be tested even on request.
     func preventsTest(despite allowed: Allowances) -> Bool {
         changesQuantity && (kind.isOfReferences || !allowed.contains(kind))

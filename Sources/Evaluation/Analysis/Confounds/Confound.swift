@@ -7,7 +7,7 @@ import Statistics
 package struct Confound: Sendable, Hashable {
     package enum Side: Sendable { case model, baseline }
 
-    package var difference: BasisDifference
+    package var difference: ConditionDifference
     /// The variant with the flaw, the smaller frames, the higher rate, the shorter videos or the stronger compression; nil if the
     /// difference has no such direction.
     package var suspect: Side?
@@ -16,7 +16,7 @@ package struct Confound: Sendable, Hashable {
     /// The number of samples that both variants have.
     var sharedSamples = 0
 
-    package var kind: BasisDifference.Kind { difference.kind }
+    package var kind: ConditionDifference.Kind { difference.kind }
 
     /// Whether it touches at most a third of the samples. If it was found in more, it may well have been missed in the others.
     var touchesFewSamples: Bool { !samples.isEmpty && 3 * samples.count <= sharedSamples }
@@ -31,7 +31,7 @@ package struct Confound: Sendable, Hashable {
     }
 
     /// One of the whole columns.
-    init(_ difference: BasisDifference) {
+    init(_ difference: ConditionDifference) {
         self.difference = difference
         suspect = difference.suspect
     }
@@ -41,13 +41,13 @@ extension Confound {
     /// A difference between the two videos of a sample and seed.
     struct Case {
         var sample: String
-        var difference: BasisDifference
+        var difference: ConditionDifference
     }
 
     /// One for each kind of difference, unless both variants have the flaw about equally often.
     static func all(in cases: [Case], sharedSamples: Int) -> [Confound] {
         let byKind = Dictionary(grouping: cases, by: \.difference.kind)
-        return BasisDifference.Kind.allCases.compactMap { kind in
+        return ConditionDifference.Kind.allCases.compactMap { kind in
             byKind[kind].flatMap { Confound($0, sharedSamples: sharedSamples) }
         }
     }
@@ -81,9 +81,9 @@ extension Confound {
     }
 }
 
-extension BasisDifference {
+extension ConditionDifference {
     fileprivate var suspect: Confound.Side? {
-        func side(withMore amount: (BasisDifference) -> Double) -> Confound.Side? {
+        func side(withMore amount: (ConditionDifference) -> Double) -> Confound.Side? {
             let excess = amount(self) - amount(reversed)
             guard excess != 0 else { return nil }
             return excess > 0 ? .model : .baseline
@@ -104,7 +104,7 @@ struct ConfoundedPair: Sendable {
     var baseline: String
     var confounds: [Confound]
     /// The kinds of those that have cost the verdict.
-    var withholding: Set<BasisDifference.Kind>
+    var withholding: Set<ConditionDifference.Kind>
 
     /// - Parameter test: nil if the two have none, as against different reference clips.
     init(_ pair: VariantContrast, _ confounds: [Confound], test: Assessment?, allowed: Allowances) {
@@ -180,7 +180,7 @@ extension Assessment {
         switch effect {
         case .none: return false
         case .distorts: return true
-        case .slight: return metric.size(of: self) <= BasisDifference.Effect.slightBound
+        case .slight: return metric.size(of: self) <= ConditionDifference.Effect.slightBound
         case .flatters, .handicaps:
             guard let winner = winners[verdict], let suspect = confound.suspect else { return true }
             return (winner == suspect) == (effect == .flatters)

@@ -1,4 +1,4 @@
-extension BasisDifference {
+extension ConditionDifference {
     /// What a difference does to the score of the `Confound.suspect`.
     enum Effect {
         case none

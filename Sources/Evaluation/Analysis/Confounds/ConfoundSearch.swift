@@ -65,7 +65,9 @@ final class ConfoundSearch: Sendable {
 
     private func representatives(in metric: MetricInfo) -> [String: String] {
         representatives.remembered(metric.id) {
-            let groups = content.variants.filter(\.competes).map(\.id).grouped { column($0, metric).bases }
+            let groups = content.variants.filter(\.competes).map(\.id).grouped {
+                column($0, metric).allConditions
+            }
             return Dictionary(uniqueKeysWithValues: groups.flatMap { group in group.map { ($0, group[0]) } })
         }
     }
@@ -117,7 +119,9 @@ struct Intentions: Sendable {
     func variant(_ id: String) -> Variant? { variantsByID[id] }
 
     /// - Parameter inOneRun: whether one command has made both. Only that sweeps a setting.
-    func intend(_ difference: BasisDifference, between variant: Variant, _ baseline: Variant, inOneRun: Bool)
+    func intend(
+        _ difference: ConditionDifference, between variant: Variant, _ baseline: Variant, inOneRun: Bool
+    )
         -> Bool
     {
         let swept = inOneRun ? sweptSettings(variant, baseline) : []
@@ -140,8 +144,8 @@ struct Intentions: Sendable {
         }
     }
 
-    private static func states(_ setting: VariantSetting, _ difference: BasisDifference) -> Bool {
-        BasisDifference.numbers(in: setting.value).contains(where: difference.numbers.contains)
+    private static func states(_ setting: VariantSetting, _ difference: ConditionDifference) -> Bool {
+        ConditionDifference.numbers(in: setting.value).contains(where: difference.numbers.contains)
     }
 
     /// The factors in which two variants differ. Another checkpoint is another model, and a guess from names is not the user's word.

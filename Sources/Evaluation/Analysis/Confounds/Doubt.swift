@@ -7,7 +7,7 @@ package struct Doubt: Sendable, Hashable {
     }
 
     /// Seen from the suspect, if there is one.
-    package var difference: BasisDifference
+    package var difference: ConditionDifference
     package var outcome: Outcome
     /// What would make the comparison fair; nil if nothing does.
     var remedy: String?
@@ -37,7 +37,7 @@ package struct Doubt: Sendable, Hashable {
     ///   - suspect: the variant that `difference.value` is of.
     ///   - panel: the area of the video among its panels, as `--crop` takes it.
     init(
-        _ difference: BasisDifference, _ outcome: Outcome, of suspect: Variant, other: Variant,
+        _ difference: ConditionDifference, _ outcome: Outcome, of suspect: Variant, other: Variant,
         panel: String? = nil
     ) {
         self.difference = difference
@@ -112,7 +112,7 @@ extension Doubt {
     ///   - sides: the model and the baseline.
     ///   - withholding: the kinds that have cost the verdict.
     init?(
-        _ confound: Confound, between sides: [Side], withholding: Set<BasisDifference.Kind>,
+        _ confound: Confound, between sides: [Side], withholding: Set<ConditionDifference.Kind>,
         allowed: Allowances
     ) {
         let isWithheld = withholding.contains(confound.kind)
@@ -237,14 +237,15 @@ extension Doubt {
     ///
     /// - Parameter formats: by the id of the variant.
     package static func foreseen(
-        among variants: [Variant], formats: [String: ScoreBasis], metrics: [MetricInfo], allowed: Allowances
+        among variants: [Variant], formats: [String: ScoreConditions], metrics: [MetricInfo],
+        allowed: Allowances
     ) -> [Note] {
         let intentions = Intentions(variants, Design(variants))
         let known = variants.filter { $0.competes && formats[$0.id] != nil }
         var entries: [Entry] = []
         for groups in known.grouped(by: { formats[$0.id] }).allPairs {
-            let differences = formats[groups[0][0].id, default: ScoreBasis()].notableDifferences(
-                from: formats[groups[1][0].id, default: ScoreBasis()])
+            let differences = formats[groups[0][0].id, default: ScoreConditions()].notableDifferences(
+                from: formats[groups[1][0].id, default: ScoreConditions()])
             for confound in differences.filter({ !allowed.contains($0.kind) }).map(Confound.init) {
                 let isReversed = confound.suspect == .baseline
                 let difference = isReversed ? confound.difference.reversed : confound.difference

@@ -3,7 +3,7 @@ import Statistics
 
 /// The flaws of all videos of a report: those that were found in their pixels, in their first frames, and in their scores.
 struct VideoFlaws: Sendable {
-    typealias Kind = BasisDifference.Kind
+    typealias Kind = ConditionDifference.Kind
 
     private struct Video: Sendable, Hashable {
         var seed: UInt64?
@@ -100,12 +100,12 @@ struct VideoFlaws: Sendable {
             in: cases, sharedSamples: seeds.value[variant, default: [:]].keys.count { theirs[$0] != nil })
     }
 
-    private static func differences(of match: Match<Video>) -> [BasisDifference] {
+    private static func differences(of match: Match<Video>) -> [ConditionDifference] {
         Set(match.model.extents.keys).union(match.baseline.extents.keys).compactMap { kind in
             let extent = match.model.extents[kind, default: 0]
             let theirs = match.baseline.extents[kind, default: 0]
             guard min(extent, theirs) == 0 || abs(extent - theirs) >= notableGap else { return nil }
-            return BasisDifference(kind: kind, value: "\(extent)", baselineValue: "\(theirs)")
+            return ConditionDifference(kind: kind, value: "\(extent)", baselineValue: "\(theirs)")
         }
     }
 }

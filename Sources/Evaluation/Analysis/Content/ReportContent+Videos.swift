@@ -6,9 +6,9 @@ extension ReportContent {
         /// The hash of the file, with the options that select a part of it.
         var contents: String
         /// Its length, frame size, frame rate, compression and bars, as far as they are known.
-        var format: ScoreBasis
+        var format: ScoreConditions
         /// Those that concern all its frames: panels, repeated frames, or the name of another sample.
-        package var flaws: Set<BasisDifference.Kind> = []
+        package var flaws: Set<ConditionDifference.Kind> = []
         /// The area of the video among its panels, as `--crop` takes it.
         package var panel: String?
         /// From the results folder if the file lies there, and otherwise from where the command was given.
@@ -17,8 +17,9 @@ extension ReportContent {
         package var source: String?
         package var prompt: String?
 
-        package init(sample: String, seed: UInt64? = nil, contents: String, format: ScoreBasis = ScoreBasis())
-        {
+        package init(
+            sample: String, seed: UInt64? = nil, contents: String, format: ScoreConditions = ScoreConditions()
+        ) {
             self.sample = sample
             self.seed = seed
             self.contents = contents

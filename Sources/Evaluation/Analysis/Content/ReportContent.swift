@@ -216,7 +216,7 @@ extension ReportContent {
         /// The values of the clips that the value is the mean of, for VBench-Long's metrics.
         package var clips: [Double]?
         /// What it was computed from. Files do not have it.
-        package var basis = ScoreBasis()
+        package var conditions = ScoreConditions()
 
         package var address: ScoreAddress { ScoreAddress(video: video, metric: metric) }
 
@@ -251,7 +251,7 @@ extension ReportContent {
         /// Values that agree in it are of the same samples, seeds and reference, block by block.
         public var pairing: String?
         /// What it was computed from. Files do not have it.
-        package var basis = ScoreBasis()
+        package var conditions = ScoreConditions()
         /// What it is tested by; nil for small sets, and for metrics that have none. Files do not have it.
         package var sampleScores: SampleScores?
         /// Whether some of its samples are related, which `blocks` ignore.

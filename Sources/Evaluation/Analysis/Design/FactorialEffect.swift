@@ -60,7 +60,7 @@ extension ScoreColumn {
         let anonymous = sources.flatMap(\.scores).map { score in
             var score = score
             score.video.variantID = ""
-            score.basis = ScoreBasis()
+            score.conditions = ScoreConditions()
             return score
         }
         let scores = anonymous.grouped(by: \.video).filter { $0.count == sources.count }.map { alike in

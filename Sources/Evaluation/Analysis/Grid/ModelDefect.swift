@@ -49,7 +49,7 @@ package struct ModelDefect: Sendable, Hashable {
 
     /// Whether a doubt is about the same videos.
     package func explains(_ caveat: Caveat) -> Bool {
-        let flaw: BasisDifference.Kind =
+        let flaw: ConditionDifference.Kind =
             switch kind {
             case .blank: .blank
             case .frozen: .frozen

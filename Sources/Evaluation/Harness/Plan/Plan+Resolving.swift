@@ -44,7 +44,7 @@ extension Plan {
         let forms = Set(made.filter { $0.model == first.model }.map(\.form))
         let models = made.grouped(by: \.model)
         let allowed = resolved.plan.hashed.reportSettings?.allowed ?? Allowances()
-        let isAllowed = [BasisDifference.Kind.size, .length].contains(where: allowed.contains)
+        let isAllowed = [ConditionDifference.Kind.size, .length].contains(where: allowed.contains)
         if !isAllowed, let other = models.first(where: { forms.isDisjoint(with: $0.map(\.form)) })?.first {
             throw refuse(
                 "in the test set “\(testSet.id)”, “\(first.label)” generates videos of \(first.form), "

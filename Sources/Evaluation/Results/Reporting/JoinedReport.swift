@@ -48,7 +48,7 @@ package struct JoinedReport {
                 experiment: reports[run].testSetCount > 1 ? reports[run].experiment?.id : nil)
         }
         let names = ReportContent.names(of: rows) { one, other in
-            reports[variants[one].run].hasSameBases(
+            reports[variants[one].run].hasSameConditions(
                 variants[one].index, as: variants[other].index, of: reports[variants[other].run])
         }
         for ((run, index), name) in zip(variants, names)

@@ -289,7 +289,7 @@ extension StoredRun {
             let terms = metric.terms == nil ? metric.isRate == true ? 1 : nil : score.terms
             var result = ReportContent.Score(
                 video: key, metric: metric.id, value: score.value, terms: terms)
-            result.basis = basis(of: metric, video)
+            result.conditions = conditions(of: metric, video)
             // A custom metric may have a part of the same name with another meaning.
             if metric.program == nil, let file = video.file {
                 result.movements = CameraMotionMetric.movements(
@@ -334,7 +334,7 @@ extension StoredRun {
                 variantID: plan.variants[score.variantIndex].id, metric: score.metric, value,
                 pairing: details.pairing)
             if let metric = plan.metrics.first(where: { $0.id == score.metric }) {
-                result.basis = basis(ofSet: metric, variantIndex: score.variantIndex)
+                result.conditions = conditions(ofSet: metric, variantIndex: score.variantIndex)
             }
             return result
         }

@@ -1,5 +1,5 @@
 /// One way in which two variants differ, other than in their quality. Result files list these under `differences`.
-package struct BasisDifference: Sendable, Hashable, Codable {
+package struct ConditionDifference: Sendable, Hashable, Codable {
     /// The raw values are the names that `--allow` takes.
     package enum Kind: String, Sendable, Codable, CaseIterable {
         // How the scores were computed.
@@ -55,8 +55,8 @@ package struct BasisDifference: Sendable, Hashable, Codable {
         [.version, .weights, .cut].contains(kind) || kind == .reference && videos == nil
     }
 
-    var reversed: BasisDifference {
-        BasisDifference(kind: kind, value: baselineValue, baselineValue: value, videos: videos)
+    var reversed: ConditionDifference {
+        ConditionDifference(kind: kind, value: baselineValue, baselineValue: value, videos: videos)
     }
 
     /// Those in `value`: a size has two.
@@ -93,7 +93,7 @@ package enum PixelEncoding {
     package static func text(ofRateFactor factor: Double) -> String { "CRF \(NumberFormat.short(factor))" }
 
     static func areDifferent(_ text: String, _ other: String) -> Bool {
-        let factors = [text, other].flatMap(BasisDifference.numbers)
+        let factors = [text, other].flatMap(ConditionDifference.numbers)
         guard factors.count < 2 else { return abs(factors[0] - factors[1]) >= notableGap }
         return storage(of: text) != storage(of: other)
     }
@@ -102,7 +102,7 @@ package enum PixelEncoding {
     static func loss(_ text: String) -> Double {
         switch storage(of: text) {
         case .lossless: -1
-        case .compressed: BasisDifference.numbers(in: text).first ?? 0
+        case .compressed: ConditionDifference.numbers(in: text).first ?? 0
         case .palette: .infinity
         }
     }

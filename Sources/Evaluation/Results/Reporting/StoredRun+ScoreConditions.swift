@@ -18,7 +18,7 @@ extension StoredRun {
         return RecordedInputs(values)
     }
 
-    func basis(of metric: MetricInfo, _ video: RunVideo) -> ScoreBasis {
+    func conditions(of metric: MetricInfo, _ video: RunVideo) -> ScoreConditions {
         let variant = plan.variants[video.variantIndex]
         let ownSample = ownNames[video.sample]
         var inputs = inputs(of: video).values
@@ -31,25 +31,25 @@ extension StoredRun {
         var ownVideo = video
         ownVideo.sample = ownSample ?? video.sample
         let selection = plan.frameSelection(of: ownVideo, for: metric)
-        var basis = format(of: video, crop: selection.crop)
-        basis.cut = cut(of: metric, variantIndex: video.variantIndex)
+        var conditions = format(of: video, crop: selection.crop)
+        conditions.cut = cut(of: metric, variantIndex: video.variantIndex)
         // The cut says at which pace the reference was read, whether an option has stated it or not.
         var timing = selection
-        if basis.cut != nil {
+        if conditions.cut != nil {
             timing.referenceStride = nil
             timing.alignment = nil
         }
-        basis.values[.frames] = timing.timeText ?? "the default"
-        basis.values[.crop] = selection.cropText ?? "the whole frame"
-        basis.frameOptions = [selection.timeText, selection.cropText].compactMap(\.self)
-        basis.values[.images] = read.image
-        basis.values[.prompts] = read.prompt
-        basis.values[.labels] = read.labelText
+        conditions.values[.frames] = timing.timeText ?? "the default"
+        conditions.values[.crop] = selection.cropText ?? "the whole frame"
+        conditions.frameOptions = [selection.timeText, selection.cropText].compactMap(\.self)
+        conditions.values[.images] = read.image
+        conditions.values[.prompts] = read.prompt
+        conditions.values[.labels] = read.labelText
         // The rest of a clip's id says how it was fitted to the video.
-        basis.values[.reference] = read.clip.map { String($0.prefix(16)) }
-        basis.run = referenceOfScores
-        basis.ownSample = ownSample
-        return basis
+        conditions.values[.reference] = read.clip.map { String($0.prefix(16)) }
+        conditions.run = referenceOfScores
+        conditions.ownSample = ownSample
+        return conditions
     }
 
     /// How the real videos were cut for a metric; nil if it reads none, or if that is unknown.
@@ -85,21 +85,21 @@ extension StoredRun {
     }
 
     /// The number, size, bars, rate and compression of the frames that metrics read.
-    private func format(of video: RunVideo, crop: FrameCrop?) -> ScoreBasis {
-        guard let file = video.file else { return ScoreBasis() }
+    private func format(of video: RunVideo, crop: FrameCrop?) -> ScoreConditions {
+        guard let file = video.file else { return ScoreConditions() }
         let window = (crop == .auto ? appliedCrop(of: video) : crop)?.window(
             width: file.width, height: file.height)
         let width = window?.width ?? file.width
         let height = window?.height ?? file.height
-        var basis = ScoreBasis([.size: "\(width)×\(height)", .length: "\(file.frames)"])
-        basis.values[.compression] = plan.compression(
+        var conditions = ScoreConditions([.size: "\(width)×\(height)", .length: "\(file.frames)"])
+        conditions.values[.compression] = plan.compression(
             ofVariant: video.variantIndex, file: file.path,
             rateFactor: findings(of: video)?.rateFactor ?? rateFactors[video.variantIndex])
-        basis.values[.bars] = percentOfBars(in: video, amongPixels: width * height).map(String.init)
+        conditions.values[.bars] = percentOfBars(in: video, amongPixels: width * height).map(String.init)
         if !videosWithAssumedRate.contains(video.id) {
-            basis.values[.rate] = ScoreBasis.text(ofRate: file.framesPerSecond)
+            conditions.values[.rate] = ScoreConditions.text(ofRate: file.framesPerSecond)
         }
-        return basis
+        return conditions
     }
 
     func inProject(_ path: String) -> String {
@@ -127,8 +127,8 @@ extension StoredRun {
     }
 
     /// Those that concern all frames of a video.
-    private func flaws(of video: RunVideo) -> Set<BasisDifference.Kind> {
-        var flaws: Set<BasisDifference.Kind> = []
+    private func flaws(of video: RunVideo) -> Set<ConditionDifference.Kind> {
+        var flaws: Set<ConditionDifference.Kind> = []
         let found = findings(of: video)
         if found?.panel != nil { flaws.insert(.panels) }
         if found?.repeatsFrames == true { flaws.insert(.repeats) }
@@ -138,23 +138,23 @@ extension StoredRun {
     }
 
     /// For a distribution metric: the options and the references of a variant's whole set. Its videos have their own formats.
-    func basis(ofSet metric: MetricInfo, variantIndex: Int) -> ScoreBasis {
+    func conditions(ofSet metric: MetricInfo, variantIndex: Int) -> ScoreConditions {
         let all = runVideos.filter { $0.variantIndex == variantIndex && $0.file != nil }.map {
-            self.basis(of: metric, $0)
+            self.conditions(of: metric, $0)
         }
-        var basis = ScoreBasis()
-        for kind in [BasisDifference.Kind.frames, .crop] where !all.isEmpty {
-            basis.values[kind] = Set(all.compactMap { $0.values[kind] }).sorted().joined(separator: ", ")
+        var conditions = ScoreConditions()
+        for kind in [ConditionDifference.Kind.frames, .crop] where !all.isEmpty {
+            conditions.values[kind] = Set(all.compactMap { $0.values[kind] }).sorted().joined(separator: ", ")
         }
-        basis.frameOptions = all.flatMap(\.frameOptions).uniqued()
-        basis.cut = all.first?.cut
-        if metric.readsReferences { basis.values[.reference] = plan.reference?.hash }
-        basis.run = reference
-        return basis
+        conditions.frameOptions = all.flatMap(\.frameOptions).uniqued()
+        conditions.cut = all.first?.cut
+        if metric.readsReferences { conditions.values[.reference] = plan.reference?.hash }
+        conditions.run = reference
+        return conditions
     }
 
     /// Whether the metrics that two runs both have for the same videos were computed from the same frames and inputs.
-    func hasSameBases(_ variantIndex: Int, as otherVariantIndex: Int, of other: StoredRun) -> Bool {
+    func hasSameConditions(_ variantIndex: Int, as otherVariantIndex: Int, of other: StoredRun) -> Bool {
         let theirs = Dictionary(
             grouping: other.runVideos.filter { $0.variantIndex == otherVariantIndex }, by: \.sample)
         let common = plan.metrics.filter { metric in other.plan.metrics.contains { $0.id == metric.id } }
@@ -163,7 +163,7 @@ extension StoredRun {
                 return true
             }
             return common.filter { hasValue($0, video) && other.hasValue($0, twin) }.allSatisfy { metric in
-                basis(of: metric, video).agrees(with: other.basis(of: metric, twin))
+                conditions(of: metric, video).agrees(with: other.conditions(of: metric, twin))
             }
         }
     }

@@ -1,7 +1,7 @@
 /// What a score was computed from, apart from the video's pixels and the metric itself.
-package struct ScoreBasis: Sendable, Hashable {
+package struct ScoreConditions: Sendable, Hashable {
     /// A value that is missing is unknown, or not read by the metric. It counts as equal to any other.
-    package var values: [BasisDifference.Kind: String]
+    package var values: [ConditionDifference.Kind: String]
     /// nil if the metric reads no real videos, or if their cut is unknown.
     package var cut: ClipCut?
     /// The options that chose other frames or pixels than the usual ones, as the user would type them.
@@ -11,7 +11,7 @@ package struct ScoreBasis: Sendable, Hashable {
     /// What the score's own run calls the sample, if a report of several runs calls it something else.
     package var ownSample: String?
 
-    package init(_ values: [BasisDifference.Kind: String] = [:]) { self.values = values }
+    package init(_ values: [ConditionDifference.Kind: String] = [:]) { self.values = values }
 
     /// The value of a frame rate, such as `29.97`.
     package static func text(ofRate rate: Double) -> String {
@@ -19,24 +19,24 @@ package struct ScoreBasis: Sendable, Hashable {
     }
 
     /// Whether two scores of one video were computed from the same frames and inputs, as far as both are known.
-    package func agrees(with other: ScoreBasis) -> Bool {
+    package func agrees(with other: ScoreConditions) -> Bool {
         // These differ for one video only if two versions of the program have looked for them.
         differences(from: other).allSatisfy { $0.kind == .bars || $0.kind == .compression }
     }
 
-    private func differences(from other: ScoreBasis) -> [BasisDifference] {
+    private func differences(from other: ScoreConditions) -> [ConditionDifference] {
         guard values != other.values || cut != other.cut else { return [] }
-        return BasisDifference.Kind.allCases.compactMap { kind in
+        return ConditionDifference.Kind.allCases.compactMap { kind in
             if kind == .cut, let cut, let theirs = other.cut, cut != theirs {
-                return BasisDifference(kind: kind, value: cut.text, baselineValue: theirs.text)
+                return ConditionDifference(kind: kind, value: cut.text, baselineValue: theirs.text)
             }
             guard let own = values[kind], let theirs = other.values[kind], own != theirs else { return nil }
-            return BasisDifference(kind: kind, value: own, baselineValue: theirs)
+            return ConditionDifference(kind: kind, value: own, baselineValue: theirs)
         }
     }
 
     /// The ways in which two scores were not computed alike, without those that are too small to matter.
-    func notableDifferences(from other: ScoreBasis) -> [BasisDifference] {
+    func notableDifferences(from other: ScoreConditions) -> [ConditionDifference] {
         differences(from: other).filter { difference in
             let numbers = difference.numbers
             let theirs = difference.reversed.numbers
