@@ -14,7 +14,7 @@ public final class ExternalPrograms: Sendable {
         var processes: ExternalGenerator.Processes
     }
 
-    private struct JudgeKey: Hashable {
+    private struct CustomMetricKey: Hashable {
         var program: WorkerProgram
         var timeLimit: Double
     }
@@ -23,7 +23,7 @@ public final class ExternalPrograms: Sendable {
     private let generators = Mutex<[GeneratorKey: ExternalGenerator]>([:])
     /// One for each model that a process can load. Further variants of it have the same description.
     private let described = Mutex<[ExternalGenerator]>([])
-    private let judges = Mutex<[JudgeKey: ExternalJudge]>([:])
+    private let customMetrics = Mutex<[CustomMetricKey: CustomMetric]>([:])
 
     private let history = Mutex<ProgramHistory?>(nil)
 
@@ -61,7 +61,8 @@ public final class ExternalPrograms: Sendable {
 
     /// - Parameter key: `ProgramRecord.key`
     package func codes(withKey key: String) -> [ProgramCode] {
-        let codes = generators.withLock { $0.values.map(\.code) } + judges.withLock { $0.values.map(\.code) }
+        let codes =
+            generators.withLock { $0.values.map(\.code) } + customMetrics.withLock { $0.values.map(\.code) }
         return codes.filter { $0.key == key }
     }
 
@@ -69,19 +70,19 @@ public final class ExternalPrograms: Sendable {
     /// options. nil for anything else.
     ///
     /// - Throws: `TestSetError` for a file that is no such YAML, `WorkerError`.
-    func judge(_ name: String, timeLimit: Double, _ host: any PlanningHost) throws -> ExternalJudge? {
+    func customMetric(_ name: String, timeLimit: Double, _ host: any PlanningHost) throws -> CustomMetric? {
         guard let path = WorkerProgram.path(named: name) else { return nil }
         let program =
             ["yaml", "yml"].contains((path as NSString).pathExtension.lowercased())
             ? try Self.program(settings: path) : try WorkerProgram(path: path)
-        let key = JudgeKey(program: program, timeLimit: timeLimit)
-        if let known = judges.withLock({ $0[key] }) { return known }
+        let key = CustomMetricKey(program: program, timeLimit: timeLimit)
+        if let known = customMetrics.withLock({ $0[key] }) { return known }
         let full = URL(fileURLWithPath: name).standardizedFileURL.path
-        let judge = try ExternalJudge(
+        let customMetric = try CustomMetric(
             program, named: FileManager.default.fileExists(atPath: full) ? full : name, timeLimit: timeLimit,
             history: history(of: host))
-        judges.withLock { $0[key] = judge }
-        return judge
+        customMetrics.withLock { $0[key] = customMetric }
+        return customMetric
     }
 
     /// Reads `program: NAME` and the options beside it.

@@ -179,7 +179,7 @@ public struct PlanResolver: Sendable {
         info.inputs = metric.descriptor.inputs.isEmpty ? nil : metric.descriptor.inputs
         do {
             info.components =
-                try (metric as? ExternalJudge).map { [$0.component] }
+                try (metric as? CustomMetric).map { [$0.component] }
                 ?? features.weights(of: metric.descriptor)
         } catch let error as CheckpointError {
             guard var absence = error.absence else { throw error }

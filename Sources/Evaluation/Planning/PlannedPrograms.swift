@@ -48,7 +48,7 @@ extension ResolvedPlan {
                 Program(user: source.variant.id, code: $0.code, results: "videos", warnings: $0.warnings)
             }
         }
-        let metrics = judges.map {
+        let metrics = customMetrics.map {
             Program(user: $0.descriptor.id, code: $0.code, results: "scores", warnings: $0.warnings)
         }
         return models + metrics

@@ -245,13 +245,13 @@ extension ResolvedPlan {
     /// - Parameter jobs: what the user says; nil for as many as are good for this machine.
     package func lanes(_ jobs: Int?) -> Int {
         // Judges are asked one question at a time.
-        judges.isEmpty ? Lanes.count(jobs: jobs, hasNetworks: hasNetworks) : 1
+        customMetrics.isEmpty ? Lanes.count(jobs: jobs, hasNetworks: hasNetworks) : 1
     }
 
     /// Whether any metric needs a network.
     package var hasNetworks: Bool { plan.metrics.contains { $0.components?.isEmpty == false } }
 
-    package var judges: [ExternalJudge] { metrics.compactMap { $0 as? ExternalJudge } }
+    package var customMetrics: [CustomMetric] { metrics.compactMap { $0 as? CustomMetric } }
 
     package var customModels: [ExternalGenerator] { sources.compactMap(\.custom) }
 

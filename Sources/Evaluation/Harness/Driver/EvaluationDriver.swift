@@ -148,7 +148,7 @@ package struct EvaluationDriver: Sendable {
                 return plans
             }
             let neighbours = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
-            let related = plans.map { neighbours.filter($0.hasSameJudges) }
+            let related = plans.map { neighbours.filter($0.hasSameCustomMetrics) }
             let reuse = part == .joined ? [] : try reuseNotes(for: plans)
             let store = try openStore(for: plans, observer)
             defer { try? store.close() }

@@ -170,8 +170,9 @@ package final class Runner {
     private func endPrograms(except plan: ResolvedPlan?) {
         let keepsWorkers = plan.map { !$0.customModels.isEmpty && !$0.freesGPUForScoring } ?? false
         if !keepsWorkers { recorded.resolved.customModels.first?.rest() }
-        for judge in recorded.resolved.judges where plan?.judges.contains(where: { $0 === judge }) != true {
-            judge.rest()
+        for customMetric in recorded.resolved.customMetrics
+        where plan?.customMetrics.contains(where: { $0 === customMetric }) != true {
+            customMetric.rest()
         }
     }
 

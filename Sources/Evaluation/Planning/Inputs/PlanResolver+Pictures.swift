@@ -58,7 +58,7 @@ extension PlanResolver {
     }
 
     static func readsInputImage(_ metric: any Metric) -> Bool {
-        metric.descriptor.inputs.contains(.firstFrame) || metric is ExternalJudge
+        metric.descriptor.inputs.contains(.firstFrame) || metric is CustomMetric
     }
 
     /// Says which input images have transparent pixels, since the networks see what is stored behind them.

@@ -20,8 +20,8 @@ package struct RatedMetric: Metric {
     /// - Parameter lower: the names of metrics in which lower values are better.
     /// - Throws: `TestSetError` for names that would give one id.
     package static func all(in table: Ratings, lower: [String]) throws -> [RatedMetric] {
-        for (id, names) in Dictionary(grouping: table.metrics, by: ExternalJudge.id)
-        where id == ExternalJudge.id("") || names.count > 1 {
+        for (id, names) in Dictionary(grouping: table.metrics, by: CustomMetric.id)
+        where id == CustomMetric.id("") || names.count > 1 {
             let list = names.map { "“\($0)”" }.joined(separator: " and ")
             throw TestSetError.definition(
                 file: table.file,
@@ -40,7 +40,7 @@ package struct RatedMetric: Metric {
         let judges = table.judges(of: name)
         let judge = judges.count > 1 ? "\(judges.count) judges" : judges.first ?? "external"
         var metric = MetricInfo(
-            id: ExternalJudge.id(name), version: 1, title: "\(name) (\(judge))",
+            id: CustomMetric.id(name), version: 1, title: "\(name) (\(judge))",
             direction: isLowerBetter ? .lower : .higher,
             scale: 1, source: "imported from \(table.file.fileName)")
         metric.components = [NetworkWeights(extractor: judge, version: 1, weights: weights)]

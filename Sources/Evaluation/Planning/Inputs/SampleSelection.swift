@@ -83,16 +83,16 @@ extension PlanResolver {
                 found = try RatedMetric.all(
                     in: Ratings(file: name, options: configuration.input), lower: configuration.lowerMetrics)
             } else if found.isEmpty,
-                let judge = try programs.judge(name, timeLimit: configuration.timeLimit, host)
+                let customMetric = try programs.customMetric(name, timeLimit: configuration.timeLimit, host)
             {
-                found = [judge]
+                found = [customMetric]
             }
             guard !found.isEmpty else {
                 throw RunnerError.unknownName(kind: "metric", name, MetricRegistry.suggestedNames)
             }
             for metric in found {
                 if let same = chosen.first(where: { $0.descriptor.id == metric.descriptor.id }) {
-                    try (metric as? ExternalJudge)?.tell(from: same)
+                    try (metric as? CustomMetric)?.tell(from: same)
                     if let rated = metric as? RatedMetric, rated.descriptor != same.descriptor {
                         throw TestSetError.definition(
                             file: name, reason: "another metric is called “\(rated.name)” too; rename one")

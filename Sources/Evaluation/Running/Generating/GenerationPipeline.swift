@@ -98,7 +98,7 @@ package final class GenerationPipeline {
 extension ResolvedPlan {
     /// For the metrics' networks, or for a custom metric, of which that is unknown.
     fileprivate var scoringMayNeedGPU: Bool {
-        Compute.current.device != .cpu && hasNetworks || !judges.isEmpty
+        Compute.current.device != .cpu && hasNetworks || !customMetrics.isEmpty
     }
 
     /// Whether the processes of custom models have to end before anything is scored.
@@ -116,7 +116,7 @@ extension GenerationPipeline {
     private func makeRoom(forBundledModel isBundled: Bool) {
         resolved.features.unload()
         if isBundled ? usesGPU : freesGPUForScoring {
-            for judge in resolved.judges { judge.rest() }
+            for customMetric in resolved.customMetrics { customMetric.rest() }
         }
         if !isBundled {
             if usesGPU || freesGPUForScoring { maker.rest() }

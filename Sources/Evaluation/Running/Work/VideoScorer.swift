@@ -282,7 +282,7 @@ package struct VideoScorer {
             record.key = key.digest
         } catch let error as WorkerError where error.endsWorker {
             share.tellOnce(Note("stopped: \(error)"))
-            if let code = (metric as? ExternalJudge)?.code, code.hasResults { try store.save(code) }
+            if let code = (metric as? CustomMetric)?.code, code.hasResults { try store.save(code) }
             return nil
         } catch  where !error.endsRun {
             record = ScoreRecord(
@@ -300,13 +300,14 @@ package struct VideoScorer {
     ) throws -> VideoScore {
         switch metric {
         case let metric as any PerVideoMetric: return try metric.checkedScore(clip)
-        case let judge as ExternalJudge:
-            let score = try judge.score(
+        case let customMetric as CustomMetric:
+            let score = try customMetric.score(
                 video: path, image: inputs.image.map { try firstFrame(of: sample, hash: $0) },
                 prompt: inputs.prompt,
-                folder: logs, hasFailedBefore: store.hasFailed(resolved.planned(judge), video: video.id),
+                folder: logs,
+                hasFailedBefore: store.hasFailed(resolved.planned(customMetric), video: video.id),
                 check: share.interruption.check)
-            try store.save(judge.code)
+            try store.save(customMetric.code)
             return score
         default: return try membership(of: clip, in: metric.descriptor)
         }

@@ -45,10 +45,10 @@ extension ResolvedPlan {
     }
 
     /// Whether the scores of custom metrics in another database were made by the code that this plan runs.
-    package func hasSameJudges(asStoreAt path: String) -> Bool {
-        guard !judges.isEmpty else { return true }
+    package func hasSameCustomMetrics(asStoreAt path: String) -> Bool {
+        guard !customMetrics.isEmpty else { return true }
         guard let records = try? Store(path: path, access: .readOnly).programs() else { return false }
-        return judges.allSatisfy { $0.code.adopt(records) }
+        return customMetrics.allSatisfy { $0.code.adopt(records) }
     }
 }
 
@@ -98,7 +98,7 @@ extension Store {
 extension PlannedRatings {
     /// The value of a video is the mean over its judges.
     package func scores(of video: RunVideo) -> [ScoreRecord] {
-        let judged = Dictionary(grouping: entries(of: video)) { ExternalJudge.id($0.metric) }
+        let judged = Dictionary(grouping: entries(of: video)) { CustomMetric.id($0.metric) }
         return infos.map { metric in
             guard let values = judged[metric.id]?.map(\.value) else {
                 return ScoreRecord(metric, status: .skipped, reason: "the table has no value for this video")

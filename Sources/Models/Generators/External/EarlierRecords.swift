@@ -17,9 +17,9 @@ extension WorkerProgram {
         "07b0cd074b88a9892c22dfa1a27d976c947abf5946c065790fc2c50e0808e817": templateHash,
         "ac5d9490bbd72b44b5ddf1764d42548abdb03662b94d1c978e6d66c3461d6726": templateHash,
         "43acbb4af30461274c71ca80d17f6bd418d006d1b23cbef9e6316946fd47b736": pyTorchHash,
-        "bd0ca7af3fc67a26db153be5c4abb083a664c09fb391dbd5514dc915a0eabbd9": judgeHash,
+        "bd0ca7af3fc67a26db153be5c4abb083a664c09fb391dbd5514dc915a0eabbd9": customMetricHash,
     ]
-    private static let judgeHash = "65312c48c9260bbe9eaec564df4483c1a7d851d22292b5ac85f1ac79ba36ffac"
+    private static let customMetricHash = "65312c48c9260bbe9eaec564df4483c1a7d851d22292b5ac85f1ac79ba36ffac"
     private static let pyTorchHash = "8ff7cbcaa14e9f46e45a0f254b31e7778a81c395c76f4fbd7a2cb8b28f88f837"
     private static let templateHash = "10baa6a9533f2e715e72b58391f96df1abd50cfa6317f90e3ba2760fc56518ce"
     /// The bundled `diffusers_i2v` always has this hash, because its videos take days. An edit that changes them must raise the

@@ -9,7 +9,7 @@ import Workers
 /// A program of the user's as a metric: it gets the video, the input image and the prompt, and answers a number.
 ///
 /// Range: as the program tells. Differs: values are the program's own; the store keeps them with its hash and options.
-package final class ExternalJudge: Metric {
+package final class CustomMetric: Metric {
     package let descriptor: MetricDescriptor
     /// What values depend on, as weights do for other metrics.
     package let component: NetworkWeights
@@ -118,7 +118,7 @@ package final class ExternalJudge: Metric {
 
     /// Refuses another judge of the same name, whose values nobody could tell from this one's.
     package func tell(from other: any Metric) throws {
-        guard let other = other as? ExternalJudge, other.component != component else { return }
+        guard let other = other as? CustomMetric, other.component != component else { return }
         throw WorkerError.unusable(
             path: worker.program.path, expected: "a name that no other judge has",
             found: "“\(worker.description.name)” like \(other.worker.program.name)",
