@@ -17,7 +17,7 @@ struct MessageOptionTests {
         "Sources/i2vbench/Commands/Sweep": ["sweep"],
         "Sources/i2vbench/Commands/Score": ["score"],
         "Sources/i2vbench/Support/RunTables": evaluating,
-        "Sources/i2vbench/Support/PlanText": evaluating,
+        "Sources/i2vbench/Support/DryRunText": evaluating,
         "Sources/i2vbench/Support/DryRun": evaluating,
         "Sources/i2vbench/Support/DeviceProcesses": evaluating,
         "Sources/i2vbench/Support/SweepOptions": ["sweep", "merge", "slurm submit"],

@@ -129,7 +129,7 @@ package final class Bench {
             testSet: try RunPlan.TestSetReference(testSet), selection: samples.map(\.id), variants: variants,
             seeds: imports ? [0] : seeds, metrics: columns + setColumns, weights: "synthetic",
             encoding: "ffv1",
-            arithmetic: "fp32", command: PlanCommand("sweep", ["pattern"]), reference: plannedReference)
+            arithmetic: "fp32", command: RecordedCommand("sweep", ["pattern"]), reference: plannedReference)
         return ResolvedPlan(
             plan: plan, testSet: testSet,
             samples: try samples.enumerated().map {

@@ -77,7 +77,7 @@ final class Outputs {
         configuration.reference = reference.map { [full($0)] } ?? []
         configuration.match = choice
         if let command {
-            configuration.request = PlanCommand(words: command.components(separatedBy: " ").map(full))
+            configuration.request = RecordedCommand(words: command.components(separatedBy: " ").map(full))
         }
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: root))
         return try PlanResolver(
@@ -87,8 +87,8 @@ final class Outputs {
     }
 
     /// The table that a plan offers together with its warning.
-    func offeredTable(_ plan: ResolvedPlan) throws -> String {
-        try #require(plan.plan.findings.wrongStarts != nil)
+    func offeredTable(_ resolved: ResolvedPlan) throws -> String {
+        try #require(resolved.plan.findings.wrongStarts != nil)
         return full("@runs/videos-corrected.csv")
     }
 
@@ -100,9 +100,9 @@ final class Outputs {
     }
 
     func expectTruth(
-        in plan: ResolvedPlan, hasPrompts: Bool = true, sourceLocation: SourceLocation = #_sourceLocation
+        in resolved: ResolvedPlan, hasPrompts: Bool = true, sourceLocation: SourceLocation = #_sourceLocation
     ) {
-        let rows = plan.videoTable.rows
+        let rows = resolved.videoTable.rows
         let samples = rows.map { truth[$0.video.standardizedPath] ?? 0 }
         #expect(rows.count == truth.count, sourceLocation: sourceLocation)
         #expect(
@@ -111,6 +111,6 @@ final class Outputs {
         if hasPrompts {
             #expect(rows.map(\.sample.prompt) == samples.map(prompt), sourceLocation: sourceLocation)
         }
-        #expect(plan.plan.findings.wrongStarts == nil, sourceLocation: sourceLocation)
+        #expect(resolved.plan.findings.wrongStarts == nil, sourceLocation: sourceLocation)
     }
 }

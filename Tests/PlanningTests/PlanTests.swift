@@ -74,7 +74,7 @@ struct PlanTests {
         var other = plan
         other.inputs.promptIssues = ["a": "no row"]
         other.findings.notes = [.routine("a note")]
-        other.invocation.request = PlanCommand("sweep", ["demo"])
+        other.invocation.request = RecordedCommand("sweep", ["demo"])
         #expect(try other.hash == plan.hash)
 
         let text = try CanonicalJSON.text(other)

@@ -34,8 +34,8 @@ struct SharedInputsTests {
             }
         }
         if seed % 2 == 0 { try outputs.video("b/warmup", of: 99) }
-        let plan = try outputs.resolve(["@a", "@b", "@c"])
-        outputs.expectTruth(in: plan, hasPrompts: false)
+        let resolved = try outputs.resolve(["@a", "@b", "@c"])
+        outputs.expectTruth(in: resolved, hasPrompts: false)
     }
 
     @Test(arguments: [false, true]) func aCounterPairsTwoImagesOnlyIfTheyShowOneScene(isResaved: Bool) throws

@@ -45,13 +45,14 @@ struct VideoTableTests {
 
         let testSet = evidence == .testSet ? "@list.csv" : nil
         do {
-            let plan = try outputs.resolve(
+            let resolved = try outputs.resolve(
                 ["@a", "@b"], prompts: evidence == .rows ? "@list.csv" : "@list.txt",
                 images: evidence == .images ? "@in" : nil,
                 testSet: testSet, metric: "clipsim")
-            let isSound = plan.plan.findings.wrongStarts == nil
+            let isSound = resolved.plan.findings.wrongStarts == nil
             outputs.expectTruth(
-                in: isSound ? plan : try outputs.resolve([outputs.offeredTable(plan)], testSet: testSet))
+                in: isSound
+                    ? resolved : try outputs.resolve([outputs.offeredTable(resolved)], testSet: testSet))
         } catch let error as TestSetError {
             outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)], testSet: testSet))
         }
@@ -69,8 +70,8 @@ struct VideoTableTests {
             }
         }
         let models = folders.map { "@\($0.prefix(1))" }.uniqued()
-        let plan = try outputs.resolve(models, prompts: "@list.txt")
-        outputs.expectTruth(in: try outputs.resolve([outputs.offeredTable(plan)]))
+        let resolved = try outputs.resolve(models, prompts: "@list.txt")
+        outputs.expectTruth(in: try outputs.resolve([outputs.offeredTable(resolved)]))
     }
 
     @Test func promptsDoNotGoToTrainingSteps() throws {
@@ -90,9 +91,9 @@ struct VideoTableTests {
         for sample in animals.indices { try outputs.video("out/\(sample)", of: sample) }
         let rows = animals.indices.map { "out/\($0).npy,job\($0),in/\(animals[$0]).png,longer \(prompt($0))" }
         try outputs.lines(["video,sample,image,prompt"] + rows, to: "mine.csv")
-        let plan = try outputs.resolve(["@mine.csv"], testSet: "@list.csv")
-        outputs.expectTruth(in: plan)
-        #expect(plan.plan.noteTexts(at: .note).contains { $0.contains("another prompt") })
+        let resolved = try outputs.resolve(["@mine.csv"], testSet: "@list.csv")
+        outputs.expectTruth(in: resolved)
+        #expect(resolved.plan.noteTexts(at: .note).contains { $0.contains("another prompt") })
     }
 
     @Test func anImportStopsWithATableThatItAccepts() throws {
@@ -155,11 +156,11 @@ struct VideoTableTests {
                 ending == "png" ? PNGWriter.encode(Outputs.picture(sample)) : Array(prompt(sample).utf8)
             try outputs.write(bytes, to: "\(name).\(ending)")
         }
-        var plan = try outputs.resolve(["@a", "@b"], prompts: "@list.txt")
-        if ending == "png", plan.plan.findings.wrongStarts != nil {
-            plan = try outputs.resolve([outputs.offeredTable(plan)])
+        var resolved = try outputs.resolve(["@a", "@b"], prompts: "@list.txt")
+        if ending == "png", resolved.plan.findings.wrongStarts != nil {
+            resolved = try outputs.resolve([outputs.offeredTable(resolved)])
         }
-        outputs.expectTruth(in: plan)
+        outputs.expectTruth(in: resolved)
     }
 
     @Test func aCorrectedTableHasTheIDsOfTheTestSetAndMayStayUndecided() throws {
@@ -203,10 +204,10 @@ struct VideoTableTests {
             testSet: TestSetRegistry().testSet("folder", files: outputs.full("@list.csv"))
         )
         .run(name: "mine", videos: outputs.full("@out"), folder: outputs.full("@systems"))
-        let plan = try outputs.resolve([], testSet: "@list.csv", imported: [imported.file])
-        try outputs.lines([plan.videoTable.text(in: outputs.root)], to: "videos.csv")
+        let resolved = try outputs.resolve([], testSet: "@list.csv", imported: [imported.file])
+        try outputs.lines([resolved.videoTable.text(in: outputs.root)], to: "videos.csv")
         outputs.expectTruth(in: try outputs.resolve(["@videos.csv"]))
-        #expect(plan.videoTable.rows.allSatisfy { $0.seed == 7 })
+        #expect(resolved.videoTable.rows.allSatisfy { $0.seed == 7 })
     }
 
     @Test func aVideoWithoutARowLeavesTheOthersTheirReferences() throws {
@@ -269,9 +270,9 @@ struct VideoTableTests {
             try outputs.video(
                 "loose/\(name)", of: sample, showing: sample < 5 ? image : Outputs.picture(100 + sample))
         }
-        let plan = try outputs.resolve(["@loose", "@exact"], testSet: testSet)
-        #expect(plan.samples.count == 8)
-        #expect(plan.plan.findings.wrongStarts == nil)
+        let resolved = try outputs.resolve(["@loose", "@exact"], testSet: testSet)
+        #expect(resolved.samples.count == 8)
+        #expect(resolved.plan.findings.wrongStarts == nil)
     }
 
     enum Blindness: CaseIterable { case textToVideo, black, oneImage, afterACut }
@@ -317,9 +318,9 @@ struct VideoTableTests {
         for sample in animals.indices {
             try outputs.video("out/\(90 - sample)_seed0_\(prompt(sample))", of: sample)
         }
-        let plan = try outputs.resolve(["@out"], prompts: "@list.csv", images: images, by: .order)
-        outputs.expectTruth(in: plan)
-        #expect(plan.samples.map(\.image?.fileName) == animals.reversed().map { "\($0).png" })
+        let resolved = try outputs.resolve(["@out"], prompts: "@list.csv", images: images, by: .order)
+        outputs.expectTruth(in: resolved)
+        #expect(resolved.samples.map(\.image?.fileName) == animals.reversed().map { "\($0).png" })
     }
 
     @Test(arguments: [nil, SampleMatching.Choice.order])
@@ -332,9 +333,9 @@ struct VideoTableTests {
                 choice == nil ? "out/\(sample)_\(prompt(sample))" : "out/video_\(sample)", of: sample)
             try outputs.video("real/\(animals[sample])", of: sample)
         }
-        let plan = try outputs.resolve(
+        let resolved = try outputs.resolve(
             ["@out"], prompts: "@ids.csv", images: "@in", by: choice, reference: "@real")
-        let rows = plan.videoTable.rows.map(\.sample)
+        let rows = resolved.videoTable.rows.map(\.sample)
         #expect(rows.map(\.prompt) == animals.indices.map(prompt))
         #expect(rows.map(\.image?.fileName) == animals.map { "\($0).png" })
         #expect(rows.map(\.reference?.fileName) == animals.map { "\($0).npy" })
@@ -345,9 +346,9 @@ struct VideoTableTests {
         try outputs.lines(
             ["image,prompt"] + animals.indices.map { "in/img\($0).png,\(prompt($0 % 7))" }, to: "list.csv")
         for sample in animals.indices { try outputs.video("out/\(sample)_\(prompt(sample % 7))", of: sample) }
-        let plan = try outputs.resolve(["@out"], prompts: "@list.csv", images: "@in")
-        outputs.expectTruth(in: plan, hasPrompts: false)
-        #expect(plan.samples.map(\.image?.fileName) == animals.indices.map { "img\($0).png" })
+        let resolved = try outputs.resolve(["@out"], prompts: "@list.csv", images: "@in")
+        outputs.expectTruth(in: resolved, hasPrompts: false)
+        #expect(resolved.samples.map(\.image?.fileName) == animals.indices.map { "img\($0).png" })
     }
 
     @Test func modelsThatDisagreeOnThePromptsOrderLeaveThemOpen() throws {
@@ -360,16 +361,16 @@ struct VideoTableTests {
             try outputs.resolve(
                 ["@a", "@b"], prompts: "@list.txt", images: "@in", by: .order, metric: "clipsim")
         }
-        let plan = try outputs.resolve([outputs.advisedTable(error)])
-        outputs.expectTruth(in: plan, hasPrompts: false)
-        #expect(plan.samples.allSatisfy { $0.prompt == nil })
+        let resolved = try outputs.resolve([outputs.advisedTable(error)])
+        outputs.expectTruth(in: resolved, hasPrompts: false)
+        #expect(resolved.samples.allSatisfy { $0.prompt == nil })
     }
 
     @Test func anIntervalNeedsTheRightGroups() throws {
         try outputs.writeInputs { "00\($0)" }
         for job in 0..<16 { try outputs.video("out/00\(job / 2)/\(job % 2)", of: job / 2) }
-        let plan = try outputs.resolve(["@out"], images: "@in")
-        outputs.expectTruth(in: try outputs.resolve([outputs.offeredTable(plan)]), hasPrompts: false)
+        let resolved = try outputs.resolve(["@out"], images: "@in")
+        outputs.expectTruth(in: try outputs.resolve([outputs.offeredTable(resolved)]), hasPrompts: false)
     }
 
     @Test(arguments: 0...1, 0...1) func referencesAreComparedAtTheOffset(offset: Int, start: Int) throws {
@@ -492,9 +493,9 @@ struct VideoTableTests {
         for sample in 0..<4 { try outputs.video("out/\(prompt(sample))-0", of: sample) }
         let rows = (0..<4).map { #"{"prompt_en": "\#(prompt($0))", "dimension": [\#(dimensions[$0 % 2])]}"# }
         try outputs.lines(["[", rows.joined(separator: ","), "]"], to: "info.json")
-        let plan = try outputs.resolve(["@out"], prompts: "@info.json")
-        #expect(plan.samples.map(\.prompt) == [prompt(2), prompt(0)])
-        #expect(!plan.testSet.definition.computes("i2v_subject", on: "camera_motion"))
+        let resolved = try outputs.resolve(["@out"], prompts: "@info.json")
+        #expect(resolved.samples.map(\.prompt) == [prompt(2), prompt(0)])
+        #expect(!resolved.testSet.definition.computes("i2v_subject", on: "camera_motion"))
 
         try outputs.lines(["[", rows[1], ",", rows[3], "]"], to: "info.json")
         let error = #expect(throws: TestSetError.self) {

@@ -186,7 +186,7 @@ struct ProvenanceTests {
 
     @Test("Options are found, replaced and taken out")
     func options() throws {
-        var command = try #require(PlanCommand(text: "i2vbench sweep demo --out a --out=b --limit 2"))
+        var command = try #require(RecordedCommand(text: "i2vbench sweep demo --out a --out=b --limit 2"))
         #expect(command.value(of: "--out") == "b")
         #expect(command.value(of: "--limit") == "2")
         command.set("--out", to: "c")
@@ -200,8 +200,8 @@ struct ProvenanceTests {
         ("sweep demo --no-shared-noise --vary tau=1,2", "sweep demo --no-shared-noise --vary tau=1,2"),
     ])
     func aStoredCommandKeepsItsMeaning(typed: String, printed: String) throws {
-        let command = try #require(PlanCommand(text: "i2vbench " + typed))
+        let command = try #require(RecordedCommand(text: "i2vbench " + typed))
         #expect(command.text == "i2vbench " + printed)
-        #expect(PlanCommand(text: command.text) == command)
+        #expect(RecordedCommand(text: command.text) == command)
     }
 }

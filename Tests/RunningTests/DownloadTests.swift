@@ -93,7 +93,7 @@ final class DownloadTests {
     }
 
     @Test func aListPlansWhatItWillDownload() throws {
-        func preview(_ weights: String, isOffline: Bool = false) throws -> PlanPreview {
+        func preview(_ weights: String, isOffline: Bool = false) throws -> DryRunSummary {
             generate(with: weights)
             evaluation.configuration.weights = weights
             evaluation.configuration.metrics = ["subject_consistency"]

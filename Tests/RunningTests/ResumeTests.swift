@@ -148,13 +148,13 @@ struct ResumeTests {
         // Neither makes its first video before the other has claimed one.
         let meeting = Meeting(of: 2)
         for index in first.generators.indices { first.generators[index].before = { _ in meeting.arrive() } }
-        let plans = [try first.plan(), try first.plan()]
+        let resolvedPlans = [try first.plan(), try first.plan()]
         let folder = first.folder
         let outcomes = try await withThrowingTaskGroup(of: RunOutcome.self) { group in
-            for plan in plans {
+            for resolved in resolvedPlans {
                 let path = first.storePath
                 group.addTask {
-                    try Runner(plan, store: try Store(path: path), videoRoot: folder + "/videos").run()
+                    try Runner(resolved, store: try Store(path: path), videoRoot: folder + "/videos").run()
                 }
             }
             return try await group.reduce(into: [RunOutcome]()) { $0.append($1) }

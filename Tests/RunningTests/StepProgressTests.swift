@@ -43,9 +43,9 @@ struct StepProgressTests {
         configuration.batch = .copies(6)
         configuration.metrics = ["temporal_flickering"]
         configuration.generatorOptions = ["frames": .integer(3), "steps": .integer(2)]
-        let plan = try PlanResolver(suites: TestSetRegistry(), locator: .standard).resolve(configuration)
+        let resolved = try PlanResolver(suites: TestSetRegistry(), locator: .standard).resolve(configuration)
         let recorder = Recorder()
-        _ = try Runner(plan, store: bench.open(), videoRoot: bench.folder + "/videos", observer: recorder)
+        _ = try Runner(resolved, store: bench.open(), videoRoot: bench.folder + "/videos", observer: recorder)
             .run()
 
         let reports = recorder.reports.withLock(\.self)

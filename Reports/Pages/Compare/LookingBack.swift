@@ -10,11 +10,11 @@ package struct LookingBack {
         /// nil for a test set that was added.
         var before: Report?
         var after: Report
-        var changes: [PlanChange]
+        var changes: [RunChange]
         var identicalVideos: Int
 
         package init(
-            name: String?, before: Report?, after: Report, changes: [PlanChange], identicalVideos: Int
+            name: String?, before: Report?, after: Report, changes: [RunChange], identicalVideos: Int
         ) {
             self.name = name
             self.before = before

@@ -102,7 +102,7 @@ public struct Evaluation: Sendable {
         configuration.reference = reference
         configuration.weights = weights
         configuration.directory = FileManager.default.currentDirectoryPath
-        var command = PlanCommand("score", videos)
+        var command = RecordedCommand("score", videos)
         let given: KeyValuePairs = [
             "--metrics": configuration.metrics?.joined(separator: ","), "--prompts": prompts,
             "--images": images, "--weights": weights,

@@ -43,7 +43,9 @@ package struct ScoreImport {
     package var strays: [VideoMatch.Stray] { table.strays }
 
     /// Stores the values and writes the report. Values of a video that cannot be read are kept.
-    package func run(in folder: ResultFolder, command: PlanCommand, writesReport: Bool, note: (Note) -> Void)
+    package func run(
+        in folder: ResultFolder, command: RecordedCommand, writesReport: Bool, note: (Note) -> Void
+    )
         throws
         -> EvaluationReport
     {
@@ -85,7 +87,7 @@ package struct ScoreImport {
                 + "of `i2vbench score`")
     }
 
-    private func plan(command: PlanCommand) throws -> ResolvedPlan {
+    private func plan(command: RecordedCommand) throws -> ResolvedPlan {
         let hash = try SHA256.hex(ofFile: file)
         let variants = table.entries.grouped(by: \.variantID).map { entries in
             let name = entries[0].variantID

@@ -50,7 +50,7 @@ package struct GeneratorInputs {
             let cut = try abilities.cutPrompts(among: samples.compactMap(\.prompt) + negative)
             let ids = samples.filter { cut.contains($0.prompt ?? "") }.map(\.id)
             let subjects = [
-                ids.isEmpty ? nil : "the prompt of \(count(ids)) (\(PlanWarnings.listed(ids)))",
+                ids.isEmpty ? nil : "the prompt of \(count(ids)) (\(RunWarnings.listed(ids)))",
                 negative.contains(where: cut.contains) ? "the negative prompt" : nil,
             ]
             return subjects.compactMap { $0.map(GeneratorAbilities.warning(ofCut:)) }
@@ -83,7 +83,7 @@ package struct GeneratorInputs {
             let ids = zip(samples, warnings).filter { $1 != nil }.map(\.0.id)
             return isRendered
                 ? example
-                : "\(PlanWarnings.listed(ids)): \(example)"
+                : "\(RunWarnings.listed(ids)): \(example)"
         }
         return unreadable(zip(samples, sizes).filter { $1 == nil }.map(\.0.sample)) + losses
     }
@@ -98,7 +98,7 @@ package struct GeneratorInputs {
         }
         let ids = samples.map(\.id)
         return [
-            "\(count(ids)) will fail, because the input image cannot be read (\(PlanWarnings.listed(ids)))\(reason)"
+            "\(count(ids)) will fail, because the input image cannot be read (\(RunWarnings.listed(ids)))\(reason)"
         ]
     }
 }

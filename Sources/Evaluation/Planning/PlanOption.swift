@@ -96,7 +96,7 @@ package struct PlanOption: Sendable {
     }
 
     /// What gives it this value on the command line.
-    package func options(for value: PlanValue) -> [PlanCommand.Option] {
+    package func options(for value: PlanValue) -> [RecordedCommand.Option] {
         switch kind {
         case .flag: [.init(flag)]
         case .list(.words): [.init(flag, value.texts)]

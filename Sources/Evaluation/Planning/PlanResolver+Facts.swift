@@ -39,7 +39,7 @@ extension PlanResolver {
         if !clips.otherInputFrames.isEmpty {
             let kind = ScoreFact.Kind.otherInputFrame(samples: clips.otherInputFrames.count)
             let note =
-                "\(kind.text()) (\(PlanWarnings.listed(clips.otherInputFrames))); if it is frame N, add "
+                "\(kind.text()) (\(RunWarnings.listed(clips.otherInputFrames))); if it is frame N, add "
                 + "--reference-offset N --conditioning-frames 1"
             facts.append(ScoreFact(kind, metrics: metrics, note: note))
         }
@@ -50,7 +50,7 @@ extension PlanResolver {
             guard let stride = alike[0].abilities?.frameStride, stride != Double(prescribed) else { continue }
             let kind = ScoreFact.Kind.otherStride(stride)
             let titles = alike.map(\.variant.withShownTitle.title)
-            let owners = alike.count < models.count ? " of \(PlanWarnings.listed(titles))" : ""
+            let owners = alike.count < models.count ? " of \(RunWarnings.listed(titles))" : ""
             let note = "the protocol cuts at stride \(prescribed), but \(kind.text(owners: owners))"
             facts.append(ScoreFact(kind, variants: alike.map(\.variant.id), metrics: metrics, note: note))
         }

@@ -4,10 +4,10 @@ import Generators
 package struct PlanValue: Sendable, Equatable {
     package struct Entry: Sendable, Equatable {
         package var value: OptionValue
-        /// In the plan, or `PlanProblem.commandLine`.
+        /// In the plan, or `PlanFileProblem.commandLine`.
         package var line: Int
 
-        package init(_ value: OptionValue, line: Int = PlanProblem.commandLine) {
+        package init(_ value: OptionValue, line: Int = PlanFileProblem.commandLine) {
             self.value = value
             self.line = line
         }
@@ -24,7 +24,7 @@ package struct PlanValue: Sendable, Equatable {
 
     package init?(texts: [String]) { self.init(texts.map { Entry(.text($0)) }) }
 
-    package init(_ value: OptionValue, line: Int = PlanProblem.commandLine) {
+    package init(_ value: OptionValue, line: Int = PlanFileProblem.commandLine) {
         entries = [Entry(value, line: line)]
     }
 
@@ -33,7 +33,7 @@ package struct PlanValue: Sendable, Equatable {
     package var integer: Int? { Int(text) }
     package var number: Double? { Double(text) }
     package var line: Int { entries[0].line }
-    package var origin: VariantSetting.Origin { line == PlanProblem.commandLine ? .commandLine : .plan }
+    package var origin: VariantSetting.Origin { line == PlanFileProblem.commandLine ? .commandLine : .plan }
 
     package func mapTexts(_ transform: (String) -> String) -> PlanValue {
         var changed = self
@@ -47,7 +47,7 @@ package typealias PlanValues = [String: PlanValue]
 
 extension PlanValues {
     /// The same on the command line.
-    package var options: [PlanCommand.Option] {
+    package var options: [RecordedCommand.Option] {
         PlanOption.all.flatMap { option in self[option.name].map(option.options(for:)) ?? [] }
     }
 

@@ -30,12 +30,12 @@ extension ResolvedPlan {
             var notes = warnings
             if case let files = code.keptEdits, !files.isEmpty {
                 notes.append(
-                    "the \(results) of \(name) were kept after an edit of \(PlanWarnings.listed(files)), "
+                    "the \(results) of \(name) were kept after an edit of \(RunWarnings.listed(files)), "
                         + "which was declared harmless with --keep-videos")
             }
             if case let files = code.missingFiles, !files.isEmpty {
                 notes.append(
-                    "\(PlanWarnings.listed(files)) no longer \(files.count == 1 ? "exists" : "exist"); "
+                    "\(RunWarnings.listed(files)) no longer \(files.count == 1 ? "exists" : "exist"); "
                         + "\(name) keeps the \(results) that it made before")
             }
             return notes
@@ -76,7 +76,7 @@ extension ResolvedPlan {
         let edits = programs.compactMap { program -> String? in
             let files = program.code.changedFiles
             guard !files.isEmpty else { return nil }
-            return "\(PlanWarnings.listed(files)) changed while this command ran; the \(program.results) of "
+            return "\(RunWarnings.listed(files)) changed while this command ran; the \(program.results) of "
                 + "\(program.name) are those of the version before that"
         }
         return edits.uniqued()

@@ -89,7 +89,7 @@ public struct RunConfiguration: Sendable {
     /// Seconds that such a program may take for one video.
     public var timeLimit = ExternalGenerator.defaultTimeLimit
     /// The command that repeats the run.
-    package var request: PlanCommand?
+    package var request: RecordedCommand?
     /// The working directory of the command, to which its paths are relative.
     public var directory: String?
     /// The folder of the report below that of the store, in a sweep.
@@ -107,7 +107,7 @@ public struct RunConfiguration: Sendable {
     /// The command line that repeats the run, such as `i2vbench score videos`; empty if there is none.
     public var command: String {
         get { request?.text ?? "" }
-        set { request = PlanCommand(text: newValue) }
+        set { request = RecordedCommand(text: newValue) }
     }
 
     /// The same run with other variants, also in its command line.
@@ -192,7 +192,7 @@ extension ChosenGenerator {
             guard let place else { throw error }
             throw RunnerError.plan(
                 file: place.file,
-                problems: [PlanProblem(line: place.line, "models: “\(name ?? id)”: \(error)")])
+                problems: [PlanFileProblem(line: place.line, "models: “\(name ?? id)”: \(error)")])
         }
     }
 }

@@ -26,7 +26,7 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey { case baseline, margins, allowed, sampleGroups, variants }
 
     /// The parts of a stored plan that matter here. Plans of all versions have this shape.
-    private struct Plan: Decodable {
+    private struct StoredPlan: Decodable {
         struct StoredVariant: Decodable {
             var id: String?
             var title: String?
@@ -59,7 +59,7 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
 
     /// - Parameter text: the JSON of a plan.
     package init(plan text: String) throws {
-        let plan = try CanonicalJSON.value(Plan.self, text)
+        let plan = try CanonicalJSON.value(StoredPlan.self, text)
         baseline = plan.variants?.first { $0.isBaseline == true }?.id
         margins = plan.reportSettings?.margins
         allowed = plan.reportSettings?.allowed

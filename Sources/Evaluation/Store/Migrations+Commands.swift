@@ -8,7 +8,7 @@ package struct EarlierCommand {
     /// The id of every test set that consists of the user's own files.
     private static let ownTestSet = "folder"
 
-    private let recorded: PlanCommand
+    private let recorded: RecordedCommand
     private let testSet: String
     private let importedModels: [String]
     private let hasUnlikeModels: Bool
@@ -20,7 +20,8 @@ package struct EarlierCommand {
     package init?(
         _ words: [String], testSet: String, importedModels: [String] = [], hasUnlikeModels: Bool = false
     ) {
-        guard let recorded = PlanCommand(words: words), ["run", "grid", "ablate"].contains(recorded.name),
+        guard let recorded = RecordedCommand(words: words),
+            ["run", "grid", "ablate"].contains(recorded.name),
             !recorded.operands.isEmpty
         else { return nil }
         self.recorded = recorded
@@ -30,7 +31,7 @@ package struct EarlierCommand {
     }
 
     /// The command that does the same today; nil if the recorded one still does.
-    package var present: PlanCommand? {
+    package var present: RecordedCommand? {
         var command = recorded
         if command.name != "ablate" { command.name = "sweep" }
         let input = moveInput(from: &command)
@@ -51,7 +52,7 @@ package struct EarlierCommand {
     }
 
     /// Returns the test set as `sweep` names it, and leaves the folder of its files to `--data`.
-    private func moveInput(from command: inout PlanCommand) -> String {
+    private func moveInput(from command: inout RecordedCommand) -> String {
         let operands = recorded.operands.map { $0.hasPrefix("-") ? "./\($0)" : $0 }
         var input = operands[0]
         if operands.count > 1 { command.set("--data", to: operands[1]) }
@@ -71,7 +72,7 @@ package struct EarlierCommand {
     }
 
     /// `--systems` named imported models, whose files `--model` lists today.
-    private func moveImportedModels(in command: inout PlanCommand) {
+    private func moveImportedModels(in command: inout RecordedCommand) {
         guard let variants = command.value(of: "--systems") else { return }
         let folder = (command.value(of: "--out") ?? "runs/\(testSet)") + "/systems"
         let names = Self.list(variants)
@@ -88,7 +89,7 @@ package struct EarlierCommand {
             "--model", to: (Self.list(generators).filter { $0 != "none" } + files).joined(separator: ","))
     }
 
-    private static func turnGridIntoFactors(_ command: inout PlanCommand) {
+    private static func turnGridIntoFactors(_ command: inout RecordedCommand) {
         var factors = [
             "tau=" + (command.value(of: "--tau") ?? "1000,850,700"),
             "d0=" + (command.value(of: "--d0") ?? "0.25,0.5"),

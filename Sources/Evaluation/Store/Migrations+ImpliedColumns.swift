@@ -4,7 +4,7 @@ internal import GRDB
 /// The carried columns of a run from before the format `11-keys`, which stored none. Its report has shown each metric of an
 /// earlier run that had scored more than half of the same files, with the same inputs.
 struct ImpliedColumns {
-    private struct Plan: Decodable {
+    private struct StoredPlan: Decodable {
         struct Reference: Decodable {
             var hash: String
 
@@ -32,7 +32,7 @@ struct ImpliedColumns {
     private struct Run {
         var id: Int64
         var planText: String
-        var plan: Plan
+        var plan: StoredPlan
         var videos: [Video]
 
         /// Equal for variants with the same files.
@@ -68,7 +68,7 @@ struct ImpliedColumns {
         guard
             let text = try String.fetchOne(
                 database, sql: "SELECT plan FROM run WHERE id = ?", arguments: [id]),
-            let plan = try? CanonicalJSON.value(Plan.self, text)
+            let plan = try? CanonicalJSON.value(StoredPlan.self, text)
         else { return nil }
         let rows = try Row.fetchAll(
             database,

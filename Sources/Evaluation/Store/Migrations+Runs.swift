@@ -39,7 +39,7 @@ extension Migrations {
                 "SELECT id, json_extract(plan, '$.words') AS words FROM run WHERE json_type(plan, '$.words') = 'array'"
         )
         for row in rows {
-            let command = PlanCommand(words: try CanonicalJSON.value([String].self, row["words"]))
+            let command = RecordedCommand(words: try CanonicalJSON.value([String].self, row["words"]))
             try database.run(
                 "UPDATE run SET plan = json_set(json_remove(plan, '$.words'), '$.request', json(?)) WHERE id = ?",
                 [try command.map { try CanonicalJSON.text($0) }, row["id"] as Int64])

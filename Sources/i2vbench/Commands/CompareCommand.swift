@@ -213,7 +213,7 @@ struct CompareCommand: ExampleCommand {
     /// - Throws: `RunnerError.unknown` for a name that is no metric of either run.
     private func checkedMetrics(in reports: [Report]) throws -> [String]? {
         let known = reports.flatMap(\.content.metrics).map(\.id).uniqued()
-        return try metrics.map(HarnessOptions.list)?.flatMap { name -> [String] in
+        return try metrics.map(ScoreOptions.list)?.flatMap { name -> [String] in
             let ids = (MetricRegistry.ids(named: name) + [name]).filter(known.contains)
             guard !ids.isEmpty else { throw RunnerError.unknownName(kind: "metric", name, known) }
             return ids

@@ -127,7 +127,7 @@ extension DemoCommand {
 
         private func chosenStrengths() throws -> [Double] {
             guard let strengths else { return MetricValidation.defaultStrengths }
-            let words = HarnessOptions.list(strengths)
+            let words = ScoreOptions.list(strengths)
             let values = words.compactMap { Double($0) }.filter { $0 > 0 && $0 <= 1 }
             try require(
                 !values.isEmpty && values.count == words.count,
@@ -140,7 +140,7 @@ extension DemoCommand {
             func claimed(_ name: String) -> [String] {
                 known.contains(name) ? [name] : MetricRegistry.ids(named: name).filter(known.contains)
             }
-            let names = HarnessOptions.list(metrics)
+            let names = ScoreOptions.list(metrics)
             let ids = names.flatMap(claimed)
             if let unknown = names.first(where: { claimed($0).isEmpty }) {
                 throw ValidationError(

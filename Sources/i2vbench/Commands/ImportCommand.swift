@@ -150,7 +150,7 @@ struct ImportScoresCommand: ExampleCommand {
         let scores = try ScoreImport(
             file, options: options,
             testSet: testSetOptions.open(choice, annotations: annotations, input: selection),
-            model: choice.id == "folder" ? folder : nil, lower: lower.map(HarnessOptions.list) ?? [])
+            model: choice.id == "folder" ? folder : nil, lower: lower.map(ScoreOptions.list) ?? [])
 
         let found = try scores.run(
             in: out.map { ResultFolder($0) } ?? ResultFolder(name: file.fileName.withoutEnding, for: file),
@@ -161,12 +161,12 @@ struct ImportScoresCommand: ExampleCommand {
         if !scores.strays.isEmpty { throw ExitStatus.partial.exit }
     }
 
-    private var recorded: PlanCommand {
+    private var recorded: RecordedCommand {
         let given: KeyValuePairs<String, String?> = [
             "--suite": suite, "--data": data, "--annotations": annotations, "--lower": lower, "--out": out,
         ]
-        let options = given.flatMap { [PlanCommand.Option]($0.key, each: [$0.value]) }
-        return PlanCommand(
+        let options = given.flatMap { [RecordedCommand.Option]($0.key, each: [$0.value]) }
+        return RecordedCommand(
             "import-scores", [file], options: options + testSetOptions.recorded + testSet.given.options)
     }
 }

@@ -88,7 +88,7 @@ struct ReportCommand: ShortHelpCommand {
         guard let out, let format = outputFile?.format else { return }
         try require(
             !bundle, "--bundle writes a folder, but \(out) is the name of a file. Leave out its ending.")
-        let asked = HarnessOptions.list(formats).map { $0 == "tables" ? "csv" : $0 }
+        let asked = ScoreOptions.list(formats).map { $0 == "tables" ? "csv" : $0 }
         try require(
             asked == ["all"] || asked == [format.rawValue],
             "--formats \(formats) does not fit \(out), whose ending chooses the format. Remove --formats, or name a folder."
@@ -116,7 +116,7 @@ struct ReportCommand: ShortHelpCommand {
     private func excerptRequest() throws -> ExcerptRequest {
         guard excerpt.isSingle else { return try excerpt.request(formats: [], bold: bold) }
         let names =
-            outputFile.map { [$0.format.rawValue] } ?? (formats == "all" ? [] : HarnessOptions.list(formats))
+            outputFile.map { [$0.format.rawValue] } ?? (formats == "all" ? [] : ScoreOptions.list(formats))
         var request = try excerpt.request(formats: names, bold: bold)
         // As a table, its paths of videos would not fit a terminal.
         request.options.listsRows = request.subject == "worst-cases" && names.isEmpty && out == nil
@@ -131,7 +131,7 @@ struct ReportCommand: ShortHelpCommand {
     }
 
     private func chosenFormats() throws -> Set<ReportFormat> {
-        let names = HarnessOptions.list(formats)
+        let names = ScoreOptions.list(formats)
         if names == ["all"] { return Set(ReportFormat.allCases) }
         return Set(
             try names.map { name in

@@ -160,7 +160,7 @@ private struct Job {
         }
     }
 
-    private func repetition() throws -> PlanCommand {
+    private func repetition() throws -> RecordedCommand {
         var command = try reproduction.command(out: folder, home: home)
         if !writesReports { command.options.append(.init("--no-report")) }
         return command
@@ -205,7 +205,8 @@ private struct Job {
     }
 
     /// Runs this program again; its report goes to standard error, so that the comparison alone is the result.
-    private static func launch(_ command: PlanCommand, in directory: String?, isSilent: Bool = false) throws
+    private static func launch(_ command: RecordedCommand, in directory: String?, isSilent: Bool = false)
+        throws
         -> Int32
     {
         let process = Process()

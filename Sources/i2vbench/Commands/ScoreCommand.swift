@@ -46,7 +46,7 @@ struct ScoreCommand: ShortHelpCommand {
     var videos: [String]
 
     @OptionGroup(title: "Input files") var images: PlanArguments<Groups.Images>
-    @OptionGroup var options: HarnessOptions
+    @OptionGroup var options: ScoreOptions
     @OptionGroup(title: "Verdicts") var comparison: PlanArguments<Groups.Baseline>
     @OptionGroup(title: "Frames") var rate: PlanArguments<Groups.Rate>
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions

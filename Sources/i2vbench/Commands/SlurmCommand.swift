@@ -125,7 +125,7 @@ extension SlurmCommand {
             try sweep.driver().downloadCheckInputs(
                 of: previews.map(\.plan), observer: ConsoleObserver(messages))
             // A repeated `--keep-videos` would accept later edits too.
-            var command = PlanCommand(words: CommandLine.arguments)
+            var command = RecordedCommand(words: CommandLine.arguments)
             command?.remove("--keep-videos")
             let request = SlurmCluster.Request(
                 arrayScript: scripts.array, reportScript: scripts.report, tasks: array, plan: scripts.plan,
@@ -152,10 +152,10 @@ extension SlurmCommand {
 
         /// Reports what would be skipped or fail. Nodes of a cluster seldom have internet access, so missing weights have to be
         /// downloaded before.
-        private func check(_ sweep: SweepEvaluation) throws -> [PlanPreview] {
+        private func check(_ sweep: SweepEvaluation) throws -> [DryRunSummary] {
             try sweep.plan.run.checkSharding()
             let previews = try sweep.driver().preview()
-            for warning in previews.flatMap({ PlanText($0).problems }).uniqued() {
+            for warning in previews.flatMap({ DryRunText($0).problems }).uniqued() {
                 messages.note(.warning(warning))
             }
             let needed = NeededWeights(joining: previews.map(\.downloads))

@@ -68,7 +68,7 @@ struct StatsCommand: ExampleCommand {
         func run() throws {
             let builder = StatisticsBuilder(
                 testSetRegistry: try TestSetRegistry(), locator: WeightLocator.standard, weights: weights,
-                metrics: HarnessOptions.list(metrics))
+                metrics: ScoreOptions.list(metrics))
             let interruption = Interruption()
             let watch = SignalWatch(interruption) {
                 printToStandardError("\nstopping after the videos in progress")

@@ -134,7 +134,7 @@ extension StudyCommand {
                 form, samples, raters, ratings ?? min(3, raters)
             )
             (maker.checks, maker.seed, maker.real) = (checks, seed, real)
-            maker.variantNames = systems.map(HarnessOptions.list) ?? []
+            maker.variantNames = systems.map(ScoreOptions.list) ?? []
             let folder =
                 out.map { URL(fileURLWithPath: $0, isDirectory: true) }
                 ?? StoredRun.studyFolder(store: first.report.store, run: first.report.record.id)

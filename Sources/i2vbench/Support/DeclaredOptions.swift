@@ -175,7 +175,7 @@ private struct Field {
         }
         guard let value else { return }
         entries =
-            declaration.list == .commas ? HarnessOptions.list(value.text).map(OptionValue.text) : [value]
+            declaration.list == .commas ? ScoreOptions.list(value.text).map(OptionValue.text) : [value]
         isEmptyList = entries.isEmpty
     }
 }

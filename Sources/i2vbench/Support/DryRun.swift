@@ -5,7 +5,7 @@ import I2VBenchKit
 
 /// What `--dry-run` prints: the work of every plan, what would be skipped or fail, and for several plans their sum.
 struct DryRun {
-    private let previews: [PlanPreview]
+    private let previews: [DryRunSummary]
     private let downloads: NeededWeights
     /// What does not fit into memory or on a disk.
     private let shortages: [String]
@@ -45,20 +45,20 @@ struct DryRun {
                 "first_samples": preview.firstRequests, "factors": Design(preview.plan.variants).records,
                 "comparisons": ComparisonFamily.all(of: preview.plan).map(\.record),
                 "inputs": preview.inputs.record,
-                "warnings": PlanText(preview).problems + shortages,
+                "warnings": DryRunText(preview).problems + shortages,
             ]
             return Record(estimate: preview.estimate, more: more)
         }
     }
 
     var text: String {
-        let plans = previews.map { PlanText($0, isNamed: previews.count > 1).text }
-        let warnings = shortages.map { "\n" + PlanText.table([PlanText.Fact("warning", [$0])]) }.joined()
-        let seconds = previews.map { PlanText($0).secondsOfNetworksOnCPU }.reduce(0, +)
-        let smallModel = previews.lazy.compactMap { PlanText($0).optionForSmallModel }.first
+        let plans = previews.map { DryRunText($0, isNamed: previews.count > 1).text }
+        let warnings = shortages.map { "\n" + DryRunText.table([DryRunText.Fact("warning", [$0])]) }.joined()
+        let seconds = previews.map { DryRunText($0).secondsOfNetworksOnCPU }.reduce(0, +)
+        let smallModel = previews.lazy.compactMap { DryRunText($0).optionForSmallModel }.first
         let advice =
-            PlanText.gpuAdvice(secondsOnCPU: seconds, smallModel: smallModel).map {
-                "\n" + PlanText.table([.init("advice", [$0])])
+            DryRunText.gpuAdvice(secondsOnCPU: seconds, smallModel: smallModel).map {
+                "\n" + DryRunText.table([.init("advice", [$0])])
             }
             ?? ""
         return (plans + (previews.count > 1 ? [total] : [])).joined(separator: "\n\n") + advice + warnings
@@ -81,12 +81,12 @@ struct DryRun {
         whole.networks = estimates.flatMap(\.networks)
         whole.untimed = estimates.flatMap(\.untimed).uniqued()
         let weights = downloads.isEmpty ? "" : ", and \(ByteText.text(downloads.bytes)) for the weights"
-        return PlanText.table([
+        return DryRunText.table([
             .init("total", [CountText.text(previews.count, "test set")]),
             .init("videos", ["\(videos), \(whole.missingVideos) still to do"]),
             .init("download", [downloads.isEmpty ? "nothing" : downloads.summary]),
             .init("licences", downloads.licences),
-            .init("time", [PlanText(plan: previews[0].plan, estimate: whole).time]),
+            .init("time", [DryRunText(plan: previews[0].plan, estimate: whole).time]),
             .init("memory", ["about \(ByteText.text(estimates.map(\.memory).max() ?? 0))"]),
             .init("disk", ["about \(ByteText.text(sum(\.disk)))\(weights)"]),
         ])

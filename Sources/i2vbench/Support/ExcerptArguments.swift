@@ -154,12 +154,12 @@ struct ExcerptArguments: ParsableArguments {
         request.bold = bold
         request.variants = variants
         request.metrics =
-            metrics.map { HarnessOptions.list($0).isEmpty ? [$0] : HarnessOptions.list($0) } ?? []
+            metrics.map { ScoreOptions.list($0).isEmpty ? [$0] : ScoreOptions.list($0) } ?? []
         request.testSets = suites
         request.samples = samples
-        request.frames = frames.map(HarnessOptions.list) ?? []
+        request.frames = frames.map(ScoreOptions.list) ?? []
         request.renamings = rename.map(ExcerptRequest.Renaming.text)
-        request.hidden = hide.flatMap(HarnessOptions.list)
+        request.hidden = hide.flatMap(ScoreOptions.list)
         request.categories = categories.map { [$0] } ?? []
         request.latexNames = latex.map(ExcerptRequest.Renaming.text)
         request.citations = cite.map(ExcerptRequest.Renaming.text)

@@ -234,7 +234,7 @@ final class ConsoleObserver: NoteObserver {
 
     /// Prints what will be done and how long it takes, once for each test set and its models.
     @Sendable func announce(_ plan: RunPlan, _ estimate: PlanEstimate, awaitsDownload: Bool) {
-        var text = PlanText(plan: plan, estimate: estimate)
+        var text = DryRunText(plan: plan, estimate: estimate)
         text.awaitsDownload = awaitsDownload
         if let warning = text.emptyAblation, !hasAnnounced(warning.topic) { receive(warning) }
         announceHeadline(text)
@@ -243,7 +243,7 @@ final class ConsoleObserver: NoteObserver {
         }
     }
 
-    private func announceHeadline(_ text: PlanText) {
+    private func announceHeadline(_ text: DryRunText) {
         let plan = text.plan
         // If the official model cannot be downloaded, a list of weights may put a built-in one in its place.
         let builtInModels = plan.variants.count { $0.weights == .demo }
@@ -255,7 +255,7 @@ final class ConsoleObserver: NoteObserver {
             seconds += text.secondsOfNetworksOnCPU
             return seconds
         }
-        let advice = PlanText.gpuAdvice(secondsOnCPU: seconds, smallModel: text.optionForSmallModel)
+        let advice = DryRunText.gpuAdvice(secondsOnCPU: seconds, smallModel: text.optionForSmallModel)
         guard let advice, !hasAnnounced(.text(advice)) else {
             return
         }
@@ -266,7 +266,7 @@ final class ConsoleObserver: NoteObserver {
         if let seconds = estimate.generationSeconds, estimate.missingVideos > 0 {
             secondsPerVideo.withLock { $0 = max($0 ?? 0, seconds / Double(estimate.missingVideos)) }
         }
-        for note in PlanText(plan: plan, estimate: estimate).notes where !hasAnnounced(note.topic) {
+        for note in DryRunText(plan: plan, estimate: estimate).notes where !hasAnnounced(note.topic) {
             receive(note)
         }
     }

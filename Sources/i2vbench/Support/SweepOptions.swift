@@ -54,14 +54,14 @@ struct SweepOptions: ParsableArguments {
     @OptionGroup(title: "Sampling") var sampling: DeclaredOptions<OptionsBesideRate>
 
     var testSetOptions: TestSetOptions { common.testSetOptions }
-    var chosenMetrics: [String]? { metrics.map(HarnessOptions.list) }
+    var chosenMetrics: [String]? { metrics.map(ScoreOptions.list) }
 
     /// The options that change the plan, for another command on it.
-    var overriding: [PlanCommand.Option] {
+    var overriding: [RecordedCommand.Option] {
         source.overrides.commandOptions + .init("--metrics", each: [metrics])
     }
 
-    private var tables: [String] { table.flatMap(HarnessOptions.list) }
+    private var tables: [String] { table.flatMap(ScoreOptions.list) }
 
     /// `--fps` with numbers alone is read like the sampling options: the last one counts, and the plan checks its range.
     private var numericRate: PlanValues? {
@@ -72,7 +72,7 @@ struct SweepOptions: ParsableArguments {
     func validate() throws {
         if numericRate == nil, let problem = rate.problem { throw ValidationError(problem) }
         try require(
-            generator.map(HarnessOptions.list) != [], "--model is empty; see `i2vbench list generators`.")
+            generator.map(ScoreOptions.list) != [], "--model is empty; see `i2vbench list generators`.")
         if let odd = tables.first(where: { Int($0) == nil }) {
             throw ValidationError("--table: expected numbers such as 3 or 1,2, found “\(odd)”.")
         }
@@ -87,7 +87,7 @@ struct SweepOptions: ParsableArguments {
             by: models.shared.given, comparison.given, images.given, numericRate ?? rate.given,
             computing.arithmetic.given)
         overrides.modelOptions = models.customOptions
-        overrides.generators = HarnessOptions.list(generator ?? "")
+        overrides.generators = ScoreOptions.list(generator ?? "")
         overrides.ablations = ablation.chosen
         overrides.vary = models.vary
         overrides.options = sampling.values

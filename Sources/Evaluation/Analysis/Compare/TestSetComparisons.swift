@@ -9,7 +9,7 @@ package struct TestSetComparisons: Sendable {
         /// Says that one of the two test sets is not current.
         package var caution: String?
         /// How the first run's plan differs from the baseline's.
-        package var changes: [PlanChange] = []
+        package var changes: [RunChange] = []
 
         /// What is printed before the numbers.
         package var introduction: [String] {

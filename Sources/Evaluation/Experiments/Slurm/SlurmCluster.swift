@@ -67,13 +67,13 @@ package enum SlurmCluster {
         package var plan: String
         package var planText: String
         /// One for each test set.
-        package var previews: [PlanPreview]
+        package var previews: [DryRunSummary]
         /// The command line that submits it again.
         package var command: String?
 
         package init(
             arrayScript: Script, reportScript: Script, tasks: Int, plan: String, planText: String,
-            previews: [PlanPreview], command: String?
+            previews: [DryRunSummary], command: String?
         ) {
             self.arrayScript = arrayScript
             self.reportScript = reportScript
@@ -181,7 +181,7 @@ package enum SlurmCluster {
         try write(try CanonicalJSON.text(submission) + "\n", record(of: folder))
     }
 
-    private static func countVideos(of previews: [PlanPreview], in submission: inout Submission) throws {
+    private static func countVideos(of previews: [DryRunSummary], in submission: inout Submission) throws {
         var division = ShardDivision()
         var planned = Array(repeating: 0, count: submission.shards)
         var finished = planned

@@ -8,7 +8,7 @@ import Yams
 ///
 /// The reader merges them and `SettingResolver` picks the winners, as for a sweep. This type only finds their places in the plan.
 struct MergedSettings {
-    let reader: SweepPlanReader
+    let reader: PlanFileReader
 
     func written(into root: Node) throws -> Node {
         let hasSettings = !reader.givenSettings.isEmpty || !reader.givenValues.fixedSettings.isEmpty

@@ -39,8 +39,8 @@ public struct PlanOverrides: Sendable {
     }
 
     /// The options that say the same on the command line.
-    package var commandOptions: [PlanCommand.Option] {
-        var given: [PlanCommand.Option] = []
+    package var commandOptions: [RecordedCommand.Option] {
+        var given: [RecordedCommand.Option] = []
         func add(_ flag: String, _ texts: [String?]) { given += .init(flag, each: texts) }
         if !tables.isEmpty { add("--table", [tables.map(String.init).joined(separator: ",")]) }
         add("--data", data)

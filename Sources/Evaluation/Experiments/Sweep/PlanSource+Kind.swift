@@ -52,7 +52,7 @@ extension PlanSource {
             record.fields.removeAll { field in
                 // A plan has these keys too, but with a path.
                 let mayHoldRows = !hasModels && ["images", "data"].contains(field.name)
-                return SweepPlanReader.keys.contains(field.name) && !mayHoldRows
+                return PlanFileReader.keys.contains(field.name) && !mayHoldRows
             }
             document.root = .record(record)
             do {

@@ -33,8 +33,8 @@ package struct PlanSource: Sendable {
     /// The command that runs this plan.
     ///
     /// - Parameter options: those that do not change the plan.
-    private func command(with options: [PlanCommand.Option]) -> PlanCommand {
-        PlanCommand("sweep", [name], options: options + overrides.commandOptions)
+    private func command(with options: [RecordedCommand.Option]) -> RecordedCommand {
+        RecordedCommand("sweep", [name], options: options + overrides.commandOptions)
     }
 
     /// Names the results folder, and is where relative paths start.
@@ -86,7 +86,7 @@ package struct PlanSource: Sendable {
     ///   - allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
     /// - Throws: `TestSetError.syntax` for a file that is no YAML, `RunnerError.plan` with every problem.
     package func read(
-        testSetRegistry: TestSetRegistry, options: [PlanCommand.Option] = [],
+        testSetRegistry: TestSetRegistry, options: [RecordedCommand.Option] = [],
         allowsMissingDatasets: Bool = false
     )
         throws -> Plan
@@ -161,9 +161,9 @@ package struct PlanSource: Sendable {
     }
 
     private func reader(_ testSetRegistry: TestSetRegistry, allowsMissingDatasets: Bool) throws
-        -> SweepPlanReader
+        -> PlanFileReader
     {
-        SweepPlanReader(
+        PlanFileReader(
             file: file, isImplied: kind == .testSet, testSetRegistry: testSetRegistry,
             allowsMissingDatasets: allowsMissingDatasets,
             givenValues: overrides.fullValues,
@@ -177,7 +177,7 @@ package struct PlanSource: Sendable {
     /// The plan under the keys that the reader knows.
     private func written() throws -> Node {
         let root = try YAMLReader.compose(originalText(), file: name)
-        var plan = try renaming(SweepPlanReader.synonyms, in: root)
+        var plan = try renaming(PlanFileReader.synonyms, in: root)
         for (list, names) in ["test_sets": ["suite": "test_set"], "models": ["system": "model"]] {
             guard var value = plan.mapping?[list] else { continue }
             if var entries = value.sequence {
@@ -196,7 +196,7 @@ package struct PlanSource: Sendable {
         let pairs = try fields.map { key, value in
             guard let written = key.string, let currentName = names[written] else { return (key, value) }
             guard fields[currentName] == nil else {
-                let problem = PlanProblem(
+                let problem = PlanFileProblem(
                     line: key.mark?.line ?? 1, "“\(written)” is another name for “\(currentName)”; keep one")
                 throw RunnerError.plan(file: name, problems: [problem])
             }

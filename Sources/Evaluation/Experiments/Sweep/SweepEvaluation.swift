@@ -68,7 +68,7 @@ public struct SweepEvaluation: Sendable {
     package init(
         _ source: PlanSource, folder: String?, testSetRegistry: TestSetRegistry,
         locator: WeightLocator = .standard,
-        options: [PlanCommand.Option] = [], allowsMissingDatasets: Bool = false
+        options: [RecordedCommand.Option] = [], allowsMissingDatasets: Bool = false
     ) throws {
         plan = try source.read(
             testSetRegistry: testSetRegistry, options: options, allowsMissingDatasets: allowsMissingDatasets)

@@ -32,9 +32,9 @@ final class SweepStorage: ResultStorage {
         self.backup = backup
     }
 
-    func open(for plans: [ResolvedPlan], observer: any RunObserver) throws -> Store {
+    func open(for resolvedPlans: [ResolvedPlan], observer: any RunObserver) throws -> Store {
         let archive = try backup.map {
-            try SweepArchive(of: folder, $0, plans: plans.map(\.plan), part: part)
+            try SweepArchive(of: folder, $0, plans: resolvedPlans.map(\.plan), part: part)
         }
         // Checked first, so that a wrong backup leaves no folder that is marked as this shard's.
         let exists = FileManager.default.fileExists(atPath: folder.store)

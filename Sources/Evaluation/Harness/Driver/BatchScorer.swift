@@ -47,9 +47,9 @@ package final class BatchScorer {
         configuration.task = .score(videos: videos, prompts: prompts, images: images)
         let driver = try EvaluationDriver(Plan(configuration), context: context)
         return try driver.context.withSettings(configuration.compute.checked()) {
-            let plan = try driver.plans(SilentObserver(), Interruption())[0]
-            context.networks = plan.features
-            let assigned = AssignedPlan(resolved: plan, assignment: RunAssignment(role: .alone))
+            let resolved = try driver.plans(SilentObserver(), Interruption())[0]
+            context.networks = resolved.features
+            let assigned = AssignedRun(resolved: resolved, assignment: RunAssignment(role: .alone))
             let outcome = try driver.runner(for: assigned, in: store).run()
             return EvaluationReport(
                 report: try StoredRun(store: store, run: outcome.run).report(), outcome: outcome,

@@ -132,7 +132,7 @@ package protocol ShardProcesses: Sendable {
 
 /// Opens a store that needs more than its path, such as one that has a backup or is merged from shards.
 package protocol ResultStorage: Sendable {
-    func open(for plans: [ResolvedPlan], observer: any RunObserver) throws -> Store
+    func open(for resolvedPlans: [ResolvedPlan], observer: any RunObserver) throws -> Store
     /// Adds to the store what other stores of the same results have finished. Called before any work.
     func take(_ work: [EarlierWork], into store: Store, observer: any RunObserver) throws
     /// Called last, also after an interruption or an error.

@@ -50,10 +50,10 @@ extension EvaluationDriver {
     }
 
     /// A manifest may name files in the folder that its test set's report would get.
-    func checkFiles(of plans: [ResolvedPlan]) throws {
-        for plan in plans where self.plan.testSets.count > 1 {
-            let report = reportFolder(of: plan.plan).path.realFolder
-            let folders = Set(plan.samples.compactMap { ($0.image ?? $0.video)?.parentFolder })
+    func checkFiles(of resolvedPlans: [ResolvedPlan]) throws {
+        for resolved in resolvedPlans where self.plan.testSets.count > 1 {
+            let report = reportFolder(of: resolved.plan).path.realFolder
+            let folders = Set(resolved.samples.compactMap { ($0.image ?? $0.video)?.parentFolder })
             if let input = folders.sorted().first(where: { $0.realFolder.hasPrefix(report) }) {
                 throw RunnerError.writing(to: home, into: input)
             }

@@ -10,7 +10,7 @@ import Tensor
 struct ChangedInputs: UserFacingError {
     var testSet: String
     var run: Int64
-    var changes: [PlanChange]
+    var changes: [RunChange]
 
     var exitCode: Int32 { 65 }
 

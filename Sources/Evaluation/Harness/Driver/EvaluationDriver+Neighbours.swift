@@ -49,7 +49,7 @@ extension EvaluationDriver {
         }
 
         if !skipped.isEmpty, missing.contains(where: \.lacksVideos) {
-            observer.report(.routine("not searched for finished videos: \(PlanWarnings.listed(skipped))"))
+            observer.report(.routine("not searched for finished videos: \(RunWarnings.listed(skipped))"))
         }
         return lenders
     }
@@ -57,13 +57,15 @@ extension EvaluationDriver {
     /// For a dry run: counts the videos that the neighbours would contribute as shared ones.
     ///
     /// - Returns: a note for each of these neighbours.
-    func previewNeighbours(of plan: ResolvedPlan, _ store: Store?, adding shared: inout PlannedVideos.Shared)
+    func previewNeighbours(
+        of resolved: ResolvedPlan, _ store: Store?, adding shared: inout PlannedVideos.Shared
+    )
         throws
         -> [String]
     {
         guard !onlyScores, case let neighbours = context.neighbours, !neighbours.isEmpty else { return [] }
         var division = ShardDivision()
-        let work = EarlierWork(plan, division.add(plan.plan, samples: plan.samples), part: .whole)
+        let work = EarlierWork(resolved, division.add(resolved.plan, samples: resolved.samples), part: .whole)
         var missing = try MissingWork(work, in: store)
         var notes: [String] = []
 

@@ -29,10 +29,10 @@ extension EvaluationDriver {
     {
         let resolver = context.resolver(part == .joined ? .copies : .everything)
         guard !context.isOffline, part != .joined else {
-            let plans = try requests.map { try self.plan.resolve($0, with: resolver) }
-            try checkNamedMetrics(in: plans)
-            if part != .joined { for plan in plans { try checkEncoder(for: plan) } }
-            return plans
+            let resolvedPlans = try requests.map { try self.plan.resolve($0, with: resolver) }
+            try checkNamedMetrics(in: resolvedPlans)
+            if part != .joined { for resolved in resolvedPlans { try checkEncoder(for: resolved) } }
+            return resolvedPlans
         }
         try NeededWeights(promptsOf: requests, locator: context.locator)
             .download(settings: context.downloads, observer: observer, interruption: interruption)
@@ -55,9 +55,9 @@ extension EvaluationDriver {
 
     /// A metric is an error only if no test set can have it, so a command that selects some of them cannot tell. A recorded
     /// experiment is repeated as it was.
-    func checkNamedMetrics(in plans: [ResolvedPlan]) throws {
+    func checkNamedMetrics(in resolvedPlans: [ResolvedPlan]) throws {
         guard hasAllTestSets, context.originalStore == nil else { return }
-        try plans.requireNamedMetrics()
+        try resolvedPlans.requireNamedMetrics()
     }
 
     private var mayDownload: Bool {
@@ -83,12 +83,13 @@ extension EvaluationDriver {
             ? nil : try Store(path: context.storePath, access: .readOnly)
         var earlier = PlannedVideos()
         return try zip(requests, drafts).map { request, draft in
-            let plan = try asIfDownloaded(draft, request, resolver)
+            let resolved = try asIfDownloaded(draft, request, resolver)
             let estimate = try PlanEstimate(
-                plan, store: store, others: [], jobs: context.jobs, shared: earlier.videos(sharedWith: plan),
+                resolved, store: store, others: [], jobs: context.jobs,
+                shared: earlier.videos(sharedWith: resolved),
                 triesDevice: announce != nil && !leavesDeviceToWorkers)
-            try earlier.add(plan)
-            announce?(plan.plan, estimate, !draft.downloads.isEmpty)
+            try earlier.add(resolved)
+            announce?(resolved.plan, estimate, !draft.downloads.isEmpty)
             return estimate
         }
     }

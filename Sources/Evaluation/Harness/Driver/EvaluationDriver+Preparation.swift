@@ -15,73 +15,75 @@ extension EvaluationDriver {
     /// Takes what other results have computed, and reports what will be skipped or fail and how long the work will take.
     ///
     /// - Parameter reuse: says which earlier videos are not used, and why.
-    func prepare(_ queue: inout [QueuedPlan], in store: Store, reuse: [Note], _ observer: any RunObserver)
+    func prepare(_ queue: inout [QueuedRun], in store: Store, reuse: [Note], _ observer: any RunObserver)
         throws -> [PlanEstimate]
     {
-        let plans = queue.map(\.selected)
+        let resolvedPlans = queue.map(\.selected)
         if let upgrade = store.upgradeNote { observer.report(upgrade) }
         var earlier = PlannedVideos()
         var estimates: [PlanEstimate] = []
         for (index, request) in requests.enumerated() {
-            let plan = plans[index]
+            let resolved = resolvedPlans[index]
             let related = queue[index].assignment.relatedStores
-            let lenders = try takeFeatures(for: plan, of: request, into: store) + related
+            let lenders = try takeFeatures(for: resolved, of: request, into: store) + related
             for path in lenders where compute.device != .cpu {
                 let lender = try Store(path: path, access: .readOnly)
-                queue[index].assignment.borrowedChecks += try plan.deviceChecks(in: lender)
+                queue[index].assignment.borrowedChecks += try resolved.deviceChecks(in: lender)
             }
             let estimate = try PlanEstimate(
-                plan, store: store, others: [], jobs: context.jobs, shared: earlier.videos(sharedWith: plan),
+                resolved, store: store, others: [], jobs: context.jobs,
+                shared: earlier.videos(sharedWith: resolved),
                 relatedStores: related, triesDevice: !leavesDeviceToWorkers)
-            if requests.count > 1 { try earlier.add(plan) }
-            announce?(plan.plan, estimate, false)
+            if requests.count > 1 { try earlier.add(resolved) }
+            announce?(resolved.plan, estimate, false)
             estimates.append(estimate)
         }
 
         for note in reuse { observer.report(note) }
-        noteSettings(of: plans, observer)
+        noteSettings(of: resolvedPlans, observer)
         for (index, request) in requests.enumerated() {
-            let plan = plans[index]
-            if plan.hasUnusedReference(request) {
+            let resolved = resolvedPlans[index]
+            if resolved.hasUnusedReference(request) {
                 observer.report(.routine(ResolvedPlan.unusedReferenceNote))
             }
-            if !request.task.isGenerating { try noteChanges(in: store, plan, observer) }
-            let names = requests.count > 1 ? [plan.plan.testSetName] : []
-            let overwritten = try OverwrittenVideos(of: plan, in: store)
+            if !request.task.isGenerating { try noteChanges(in: store, resolved, observer) }
+            let names = requests.count > 1 ? [resolved.plan.testSetName] : []
+            let overwritten = try OverwrittenVideos(of: resolved, in: store)
             if let warning = overwritten.regenerationWarning {
                 observer.report(.warning(warning).inTestSets(names))
             }
-            PreviewFiles.remove(of: overwritten.videos, in: reportFolder(of: plan.plan))
-            if try !store.hasFinished(plan.request(RunEnvironment())) {
-                for note in try PlanWarnings(plan, decoder: GuardedDecoder(store)).notes {
+            PreviewFiles.remove(of: overwritten.videos, in: reportFolder(of: resolved.plan))
+            if try !store.hasFinished(resolved.request(RunEnvironment())) {
+                for note in try RunWarnings(resolved, decoder: GuardedDecoder(store)).notes {
                     observer.report(note.inTestSets(names))
                 }
             }
-            observer.plan(plan.plan, estimates[index])
+            observer.plan(resolved.plan, estimates[index])
         }
         let bytes = estimates.reduce(0) { $0 + $1.disk }
         if !part.isShard, let warning = diskWarning(needed: bytes) { observer.report(.warning(warning)) }
         return estimates
     }
 
-    func reuseDecision(for plans: [ResolvedPlan], part: RunPart = .whole) throws -> ReuseDecision {
+    func reuseDecision(for resolvedPlans: [ResolvedPlan], part: RunPart = .whole) throws -> ReuseDecision {
         var division = ShardDivision()
-        let work = plans.map { plan in
-            guard part.isShard else { return ReuseDecision.Work(plan: plan) }
-            let testSet = division.add(plan.plan, samples: plan.samples)
-            return ReuseDecision.Work(plan: plan, shard: testSet.applied(to: part).videos(testSet.videos))
+        let work = resolvedPlans.map { resolved in
+            guard part.isShard else { return ReuseDecision.Work(resolved: resolved) }
+            let testSet = division.add(resolved.plan, samples: resolved.samples)
+            return ReuseDecision.Work(
+                resolved: resolved, shard: testSet.applied(to: part).videos(testSet.videos))
         }
         return try ReuseDecision(work, stores: context.stores, keepsVideos: context.keepsVideos)
     }
 
-    func reuseNotes(for plans: [ResolvedPlan]) throws -> [Note] {
-        let decision = try reuseDecision(for: plans, part: part)
+    func reuseNotes(for resolvedPlans: [ResolvedPlan]) throws -> [Note] {
+        let decision = try reuseDecision(for: resolvedPlans, part: part)
         let reuse = context.originalStore == nil ? decision.notes : []
         return decision.warnings.map(Note.warning) + reuse.map(Note.routine)
     }
 
-    func notePrograms(of plans: [ResolvedPlan], _ observer: any RunObserver) {
-        for warning in plans.flatMap(\.programWarnings).uniqued() {
+    func notePrograms(of resolvedPlans: [ResolvedPlan], _ observer: any RunObserver) {
+        for warning in resolvedPlans.flatMap(\.programWarnings).uniqued() {
             observer.report(.warning(warning))
         }
     }
@@ -100,11 +102,12 @@ extension EvaluationDriver {
     }
 
     /// Names the settings that do not take effect, once for all test sets that they concern.
-    private func noteSettings(of plans: [ResolvedPlan], _ observer: any RunObserver) {
-        for warning in plans.flatMap(\.settingWarnings).uniqued() {
-            let concerned = plans.filter { $0.settingWarnings.contains(warning) }.compactMap(
+    private func noteSettings(of resolvedPlans: [ResolvedPlan], _ observer: any RunObserver) {
+        for warning in resolvedPlans.flatMap(\.settingWarnings).uniqued() {
+            let concerned = resolvedPlans.filter { $0.settingWarnings.contains(warning) }.compactMap(
                 \.plan.invocation.reportFolder)
-            observer.report(.warning(warning).inTestSets(concerned.count == plans.count ? [] : concerned))
+            observer.report(
+                .warning(warning).inTestSets(concerned.count == resolvedPlans.count ? [] : concerned))
         }
     }
 
@@ -123,16 +126,17 @@ extension EvaluationDriver {
     }
 
     /// Takes features of scored and real videos from the stores of other results beside this one, and returns their paths.
-    private func takeFeatures(for plan: ResolvedPlan, of request: RunConfiguration, into store: Store) throws
+    private func takeFeatures(for resolved: ResolvedPlan, of request: RunConfiguration, into store: Store)
+        throws
         -> [String]
     {
-        let others = try storesAround(for: plan, of: request, store)
+        let others = try storesAround(for: resolved, of: request, store)
         guard !others.isEmpty else { return [] }
-        let findings = plan.cachedContents
+        let findings = resolved.cachedContents
         let contents = findings.keys.sorted()
-        let ofImages = plan.samples.compactMap(\.imageHash).map(PictureFindings.key(of:))
-        let extractors = FeatureCache(store, plan.plan).extractors(
-            of: plan.metrics.map(\.descriptor).frameFeatures)
+        let ofImages = resolved.samples.compactMap(\.imageHash).map(PictureFindings.key(of:))
+        let extractors = FeatureCache(store, resolved.plan).extractors(
+            of: resolved.metrics.map(\.descriptor).frameFeatures)
         var storedFeatures = try store.features(of: contents, by: extractors)
         var lenders: [String] = []
         for other in others {
@@ -156,10 +160,10 @@ extension EvaluationDriver {
     }
 
     /// Paths of the stores of other results beside this one's. They are asked once, before a plan is begun.
-    func storesAround(for plan: ResolvedPlan, of request: RunConfiguration, _ store: Store?) throws
+    func storesAround(for resolved: ResolvedPlan, of request: RunConfiguration, _ store: Store?) throws
         -> [String]
     {
-        let hash = try plan.plan.hash
+        let hash = try resolved.plan.hash
         guard !request.task.isGenerating, !context.recomputes,
             try store?.runs().contains(where: { $0.planHash == hash }) != true
         else { return [] }
@@ -169,10 +173,11 @@ extension EvaluationDriver {
     }
 
     /// Says which videos are no longer those of the last run.
-    private func noteChanges(in store: Store, _ plan: ResolvedPlan, _ observer: any RunObserver) throws {
-        guard let last = try store.runsByRequest().first.map(store.run), try last.planHash != plan.plan.hash
+    private func noteChanges(in store: Store, _ resolved: ResolvedPlan, _ observer: any RunObserver) throws {
+        guard let last = try store.runsByRequest().first.map(store.run),
+            try last.planHash != resolved.plan.hash
         else { return }
-        let contents = Set(plan.contents)
+        let contents = Set(resolved.contents)
         let changed = try store.videos(run: last.id).compactMap(\.file).filter { file in
             let path = store.absolute(file.path)
             return !contents.contains(file.sha256) && (try? FileHash.of(path)).map(contents.contains) == true
@@ -210,7 +215,7 @@ extension EvaluationDriver {
             let lostModels = earlier.variants.filter { !shownModels.contains($0.id) }.map(
                 \.withShownTitle.title)
             if !lostModels.isEmpty {
-                try note("the results of \(PlanWarnings.listed(lostModels))", other)
+                try note("the results of \(RunWarnings.listed(lostModels))", other)
             } else if !Set(earlier.selection).isSubset(of: report.plan.selection) {
                 try note("the earlier one with \(CountText.text(earlier.selection.count, "sample"))", other)
             }

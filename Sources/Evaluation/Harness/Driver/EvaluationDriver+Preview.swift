@@ -13,7 +13,7 @@ import StoredWork
 import Tensor
 
 /// What `--dry-run` says of one plan.
-package struct PlanPreview: Sendable {
+package struct DryRunSummary: Sendable {
     /// Where weights or a dataset are missing, stand-ins take their place.
     package var plan: RunPlan { resolved.plan }
     var resolved: ResolvedPlan
@@ -39,7 +39,7 @@ package struct PlanPreview: Sendable {
 extension EvaluationDriver {
     /// Says what the command would do. Nothing is computed, downloaded or written, and neither weights nor public datasets have
     /// to be there. The device may be another machine's.
-    package func preview() throws -> [PlanPreview] {
+    package func preview() throws -> [DryRunSummary] {
         if part != .whole { try requests[0].checkSharding() }
         try SQLiteLibrary.require(for: context.storePath)
         try rejectSecrets()
@@ -55,7 +55,7 @@ extension EvaluationDriver {
 
     private func preview(_ request: RunConfiguration, _ store: Store?, after earlier: inout PlannedVideos)
         throws
-        -> PlanPreview
+        -> DryRunSummary
     {
         var resolver = context.resolver(.dryRun)
         let outline = try DatasetOutline(insteadOf: request.task, testSetRegistry: context.testSetRegistry)
@@ -80,8 +80,8 @@ extension EvaluationDriver {
         let reuse = try reuseDecision(for: [draft.resolved])
         warnings = reuse.warnings + warnings
         warnings += try checkNetworks(of: draft.resolved)
-        warnings += try PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).notes.map(\.text)
-        if outline == nil { warnings += PlanWarnings.ofReferenceVideos(draft.resolved) }
+        warnings += try RunWarnings(draft.resolved, awaiting: awaited, decoder: nil).notes.map(\.text)
+        if outline == nil { warnings += RunWarnings.ofReferenceVideos(draft.resolved) }
         let bars = BarSurvey(draft.resolved, decoder: try store.map { try GuardedDecoder($0) })
         warnings += bars.warnings
         var notes = draft.resolved.plan.noteTexts(at: .note) + bars.notes + reuse.notes
@@ -93,7 +93,7 @@ extension EvaluationDriver {
         notes += try previewNeighbours(of: complete, store, adding: &shared)
         try earlier.add(complete)
         let stored = try store?.videos(of: complete.request(RunEnvironment())) ?? []
-        return PlanPreview(
+        return DryRunSummary(
             resolved: draft.resolved,
             estimate: try estimate(
                 complete, request, store, shared: shared, spareFolders: context.spareFolders),
@@ -125,15 +125,16 @@ extension EvaluationDriver {
     }
 
     private func estimate(
-        _ plan: ResolvedPlan, _ request: RunConfiguration, _ store: Store?,
+        _ resolved: ResolvedPlan, _ request: RunConfiguration, _ store: Store?,
         shared: PlannedVideos.Shared = .init(),
         spareFolders: [String] = []
     ) throws -> PlanEstimate {
-        let others = try storesAround(for: plan, of: request, store).compactMap {
+        let others = try storesAround(for: resolved, of: request, store).compactMap {
             try? Store(neighbourAt: $0)
         }
         return try PlanEstimate(
-            plan, store: store, others: others, jobs: context.jobs, shared: shared, spareFolders: spareFolders
+            resolved, store: store, others: others, jobs: context.jobs, shared: shared,
+            spareFolders: spareFolders
         )
     }
 

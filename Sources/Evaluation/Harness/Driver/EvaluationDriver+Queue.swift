@@ -4,7 +4,7 @@ import Store
 import StoredWork
 
 /// A plan of the command that waits for its turn.
-struct QueuedPlan {
+struct QueuedRun {
     /// With the variants that the command has selected.
     let selected: ResolvedPlan
     /// With all its variants.
@@ -13,7 +13,7 @@ struct QueuedPlan {
 }
 
 /// The plan that is run, and what the command has decided about it.
-struct AssignedPlan {
+struct AssignedRun {
     let resolved: ResolvedPlan
     let assignment: RunAssignment
 }
@@ -22,23 +22,23 @@ extension EvaluationDriver {
     /// Gives each plan its place in the command's experiment.
     ///
     /// - Parameters:
-    ///   - plans: is emptied, so that the queue alone keeps their generators and networks in memory.
+    ///   - resolvedPlans: is emptied, so that the queue alone keeps their generators and networks in memory.
     ///   - relatedStores: for each plan, the other results whose scores it may take.
     func queue(
-        taking plans: inout [ResolvedPlan], relatedStores: [[String]], in store: Store,
+        taking resolvedPlans: inout [ResolvedPlan], relatedStores: [[String]], in store: Store,
         _ observer: any RunObserver
-    ) throws -> [QueuedPlan] {
-        defer { plans.removeAll() }
-        let wholes = try zip(plans, requests).map(whole)
-        for plan in plans + wholes { try store.saveCode(of: plan) }
+    ) throws -> [QueuedRun] {
+        defer { resolvedPlans.removeAll() }
+        let wholes = try zip(resolvedPlans, requests).map(whole)
+        for resolved in resolvedPlans + wholes { try store.saveCode(of: resolved) }
         let experiment = try experiment(with: wholes.map(\.plan), in: store, observer)
-        let folderNames = try Self.folderNames(for: plans.map(\.plan))
+        let folderNames = try Self.folderNames(for: resolvedPlans.map(\.plan))
 
-        return plans.indices.map { index in
+        return resolvedPlans.indices.map { index in
             var assignment = RunAssignment(role: .testSet(of: experiment, hasAllVariants: true))
             assignment.relatedStores = relatedStores[index]
             assignment.folderNames = folderNames
-            return QueuedPlan(selected: plans[index], whole: wholes[index], assignment: assignment)
+            return QueuedRun(selected: resolvedPlans[index], whole: wholes[index], assignment: assignment)
         }
     }
 
@@ -59,8 +59,8 @@ extension EvaluationDriver {
     }
 
     /// Chooses the plan to run when its turn has come, because that depends on what the store has by then.
-    func assignedPlan(for entry: QueuedPlan, _ request: RunConfiguration, in store: Store) throws
-        -> AssignedPlan
+    func assignedPlan(for entry: QueuedRun, _ request: RunConfiguration, in store: Store) throws
+        -> AssignedRun
     {
         var assignment = entry.assignment
         let wider = try planWithEarlierVariants(for: entry, request, in: store)
@@ -70,17 +70,17 @@ extension EvaluationDriver {
                 variants.indices.filter { selectedIDs.contains(variants[$0].id) })
         }
 
-        let plan = wider ?? entry.selected
+        let resolved = wider ?? entry.selected
         if case .testSet(let experiment, _) = assignment.role {
-            let hasAllVariants = plan.sources.count == entry.whole.sources.count
+            let hasAllVariants = resolved.sources.count == entry.whole.sources.count
             assignment.role = .testSet(of: experiment, hasAllVariants: hasAllVariants)
         }
-        return AssignedPlan(resolved: plan, assignment: assignment)
+        return AssignedRun(resolved: resolved, assignment: assignment)
     }
 
     /// A run of selected variants also gets the other variants that have results, so that reports keep them. This returns nil if
     /// the selected plan can run as it is.
-    private func planWithEarlierVariants(for entry: QueuedPlan, _ request: RunConfiguration, in store: Store)
+    private func planWithEarlierVariants(for entry: QueuedRun, _ request: RunConfiguration, in store: Store)
         throws
         -> ResolvedPlan?
     {

@@ -140,27 +140,27 @@ package struct EvaluationDriver: Sendable {
         // Merging computes no features, so it needs no GPU.
         return try context.withSettings(part == .joined ? compute : compute.checked(), isScoring: onlyScores)
         {
-            var plans = try context.folder.claimed {
-                let plans = try self.plans(observer, interruption)
-                try checkFiles(of: plans)
-                try checkNames(in: plans, knowsSamples: true)
-                for plan in plans { try plan.plan.checkStoppingWeights() }
-                return plans
+            var resolvedPlans = try context.folder.claimed {
+                let resolvedPlans = try self.plans(observer, interruption)
+                try checkFiles(of: resolvedPlans)
+                try checkNames(in: resolvedPlans, knowsSamples: true)
+                for resolved in resolvedPlans { try resolved.plan.checkStoppingWeights() }
+                return resolvedPlans
             }
             let neighbours = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
-            let related = plans.map { neighbours.filter($0.hasSameCustomMetrics) }
-            let reuse = part == .joined ? [] : try reuseNotes(for: plans)
-            let store = try openStore(for: plans, observer)
+            let related = resolvedPlans.map { neighbours.filter($0.hasSameCustomMetrics) }
+            let reuse = part == .joined ? [] : try reuseNotes(for: resolvedPlans)
+            let store = try openStore(for: resolvedPlans, observer)
             defer { try? store.close() }
             if part == .joined {
                 // Which edits a merge has accepted is known only now that its shards have been compared.
-                plans = plans.map(\.withAcceptedEdits)
-                notePrograms(of: plans, observer)
+                resolvedPlans = resolvedPlans.map(\.withAcceptedEdits)
+                notePrograms(of: resolvedPlans, observer)
             }
 
             let results: Results
             do {
-                var queue = try queue(taking: &plans, relatedStores: related, in: store, observer)
+                var queue = try queue(taking: &resolvedPlans, relatedStores: related, in: store, observer)
                 if part != .joined {
                     try takeEarlierWork(for: &queue, into: store, observer, interruption)
                     let estimates = try prepare(&queue, in: store, reuse: reuse, observer)
@@ -183,9 +183,9 @@ package struct EvaluationDriver: Sendable {
     }
 
     /// Checks the names that only all test sets together can know.
-    func checkNames(in plans: [ResolvedPlan], knowsSamples: Bool) throws {
+    func checkNames(in resolvedPlans: [ResolvedPlan], knowsSamples: Bool) throws {
         guard hasAllTestSets, requests.allSatisfy(\.onlyVariants.isEmpty) else { return }
-        let known = plans.flatMap(\.plan.variants).flatMap(\.optionNames).uniqued()
+        let known = resolvedPlans.flatMap(\.plan.variants).flatMap(\.optionNames).uniqued()
         if let unknown = requests.flatMap(\.frames.models).first(where: { !known.contains($0) }) {
             throw RunnerError.unknownName(kind: "model", unknown, known)
         }
@@ -193,7 +193,7 @@ package struct EvaluationDriver: Sendable {
         // A trial may lack what the paper shows.
         guard filter.isWhole, plan.changingOptions.isEmpty else { return }
         try plan.paper?.check(
-            NameCatalog(plans.map { .init($0.plan, $0.samples, knowsSamples: knowsSamples) }),
+            NameCatalog(resolvedPlans.map { .init($0.plan, $0.samples, knowsSamples: knowsSamples) }),
             withPublished: plan.withPublished)
     }
 
@@ -203,24 +203,24 @@ package struct EvaluationDriver: Sendable {
             return
         }
         try context.withSettings(compute, isScoring: false) {
-            let plans = try requests.map {
+            let resolvedPlans = try requests.map {
                 try self.plan.resolve($0, with: context.resolver(.copies))
             }
-            _ = try reuseDecision(for: plans)
+            _ = try reuseDecision(for: resolvedPlans)
             let store = try Store(path: path)
             defer { try? store.close() }
-            for plan in plans { try store.saveCode(of: plan) }
+            for resolved in resolvedPlans { try store.saveCode(of: resolved) }
         }
     }
 
-    private func openStore(for plans: [ResolvedPlan], _ observer: any RunObserver) throws -> Store {
-        if let storage { return try storage.open(for: plans, observer: observer) }
+    private func openStore(for resolvedPlans: [ResolvedPlan], _ observer: any RunObserver) throws -> Store {
+        if let storage { return try storage.open(for: resolvedPlans, observer: observer) }
         _ = try context.folder.make()
         return try Store(path: context.storePath)
     }
 
     private func takeEarlierWork(
-        for queue: inout [QueuedPlan], into store: Store, _ observer: any RunObserver,
+        for queue: inout [QueuedRun], into store: Store, _ observer: any RunObserver,
         _ interruption: Interruption
     )
         throws
@@ -247,7 +247,7 @@ package struct EvaluationDriver: Sendable {
 
     /// - Parameter queue: each plan is removed when its turn comes, because it keeps its generator and networks in memory.
     private func evaluate(
-        _ queue: inout [QueuedPlan], in store: Store, _ observer: any RunObserver,
+        _ queue: inout [QueuedRun], in store: Store, _ observer: any RunObserver,
         _ interruption: Interruption
     ) throws -> Results {
         var results = Results()
@@ -264,9 +264,11 @@ package struct EvaluationDriver: Sendable {
 
         for (index, request) in requests.enumerated() {
             let assigned = try assignedPlan(for: queue.removeFirst(), request, in: store)
-            let plan = assigned.resolved
-            let part = division.add(plan.plan, samples: plan.samples).applied(to: part)
-            if requests.count > 1, let name = plan.plan.invocation.reportFolder { observer.note("\(name):") }
+            let resolved = assigned.resolved
+            let part = division.add(resolved.plan, samples: resolved.samples).applied(to: part)
+            if requests.count > 1, let name = resolved.plan.invocation.reportFolder {
+                observer.note("\(name):")
+            }
 
             let runner = try runner(for: assigned, in: store, part: part, observer, interruption)
             runner.nextPlan = queue.first?.selected
@@ -278,7 +280,7 @@ package struct EvaluationDriver: Sendable {
             }
             let outcome = try runner.run()
             results.outcomes.append(outcome)
-            if !plan.impossibleMetrics.isEmpty { results.lacksNamedMetric = true }
+            if !resolved.impossibleMetrics.isEmpty { results.lacksNamedMetric = true }
             if outcome.isInterrupted { return results }
             if !part.isShard {
                 results.reports.append(try report(outcome, of: assigned, runner, store, files, observer))
@@ -304,7 +306,7 @@ package struct EvaluationDriver: Sendable {
     }
 
     func runner(
-        for assigned: AssignedPlan, in store: Store, part: RunPart = .whole,
+        for assigned: AssignedRun, in store: Store, part: RunPart = .whole,
         _ observer: any RunObserver = SilentObserver(), _ interruption: Interruption = Interruption()
     ) throws -> Runner {
         var environment = RunEnvironment()
@@ -324,30 +326,31 @@ package struct EvaluationDriver: Sendable {
     }
 
     private func report(
-        _ outcome: RunOutcome, of assigned: AssignedPlan, _ runner: Runner, _ store: Store,
+        _ outcome: RunOutcome, of assigned: AssignedRun, _ runner: Runner, _ store: Store,
         _ files: ResultFiles,
         _ observer: any RunObserver
     ) throws -> EvaluationReport {
-        let plan = assigned.resolved
+        let resolved = assigned.resolved
         let results = try ExperimentResults(in: store.withoutSecrets(), folder: home, run: outcome.run)
         let run = try StoredRun(
             store: results.runs[0].store, run: outcome.run, status: results.runs[0].statusToday)
         let folder = results.runs[0].destination
 
         let unchanged = try files.unchangedReport(run, in: folder)
-        if plan.plan.invocation.reportFolder != nil {
+        if resolved.plan.invocation.reportFolder != nil {
             // Shards may come from machines with different kernels.
             if let mixture = try store.engines(run: outcome.run).mixture {
                 observer.report(.routine(mixture))
             }
         }
         if unchanged == nil { try noteOthers(in: store, than: run, observer) }
-        if let hint = try StoredMetricsHint(for: plan.plan, run: outcome.run, in: store).note {
+        if let hint = try StoredMetricsHint(for: resolved.plan, run: outcome.run, in: store).note {
             observer.report(hint)
         }
 
-        var report = try unchanged ?? files.write(run, to: folder, inputs: .init(plan, decoded: runner.shown))
-        try files.write(plan.videoTable, to: folder)
+        var report =
+            try unchanged ?? files.write(run, to: folder, inputs: .init(resolved, decoded: runner.shown))
+        try files.write(resolved.videoTable, to: folder)
         if let selected = assigned.assignment.selectedVariants {
             report = try run.report(of: selected, withPublished: self.plan.withPublished)
         }
@@ -379,15 +382,15 @@ package struct EvaluationDriver: Sendable {
             let selected = try self.plan.resolve(request, with: resolver)
             let store = try Store(path: context.storePath)
             defer { try? store.close() }
-            let entry = QueuedPlan(
+            let entry = QueuedRun(
                 selected: selected, whole: try whole(selected, of: request),
                 assignment: RunAssignment(role: .worker))
             let assigned = try assignedPlan(for: entry, request, in: store)
-            let plan = assigned.resolved
-            let part = division.add(plan.plan, samples: plan.samples).applied(to: part)
+            let resolved = assigned.resolved
+            let part = division.add(resolved.plan, samples: resolved.samples).applied(to: part)
             // With a stopping rule, every worker needs the scores of all; they share each test's videos through claims.
             let workerPart: RunPart =
-                plan.plan.hashed.stopping == nil ? .shard(part.divided(into: shard)) : .whole
+                resolved.plan.hashed.stopping == nil ? .shard(part.divided(into: shard)) : .whole
             let runner = try runner(for: assigned, in: store, part: workerPart, observer, interruption)
             runner.recordsEnd = false
             return Results(outcomes: [try runner.run()])

@@ -167,11 +167,11 @@ package final class Runner {
     }
 
     /// Ends the processes of custom models and metrics.
-    private func endPrograms(except plan: ResolvedPlan?) {
-        let keepsWorkers = plan.map { !$0.customModels.isEmpty && !$0.freesGPUForScoring } ?? false
+    private func endPrograms(except resolved: ResolvedPlan?) {
+        let keepsWorkers = resolved.map { !$0.customModels.isEmpty && !$0.freesGPUForScoring } ?? false
         if !keepsWorkers { recorded.resolved.customModels.first?.rest() }
         for customMetric in recorded.resolved.customMetrics
-        where plan?.customMetrics.contains(where: { $0 === customMetric }) != true {
+        where resolved?.customMetrics.contains(where: { $0 === customMetric }) != true {
             customMetric.rest()
         }
     }

@@ -80,7 +80,7 @@ package final class ShardPrograms {
         guard let changedFiles, let shard = try store.shard() else { return nil }
         throw RunnerError.shards(
             "shard \(shard.position)/\(shard.count) in \(folder) was made with another version of "
-                + PlanWarnings.listed(changedFiles),
+                + RunWarnings.listed(changedFiles),
             advice:
                 "Restore that version, or run the shard again. --keep-videos accepts an edit that changes no video."
         )

@@ -61,17 +61,17 @@ package struct Plan: Sendable {
     /// Whether reports include published tables.
     package var withPublished = false
     /// Where `protocol`, or else `models`, stands.
-    package var comparisonLine = PlanProblem.commandLine
+    package var comparisonLine = PlanFileProblem.commandLine
     /// The devices that share the work. `run.compute` has the one that this process uses.
     package var devices = DeviceList.cpu
     /// The tables and figures that a finished sweep writes; nil for none.
-    package var paper: PlannedPaper?
+    package var paper: PaperExport?
     /// The command that runs all test sets.
-    package var command: PlanCommand?
+    package var command: RecordedCommand?
     /// As YAML, with the changes of the command line.
     package var text: String?
     /// The options that can make the results differ from those of the plan as it is written.
-    package var changingOptions: [PlanCommand.Option] = []
+    package var changingOptions: [RecordedCommand.Option] = []
 
     /// Stands for the name of each test set in paths.
     package static let testSetField = "{suite}"
@@ -88,7 +88,7 @@ package struct Plan: Sendable {
 
     package init(_ configuration: RunConfiguration) {
         let id = configuration.task.testSet
-        let testSet = PlannedTestSet(name: id, id: id, line: PlanProblem.commandLine)
+        let testSet = PlannedTestSet(name: id, id: id, line: PlanFileProblem.commandLine)
         self.init(.configuration, file: "", name: id, testSets: [testSet], run: configuration)
     }
 }
@@ -175,7 +175,8 @@ extension Plan {
 
     func problem(_ text: String, at line: Int) -> RunnerError {
         .plan(
-            file: file, problems: [PlanProblem(line: origin == .file ? line : PlanProblem.commandLine, text)])
+            file: file,
+            problems: [PlanFileProblem(line: origin == .file ? line : PlanFileProblem.commandLine, text)])
     }
 }
 

@@ -18,11 +18,11 @@ public struct PlanFilter: Sendable, Hashable {
     /// The options that ask for this of one test set.
     ///
     /// - Parameter testSet: nil for the only one.
-    package func options(testSet: String?) -> [PlanCommand.Option] {
+    package func options(testSet: String?) -> [RecordedCommand.Option] {
         .init("--suite", each: [testSet]) + .init("--row", each: variants) + metricOptions
     }
 
-    package var metricOptions: [PlanCommand.Option] {
+    package var metricOptions: [RecordedCommand.Option] {
         .init("--metrics", each: [metrics?.joined(separator: ",")])
     }
 }

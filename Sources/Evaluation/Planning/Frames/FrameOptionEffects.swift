@@ -53,7 +53,7 @@ package struct FrameOptionEffects {
         // The column of real clips is cut by these options too, whatever the metrics read.
         let hasRealClips = plan.hashed.cuts != nil && plan.variants.contains { $0.kind == .reference }
         guard !hasRealClips else { return [] }
-        let metrics = PlanWarnings.listed(plan.metrics.map(\.id))
+        let metrics = RunWarnings.listed(plan.metrics.map(\.id))
         return uses.filter(\.metrics.isEmpty).map {
             "\($0.words)\(owners(of: $0)) has no effect on \(metrics)"
         }

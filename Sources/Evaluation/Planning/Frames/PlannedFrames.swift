@@ -35,7 +35,7 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
     var noteOnInputBars: String? {
         inputPictures.map { pictures in
             "\(CountText.text(pictures.count, "sample has", "samples have")) bars in the input image "
-                + "(\(PlanWarnings.listed(pictures.keys.sorted()))), so --crop auto leaves those videos whole"
+                + "(\(RunWarnings.listed(pictures.keys.sorted()))), so --crop auto leaves those videos whole"
         }
     }
 

@@ -27,9 +27,9 @@ package struct ImpossibleMetric: Sendable {
 extension [ResolvedPlan] {
     /// - Throws: `RunnerError.option` for a metric that none of the test sets which name it can have.
     package func requireNamedMetrics() throws {
-        let possible = flatMap { plan in
-            plan.namedMetrics.map(\.name).filter { name in
-                !plan.impossibleMetrics.contains { $0.name == name }
+        let possible = flatMap { resolved in
+            resolved.namedMetrics.map(\.name).filter { name in
+                !resolved.impossibleMetrics.contains { $0.name == name }
             }
         }
         if let impossible = flatMap(\.impossibleMetrics).first(where: { !possible.contains($0.name) }) {

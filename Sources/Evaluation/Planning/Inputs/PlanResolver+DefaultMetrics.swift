@@ -29,7 +29,7 @@ extension PlanResolver {
         var reason: String
     }
 
-    private struct SupportedPlan {
+    private struct SupportedRun {
         var resolved: ResolvedPlan
         var omissions: [Omission]
 
@@ -94,7 +94,7 @@ extension PlanResolver {
 
     /// Each optional metric is left out for its own obstacle, and takes no other with it.
     private func planSupported(_ all: [any Metric], optional: [any Metric], _ draft: Draft) throws
-        -> SupportedPlan
+        -> SupportedRun
     {
         // No plan can be made with a metric whose file of weights is damaged, so these go first.
         let unusable = try optional.compactMap { metric -> Omission? in
@@ -114,11 +114,11 @@ extension PlanResolver {
     }
 
     private func plan(_ all: [any Metric], without omissions: [Omission], _ draft: Draft) throws
-        -> SupportedPlan
+        -> SupportedRun
     {
         let omitted = Set(omissions.map(\.metric.id))
         let supported = all.filter { !omitted.contains($0.descriptor.id) }
-        return SupportedPlan(resolved: try draft.complete(supported), omissions: omissions)
+        return SupportedRun(resolved: try draft.complete(supported), omissions: omissions)
     }
 
     private func omission(of metric: any Metric, from resolved: ResolvedPlan) throws -> Omission? {

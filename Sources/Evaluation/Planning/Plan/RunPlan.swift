@@ -112,7 +112,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         /// As reports and views show it.
         package var command: String
         /// nil for a run that a program has started without naming a command.
-        package var request: PlanCommand?
+        package var request: RecordedCommand?
         package var directory: String?
         /// The text of a sweep's plan file when the command was given.
         package var planText: String?
@@ -131,7 +131,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
     package init(
         testSet: TestSetReference, selection: [String], variants: [Variant], seeds: [UInt64],
         metrics: [MetricInfo], weights: String, encoding: String, arithmetic: String,
-        scoringArithmetic: String? = nil, promptSource: String? = nil, command: PlanCommand?,
+        scoringArithmetic: String? = nil, promptSource: String? = nil, command: RecordedCommand?,
         directory: String? = nil,
         reference: PlannedReference? = nil, prescribed: TestSetProtocol? = nil, files: FileCounts? = nil
     ) {

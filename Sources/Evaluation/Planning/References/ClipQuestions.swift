@@ -145,9 +145,9 @@ extension ClipQuestions {
         asked.keys.sorted().grouped(by: text(ofVariant:)).compactMap { alike in
             let affected = metrics.filter { affects($0, ofVariant: alike[0]) }.map(\.id)
             guard !affected.isEmpty, let text = text(ofVariant: alike[0]) else { return nil }
-            var subject = PlanWarnings.listed(alike.map { variants[$0].withShownTitle.title })
+            var subject = RunWarnings.listed(alike.map { variants[$0].withShownTitle.title })
             if let samples = asked[alike[0]]?.videos?.map(\.sample).sorted().uniqued() {
-                subject += " in \(CountText.text(samples.count, "sample")) (\(PlanWarnings.listed(samples)))"
+                subject += " in \(CountText.text(samples.count, "sample")) (\(RunWarnings.listed(samples)))"
             }
             return Note(
                 "\(affected.joined(separator: ", ")) cannot be computed for \(subject): \(text)", .warning,

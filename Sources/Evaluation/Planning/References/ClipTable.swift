@@ -114,11 +114,11 @@ extension FramePlanner {
 // In words.
 extension ClipTable {
     private func names(_ variantIndices: [Int]) -> String {
-        PlanWarnings.listed(variantIndices.map { plan.variants[$0].withShownTitle.title })
+        RunWarnings.listed(variantIndices.map { plan.variants[$0].withShownTitle.title })
     }
 
     private var metrics: String {
-        PlanWarnings.listed(plan.metrics.filter(\.readsReferences).map(\.id))
+        RunWarnings.listed(plan.metrics.filter(\.readsReferences).map(\.id))
     }
 
     /// The cut in one line.
@@ -219,7 +219,7 @@ extension ClipTable {
             let kind = ScoreFact.Kind.shortReferences(videos: samples.count, total: cuts.sources.count)
             let owners = variantIndices.count < models.count ? " of \(names(variantIndices))" : ""
             let note =
-                "\(kind.text(owners: owners)) at \(models[variantIndices[0]].strideText) (\(PlanWarnings.listed(samples))); "
+                "\(kind.text(owners: owners)) at \(models[variantIndices[0]].strideText) (\(RunWarnings.listed(samples))); "
                 + effects.joined(separator: "; ")
             return ScoreFact(
                 kind, variants: variantIndices.map { plan.variants[$0].id }, metrics: readers.map(\.id),
@@ -231,7 +231,7 @@ extension ClipTable {
         let samples = cuts.sources.filter { $0.value.header == nil }.keys.sorted()
         guard !samples.isEmpty else { return [] }
         return [
-            "\(samples.count) of \(CountText.text(cuts.sources.count, "real video")) cannot be read (\(PlanWarnings.listed(samples)))"
+            "\(samples.count) of \(CountText.text(cuts.sources.count, "real video")) cannot be read (\(RunWarnings.listed(samples)))"
         ]
     }
 

@@ -27,7 +27,7 @@ package enum RunnerError: Error, Sendable, Equatable {
     /// Two variants have the same name.
     case sameLabel(String)
     /// An invalid plan file, with all its problems.
-    case plan(file: String, problems: [PlanProblem])
+    case plan(file: String, problems: [PlanFileProblem])
     /// An invalid shard, such as 5/4.
     case badShard(found: String)
     /// The folder belongs to another shard.
@@ -125,8 +125,10 @@ extension RunnerError {
     var sweepDescription: String {
         switch self {
         case .plan(let file, let problems):
-            problems.map { $0.line == PlanProblem.commandLine ? $0.text : "\(file):\($0.line): \($0.text)" }
-                .joined(separator: "\n")
+            problems.map {
+                $0.line == PlanFileProblem.commandLine ? $0.text : "\(file):\($0.line): \($0.text)"
+            }
+            .joined(separator: "\n")
         case .badShard(let found):
             "--shard: expected i/n with 1 ≤ i ≤ n, such as 2/4, found “\(found)”."
         case .otherShard(let folder, let expected, let found):
@@ -152,7 +154,7 @@ extension ReportError: UserFacingError {
 }
 
 /// An error in a plan file, with its position.
-package struct PlanProblem: Sendable, Hashable {
+package struct PlanFileProblem: Sendable, Hashable {
     /// Line number, starting at 1.
     package var line: Int
     package var text: String

@@ -81,7 +81,8 @@ package struct GivenSetting: Sendable, Hashable {
     func error(expected: String, found: String, advice: String) -> RunnerError {
         let subject = origin == .commandLine && isFactor ? "--vary \(name)" : name
         let error = RunnerError.option(subject, expected: expected, found: found, advice: advice)
-        return place.map { .plan(file: $0.file, problems: [PlanProblem(line: $0.line, "\(error)")]) } ?? error
+        return place.map { .plan(file: $0.file, problems: [PlanFileProblem(line: $0.line, "\(error)")]) }
+            ?? error
     }
 }
 

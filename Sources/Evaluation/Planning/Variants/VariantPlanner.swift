@@ -299,7 +299,7 @@ extension VariantPlanner {
                         "--vary", expected: "values that differ", found: variant.id, advice: text + ".")
                 }
                 throw RunnerError.plan(
-                    file: place.file, problems: [PlanProblem(line: place.line, "models: \(text)")])
+                    file: place.file, problems: [PlanFileProblem(line: place.line, "models: \(text)")])
             }
         }
     }

@@ -26,8 +26,8 @@ final class FramePictures {
         // A report has copied only the input images that it shows.
         let videos = samples.flatMap(\.videos).compactMap(source.video)
         let lacking = videos.filter { $0.inputHash != nil && source.input(of: $0) == nil }
-        if !lacking.isEmpty, let plan = try joined.resolvePlan?() {
-            try source.copyInputs(of: lacking.map(\.key.sample), from: plan)
+        if !lacking.isEmpty, let resolved = try joined.resolvePlan?() {
+            try source.copyInputs(of: lacking.map(\.key.sample), from: resolved)
         }
         return FrameFigure(
             results, samples: try samples.map { try pictures(of: $0, at: positions, source) },

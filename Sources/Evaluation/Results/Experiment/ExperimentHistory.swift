@@ -9,18 +9,18 @@ package struct ExperimentHistory {
         package var results: ExperimentResults
         package var number: Int64
         /// Test sets that were added or removed.
-        package var testSetChanges: [PlanChange] = []
+        package var testSetChanges: [RunChange] = []
         /// By run: how it differs from the run that its test set had before.
-        package var changes: [Int64: [PlanChange]] = [:]
+        package var changes: [Int64: [RunChange]] = [:]
 
         /// Each change once, after the names of its test sets unless all have it.
-        package var allChanges: [PlanChange] {
+        package var allChanges: [RunChange] {
             let runs = results.runs.filter { $0.status != .outdated }
             return testSetChanges
                 + runs.flatMap { changes[$0.id] ?? [] }.uniqued().map { change in
                     let names = runs.filter { changes[$0.id]?.contains(change) == true }.map(\.name)
                     guard names.count < runs.count else { return change }
-                    return PlanChange(change.kind, "\(names.joined(separator: ", ")): \(change.text)")
+                    return RunChange(change.kind, "\(names.joined(separator: ", ")): \(change.text)")
                 }
         }
     }
@@ -53,7 +53,7 @@ package struct ExperimentHistory {
 
 extension ExperimentResults.Run {
     /// What was measured differently, then what is judged differently.
-    package func changes(since old: Self) throws -> [PlanChange] {
+    package func changes(since old: Self) throws -> [RunChange] {
         guard id != old.id || store.path != old.store.path else { return [] }
         var inputs = try RunInputs(plan, in: store)
         var oldInputs = try RunInputs(old.plan, in: old.store)
@@ -66,7 +66,7 @@ extension ExperimentResults.Run {
         let hasSamePlan =
             changes.isEmpty && store.path == old.store.path && record.planHash == old.record.planHash
         if hasSamePlan, try !store.variantsWithOtherBytes(in: id, than: old.id).isEmpty {
-            changes.append(PlanChange(.videos, "deleted videos were generated again with other bytes"))
+            changes.append(RunChange(.videos, "deleted videos were generated again with other bytes"))
         }
 
         let before = try AnalysisSettings(plan: old.record.plan)
@@ -75,10 +75,10 @@ extension ExperimentResults.Run {
         changes += RunInputs.change(.settings, "margin", before.margins, after.margins)
         changes += RunInputs.change(.settings, "allow", before.allowed, after.allowed)
         if changes.allSatisfy({ $0.kind != .samples }), after.hasOtherGroups(than: before) {
-            changes.append(PlanChange(.settings, "other groups of samples"))
+            changes.append(RunChange(.settings, "other groups of samples"))
         }
         if changes.isEmpty, after.hasOtherFactors(than: before) {
-            changes.append(PlanChange(.settings, "other factors"))
+            changes.append(RunChange(.settings, "other factors"))
         }
         return changes
     }

@@ -97,44 +97,44 @@ package struct RunInputs {
         return inputs
     }
 
-    package func changes(since old: RunInputs) -> [PlanChange] {
+    package func changes(since old: RunInputs) -> [RunChange] {
         variantChanges(since: old) + sampleChanges(since: old) + metricChanges(since: old)
             + optionChanges(since: old.plan)
     }
 
     /// The names that one of two lists lacks.
-    static func changes(in kind: PlanChange.Kind, from old: [String], to new: [String]) -> [PlanChange] {
+    static func changes(in kind: RunChange.Kind, from old: [String], to new: [String]) -> [RunChange] {
         let common = Set(old).intersection(new)
         let added = new.filter { !common.contains($0) }
         let removed = old.filter { !common.contains($0) }
 
-        var changes: [PlanChange] = []
+        var changes: [RunChange] = []
         if !added.isEmpty {
             changes.append(
-                PlanChange(kind, "\(kind.rawValue) added: \(PlanWarnings.listed(added))", isAddition: true))
+                RunChange(kind, "\(kind.rawValue) added: \(RunWarnings.listed(added))", isAddition: true))
         }
         if !removed.isEmpty {
-            changes.append(PlanChange(kind, "\(kind.rawValue) removed: \(PlanWarnings.listed(removed))"))
+            changes.append(RunChange(kind, "\(kind.rawValue) removed: \(RunWarnings.listed(removed))"))
         }
         return changes
     }
 
-    static func change(_ kind: PlanChange.Kind, _ name: String, _ old: String?, _ new: String?)
-        -> [PlanChange]
+    static func change(_ kind: RunChange.Kind, _ name: String, _ old: String?, _ new: String?)
+        -> [RunChange]
     {
         guard old != new else { return [] }
-        return [PlanChange(kind, Secrets.maskingLinks(in: "\(name) \(old ?? "none") → \(new ?? "none")"))]
+        return [RunChange(kind, Secrets.maskingLinks(in: "\(name) \(old ?? "none") → \(new ?? "none")"))]
     }
 
     /// The source files of a custom model or metric that have no version in common; nil if one side has not recorded them.
-    private func editedFiles(of user: String, since old: RunInputs, as oldUser: String) -> [PlanChange]? {
+    private func editedFiles(of user: String, since old: RunInputs, as oldUser: String) -> [RunChange]? {
         guard let before = old.sources[oldUser], let after = sources[user] else { return nil }
         // The file of an option is named with the option.
         let edited = after.filter { !$0.isValueOfOption }.grouped(by: \.name).filter { versions in
             let earlier = before.filter { $0.name == versions[0].name }.map(\.sha256)
             return !earlier.isEmpty && !versions.contains { earlier.contains($0.sha256) }
         }
-        return edited.map { $0[0].path }.sorted().map { PlanChange(.weights, "\($0) has changed") }
+        return edited.map { $0[0].path }.sorted().map { RunChange(.weights, "\($0) has changed") }
     }
 }
 
@@ -145,7 +145,7 @@ extension RunInputs {
         var new: Variant
     }
 
-    private func variantChanges(since old: RunInputs) -> [PlanChange] {
+    private func variantChanges(since old: RunInputs) -> [RunChange] {
         var removed = old.plan.variants
         var added = plan.variants
         var pairs: [Pair] = []
@@ -172,7 +172,7 @@ extension RunInputs {
         var changes = found.flatMap(\.self).uniqued().map { change in
             let names = zip(generated, found).filter { $1.contains(change) }.map(\.0.new.id)
             guard names.count < generated.count(where: \.new.competes) else { return change }
-            return PlanChange(change.kind, "\(change.text) in \(PlanWarnings.listed(names))")
+            return RunChange(change.kind, "\(change.text) in \(RunWarnings.listed(names))")
         }
         changes += Self.changes(
             in: .variants, from: removed.map { $0.shown($0.id) }, to: added.map { $0.shown($0.id) })
@@ -180,12 +180,12 @@ extension RunInputs {
         let renamed = pairs.filter { $0.old.id != $0.new.id }.map { "\($0.old.id) → \($0.new.id)" }
         if !renamed.isEmpty {
             changes.append(
-                PlanChange(.variants, "renamed: \(PlanWarnings.listed(renamed))", isAddition: true))
+                RunChange(.variants, "renamed: \(RunWarnings.listed(renamed))", isAddition: true))
         }
         return changes
     }
 
-    private func generatorChanges(in pair: Pair, since earlier: RunInputs) -> [PlanChange] {
+    private func generatorChanges(in pair: Pair, since earlier: RunInputs) -> [RunChange] {
         let edits = editedFiles(of: pair.new.id, since: earlier, as: pair.old.id)
         guard let old = pair.old.generator, let new = pair.new.generator, old != new else {
             return edits ?? []
@@ -201,7 +201,7 @@ extension RunInputs {
             } else if old.settings["program"] != new.settings["program"] {
                 let script = sources[pair.new.id]?.first { $0.name == SourceFile.scriptName }
                 let file = script.map { " (\($0.path))" } ?? ""
-                changes.append(PlanChange(.weights, "the script of \(model)\(file) has changed"))
+                changes.append(RunChange(.weights, "the script of \(model)\(file) has changed"))
             }
             for key in ["version", "weights"] {
                 changes += Self.change(.weights, "\(key) of \(model)", old.settings[key], new.settings[key])
@@ -217,7 +217,7 @@ extension RunInputs {
     }
 
     private static func settingChanges(_ key: String, _ old: String?, _ new: String?, in pair: Pair)
-        -> [PlanChange]
+        -> [RunChange]
     {
         guard old != new else { return [] }
         let name = String(key.trimmingPrefix("option "))
@@ -237,23 +237,23 @@ extension RunInputs {
             return []
         }
         return [
-            PlanChange(
+            RunChange(
                 .weights, "\(newFile ?? "the file") (\(name)) \(areFiles[1] ? "has changed" : "is missing")")
         ]
     }
 
     private static func weightChanges(of owner: String, _ old: [WeightIdentity], _ new: [WeightIdentity])
-        -> [PlanChange]
+        -> [RunChange]
     {
         func names(_ weights: [WeightIdentity], notIn others: [WeightIdentity]) -> String {
             let hashes = others.map(\.current.sha256)
-            return PlanWarnings.listed(
+            return RunWarnings.listed(
                 weights.filter { !hashes.contains($0.current.sha256) }.map(\.name).uniqued())
         }
         let removed = names(old, notIn: new)
         let added = names(new, notIn: old)
         guard !removed.isEmpty, !added.isEmpty else { return [] }
-        if removed == added { return [PlanChange(.weights, "\(added) of \(owner) has changed")] }
+        if removed == added { return [RunChange(.weights, "\(added) of \(owner) has changed")] }
         return change(.weights, "weights of \(owner)", removed, added)
     }
 }
@@ -279,14 +279,14 @@ extension RunInputs {
         return old.samples.filter { !ids.contains($0.id) }.map { "\($0.id) was removed" } + edits
     }
 
-    private func sampleChanges(since old: RunInputs) -> [PlanChange] {
+    private func sampleChanges(since old: RunInputs) -> [RunChange] {
         var changes = Self.changes(in: .samples, from: old.samples.map(\.id), to: samples.map(\.id))
         let earlier = Dictionary(old.samples.map { ($0.id, $0) }) { first, _ in first }
         func compare(_ what: String, _ differ: (_ old: SampleRecord, _ new: SampleRecord) -> Bool) {
             let ids = samples.filter { sample in earlier[sample.id].map { differ($0, sample) } ?? false }.map(
                 \.id)
             if !ids.isEmpty {
-                changes.append(PlanChange(.samples, "another \(what) for \(PlanWarnings.listed(ids))"))
+                changes.append(RunChange(.samples, "another \(what) for \(RunWarnings.listed(ids))"))
             }
         }
         func bothDiffer(_ old: String?, _ new: String?) -> Bool { old != nil && new != nil && old != new }
@@ -302,33 +302,33 @@ extension RunInputs {
         if changes.isEmpty, plan.variants.map(\.id) == old.plan.variants.map(\.id),
             bothDiffer(old.plan.hashed.ownInputsHash, plan.hashed.ownInputsHash)
         {
-            changes.append(PlanChange(.samples, "other prompts or images for single videos"))
+            changes.append(RunChange(.samples, "other prompts or images for single videos"))
         }
 
         let replaced = videos.filter { bothDiffer(old.videos[$0.key], $0.value) }.keys
         let names = Set(replaced.map { plan.variants.count > 1 ? "\($0.variantID)/\($0.sample)" : $0.sample })
             .sorted()
         if !names.isEmpty {
-            changes.append(PlanChange(.videos, "another video for \(PlanWarnings.listed(names))"))
+            changes.append(RunChange(.videos, "another video for \(RunWarnings.listed(names))"))
         }
 
         if old.plan.hashed.requestedReference?.hash ?? "" != plan.hashed.requestedReference?.hash ?? "" {
             changes.append(
-                PlanChange(
+                RunChange(
                     .samples, "another reference set: \(plan.hashed.requestedReference?.title ?? "none")"))
         } else if plan.hasOtherCuts(than: old.plan) {
-            changes.append(PlanChange(.samples, "other reference clips: \(plan.reference?.title ?? "none")"))
+            changes.append(RunChange(.samples, "other reference clips: \(plan.reference?.title ?? "none")"))
         }
         if changes.isEmpty, plan.hashed.imageWindows != old.plan.hashed.imageWindows,
             plan.variants == old.plan.variants,
             plan.metrics == old.plan.metrics
         {
-            changes.append(PlanChange(.samples, "other parts of the input images"))
+            changes.append(RunChange(.samples, "other parts of the input images"))
         }
         return changes
     }
 
-    private func metricChanges(since inputs: RunInputs) -> [PlanChange] {
+    private func metricChanges(since inputs: RunInputs) -> [RunChange] {
         let old = inputs.plan
         var changes = Self.changes(in: .metrics, from: old.metrics.map(\.id), to: plan.metrics.map(\.id))
         for metric in plan.metrics {
@@ -336,7 +336,7 @@ extension RunInputs {
             changes += Self.change(
                 .version, "version of \(metric.id)", "\(earlier.version)", "\(metric.version)")
             if metric.unavailable != nil, earlier.unavailable == nil {
-                changes.append(PlanChange(.weights, "the weights of \(metric.id) are missing"))
+                changes.append(RunChange(.weights, "the weights of \(metric.id) are missing"))
             }
             if let edits = editedFiles(of: metric.id, since: inputs, as: metric.id), !edits.isEmpty {
                 changes += edits
@@ -348,7 +348,7 @@ extension RunInputs {
         return changes
     }
 
-    private func optionChanges(since old: RunPlan) -> [PlanChange] {
+    private func optionChanges(since old: RunPlan) -> [RunChange] {
         var changes = Self.change(
             .seeds, "seeds", SeedList.describe(old.seeds), SeedList.describe(plan.seeds))
         changes += Self.change(
@@ -363,7 +363,7 @@ extension RunInputs {
         let selections = [old, plan].map {
             Set($0.hashed.frames?.variants ?? []).subtracting([FrameSelection()])
         }
-        if selections[0] != selections[1] { changes.append(PlanChange(.settings, "other frame options")) }
+        if selections[0] != selections[1] { changes.append(RunChange(.settings, "other frame options")) }
         return changes
     }
 }

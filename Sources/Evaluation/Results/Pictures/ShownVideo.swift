@@ -29,7 +29,7 @@ struct ShownVideo: Sendable {
         decoded = inputs?.decoded
         key = run.key(video)
         // A file may have been renamed since it was scored.
-        path = (try? inputs?.plan.path(of: video, in: run.store)) ?? run.store.absolute(file.path)
+        path = (try? inputs?.resolved.path(of: video, in: run.store)) ?? run.store.absolute(file.path)
         crop = run.appliedCrop(of: video)
         let window = crop?.window(width: file.width, height: file.height)
         size = .init(width: window?.width ?? file.width, height: window?.height ?? file.height)

@@ -103,7 +103,7 @@ package struct Reproduction: Sendable {
     ///   - home: the old run's folder, which may have been moved with the imported models in it.
     ///
     /// Throws: `RunnerError.option` for a run whose command was not noted.
-    package func command(out folder: String, home: String) throws -> PlanCommand {
+    package func command(out folder: String, home: String) throws -> RecordedCommand {
         guard var command = plan.invocation.request?.mapValues({ project?.following($0) ?? $0 }) else {
             throw RunnerError.option(
                 "run", expected: "an experiment started from the command line", found: plan.command,

@@ -197,7 +197,7 @@ extension FrameNotes {
         guard plan.hashed.frames?.removesBars == true else { return [] }
         let cropped = having(\.croppedTo)
         guard !cropped.isEmpty else { return ["--crop auto removed no bars"] }
-        let areas = PlanWarnings.listed(cropped.map(\.value.description).uniqued())
+        let areas = RunWarnings.listed(cropped.map(\.value.description).uniqued())
         return [
             "\(Self.subject(cropped.map(\.video))): --crop auto removed bars and kept \(areas); report.json has each "
                 + "video's area in content.crops"

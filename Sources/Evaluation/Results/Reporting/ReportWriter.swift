@@ -10,11 +10,11 @@ import StoredWork
 package struct ReportWriter {
     /// What only the process that has evaluated a run has. Other reports reuse the pictures that were drawn from it.
     package struct Inputs {
-        var plan: ResolvedPlan
+        var resolved: ResolvedPlan
         var decoded: ShownFrames?
 
-        package init(_ plan: ResolvedPlan, decoded: ShownFrames? = nil) {
-            self.plan = plan
+        package init(_ resolved: ResolvedPlan, decoded: ShownFrames? = nil) {
+            self.resolved = resolved
             self.decoded = decoded
         }
     }
@@ -87,7 +87,9 @@ package struct ReportWriter {
             let pages = ReportPages(report)
             pages.isBesidePaperTables = subject != nil
             let animated = formats.contains(.markdown) ? pages.firstPage.sideBySide : nil
-            if let animated, let inputs { try pictures.copyInputs(of: animated.samples, from: inputs.plan) }
+            if let animated, let inputs {
+                try pictures.copyInputs(of: animated.samples, from: inputs.resolved)
+            }
             // The animation reads the gallery's previews.
             let gallery = try gallery(galleries, for: pages)
             if let animated {
@@ -125,8 +127,8 @@ package struct ReportWriter {
 
     /// Copies the input images of the gallery and the contact sheets.
     private static func copyInputImages(_ inputs: Inputs, to source: PictureSource) throws {
-        let first = inputs.plan.samples.prefix(GalleryFiles.sampleLimit).map(\.id)
-        try source.copyInputs(of: first + ContactSheets(source: source).shownSamples, from: inputs.plan)
+        let first = inputs.resolved.samples.prefix(GalleryFiles.sampleLimit).map(\.id)
+        try source.copyInputs(of: first + ContactSheets(source: source).shownSamples, from: inputs.resolved)
     }
 
     /// Copies the input images for a report that is written later. The database has only their hashes, and some are not
@@ -136,7 +138,7 @@ package struct ReportWriter {
         try copyInputImages(inputs, to: source)
         // Choosing the animated samples takes the tests of the first page, and the gallery of a small run has all anyway.
         if run.samples.count > GalleryFiles.sampleLimit, let animated = pages.firstPage.sideBySide {
-            try source.copyInputs(of: animated.samples, from: inputs.plan)
+            try source.copyInputs(of: animated.samples, from: inputs.resolved)
         }
     }
 

@@ -94,7 +94,7 @@ extension StoredRun {
         .uniqued()
 
         func values(_ text: (TestSetProtocol) -> String) -> String {
-            PlanWarnings.listed(forms.map(text).uniqued())
+            RunWarnings.listed(forms.map(text).uniqued())
         }
         return [
             .init(.frames, values { "\($0.frames)" }), .init(.size, values { "\($0.width)×\($0.height)" }),

@@ -20,7 +20,7 @@ extension StoredRun {
         let paths = replaced.map(\.path).uniqued()
         guard !paths.isEmpty else { return nil }
         return "\(CountText.text(paths.count, "video file was", "video files were")) replaced after scoring "
-            + "(\(PlanWarnings.listed(paths.map(\.fileName))))"
+            + "(\(RunWarnings.listed(paths.map(\.fileName))))"
     }
 
     /// What VBench's scripts read, with the videos under their names.

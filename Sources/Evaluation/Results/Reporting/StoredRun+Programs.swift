@@ -16,8 +16,8 @@ extension StoredRun {
             return samples.isEmpty ? nil : (plan.variants[videos[0].variantIndex].id, samples)
         }
         guard !repeats.isEmpty else { return [] }
-        let variants = PlanWarnings.listed(repeats.map(\.variant))
-        let samples = PlanWarnings.listed(repeats.flatMap(\.samples).uniqued())
+        let variants = RunWarnings.listed(repeats.map(\.variant))
+        let samples = RunWarnings.listed(repeats.flatMap(\.samples).uniqued())
         let text =
             "different samples have identical videos in \(variants) (\(samples)); check that the script uses each "
             + "request's image, and writes a new file for it"
@@ -50,11 +50,11 @@ extension StoredRun {
                 $0.count > 1
             }
             guard !mixed.isEmpty else { return [] }
-            let users = PlanWarnings.listed(mixed.map { $0[0].user }.uniqued())
+            let users = RunWarnings.listed(mixed.map { $0[0].user }.uniqued())
             let versions = mixed.map { "\($0[0].name) \($0.map(\.version).joined(separator: " and "))" }
                 .uniqued()
             let text =
-                "\(users) has run with different versions of packages: \(PlanWarnings.listed(versions))"
+                "\(users) has run with different versions of packages: \(RunWarnings.listed(versions))"
             return [note(text, aboutPrograms: mixed.map { $0[0].user }.uniqued())]
         }
     }

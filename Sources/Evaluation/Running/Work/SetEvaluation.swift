@@ -107,7 +107,7 @@ package struct SetEvaluation {
         if !withoutVideo.isEmpty {
             let subject = "\(CountText.text(withoutVideo.count, "sample")) without a real video"
             reading.append(
-                .init(subject, "not compared with references (\(PlanWarnings.listed(withoutVideo)))"))
+                .init(subject, "not compared with references (\(RunWarnings.listed(withoutVideo)))"))
         }
         value.cautions += reading
         try descriptor.check(value.value, of: videos.name)

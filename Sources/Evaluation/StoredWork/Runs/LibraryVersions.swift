@@ -54,7 +54,7 @@ package struct LibraryVersions: Sendable, Hashable, Codable {
             let uses = all[keyPath: library].map { version in
                 let results = recorded.filter { $0.value[keyPath: library].contains(version) }.keys.sorted()
                 let here = current[keyPath: library] == [version] ? ["this machine"] : []
-                return "\(version) (\(PlanWarnings.listed(here + results)))"
+                return "\(version) (\(RunWarnings.listed(here + results)))"
             }
             return "\(name) \(uses.joined(separator: " and "))"
         }

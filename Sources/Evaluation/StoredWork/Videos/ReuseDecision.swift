@@ -9,12 +9,12 @@ import Workers
 /// are stored only in another precision.
 package struct ReuseDecision {
     package struct Work {
-        package var plan: ResolvedPlan
+        package var resolved: ResolvedPlan
         /// The videos that the command works on; nil for all.
         package var shard: [RunVideo]?
 
-        package init(plan: ResolvedPlan, shard: [RunVideo]? = nil) {
-            self.plan = plan
+        package init(resolved: ResolvedPlan, shard: [RunVideo]? = nil) {
+            self.resolved = resolved
             self.shard = shard
         }
     }
@@ -40,14 +40,14 @@ package struct ReuseDecision {
     /// - Throws: `WorkerError.rejected` if videos disprove `--keep-videos`, and others would be generated in spite of it.
     package init(_ work: [Work], stores paths: [String], keepsVideos: Bool) throws {
         self.keepsVideos = keepsVideos
-        let hasModels = work.flatMap(\.plan.sources).contains { $0.custom?.code.hasResults == true }
-        let inInt16 = work.filter { $0.plan.plan.hashed.chosenMetricArithmetic != nil }
+        let hasModels = work.flatMap(\.resolved.sources).contains { $0.custom?.code.hasResults == true }
+        let inInt16 = work.filter { $0.resolved.plan.hashed.chosenMetricArithmetic != nil }
         let stores =
             hasModels || !inInt16.isEmpty
             ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
         defer { for store in stores { try? store.close() } }
         for testSet in work {
-            variants += try testSet.plan.programs.map { try Self.variant($0, of: testSet, stores) }
+            variants += try testSet.resolved.programs.map { try Self.variant($0, of: testSet, stores) }
         }
         storedInFloat32 = try inInt16.reduce(0) { $0 + (try Self.countStoredOnlyInFloat32($1, stores)) }
         if let objection = variants.filter(\.lacksVideos).compactMap(\.code.decision.objection).first {
@@ -61,7 +61,7 @@ package struct ReuseDecision {
         -> VariantWork
     {
         var variant = VariantWork(program: program)
-        let plan = work.plan.plan
+        let plan = work.resolved.plan
         guard let planned = plan.variants.first(where: { $0.id == program.user }) else { return variant }
         for video in try videos(of: planned, in: plan.arithmetic, work, stores) {
             if !video.isStored { variant.lacksVideos = true }
@@ -72,7 +72,7 @@ package struct ReuseDecision {
     }
 
     private static func countStoredOnlyInFloat32(_ work: Work, _ stores: [Store]) throws -> Int {
-        let plan = work.plan.plan
+        let plan = work.resolved.plan
         var count = 0
         for variant in plan.variants where variant.kind == .generated && variant.arithmetic == nil {
             let wanted = try videos(of: variant, in: plan.arithmetic, work, stores)
@@ -87,7 +87,7 @@ package struct ReuseDecision {
         throws
         -> [(isStored: Bool, isInShard: Bool)]
     {
-        let plan = work.plan.plan
+        let plan = work.resolved.plan
         let generator = try variant.generatorHash(arithmetic: arithmetic)
         var stored: Set<GenerationKey> = []
         for store in stores {
@@ -100,7 +100,7 @@ package struct ReuseDecision {
             Dictionary(
                 grouping: videos.filter { plan.variants[$0.variantIndex].id == variant.id }, by: \.sample)
         }
-        return work.plan.samples.flatMap { sample in
+        return work.resolved.samples.flatMap { sample in
             variant.seeds.map(\.stored).map { seed in
                 let key = GenerationKey(
                     generator: generator, sample: sample, seed: seed, encoding: plan.encoding)
@@ -163,10 +163,10 @@ package struct ReuseDecision {
             decision.editedFiles.map(\.path).filter { !deleted.contains($0) } + decision.otherChanges
         var clauses: [String] = []
         if !changed.isEmpty {
-            clauses.append("\(PlanWarnings.listed(changed)) \(changed.count == 1 ? "has" : "have") changed")
+            clauses.append("\(RunWarnings.listed(changed)) \(changed.count == 1 ? "has" : "have") changed")
         }
         if !deleted.isEmpty {
-            clauses.append("\(PlanWarnings.listed(deleted)) \(deleted.count == 1 ? "was" : "were") deleted")
+            clauses.append("\(RunWarnings.listed(deleted)) \(deleted.count == 1 ? "was" : "were") deleted")
         }
         return clauses.joined(separator: ", and ")
     }

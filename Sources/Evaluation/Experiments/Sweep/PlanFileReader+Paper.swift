@@ -5,7 +5,7 @@ import Samples
 import Yams
 
 // The key `paper`: the page, tables and figures that a finished sweep writes.
-extension SweepPlanReader {
+extension PlanFileReader {
     /// These can also stand beside `folder`, for all entries.
     private static let selectionKeys = [
         "variants", "metrics", "test_sets", "suites", "categories", "hide", "rename", "latex", "cite",
@@ -13,10 +13,10 @@ extension SweepPlanReader {
     ]
     private static let tableKeys = ["style", "intervals", "marks", "bold", "quoted", "seed_std", "seconds"]
 
-    func paper(_ plan: PlanFields) -> PlannedPaper? {
+    func paper(_ plan: PlanFileFields) -> PaperExport? {
         let known = ["folder", "page", "tables", "figures"] + Self.selectionKeys + Self.tableKeys
         guard let node = plan.node("paper"),
-            let common = PlanFields(node.value, "paper", known: known, problems: problems)
+            let common = PlanFileFields(node.value, "paper", known: known, problems: problems)
         else {
             return nil
         }
@@ -60,12 +60,12 @@ extension SweepPlanReader {
         if PathKind(at: path(folder.value)) == .file {
             problems.add("folder: expected a folder, found the file \(path(folder.value))", at: folder.line)
         }
-        return PlannedPaper(
+        return PaperExport(
             planFile: file, folder: path(folder.value), items: items,
             page: page(common, beside: items.map(\.value.options.name)))
     }
 
-    private func page(_ fields: PlanFields, beside names: [String]) -> String? {
+    private func page(_ fields: PlanFileFields, beside names: [String]) -> String? {
         guard let file = fields.text("page") else { return nil }
         let name = file.value.withoutEnding
         if file.value.fileEnding != "md" || name.contains("/") || name.hasPrefix(".") {
@@ -79,7 +79,7 @@ extension SweepPlanReader {
         return name
     }
 
-    private func item(_ kind: ExcerptRequest.Kind, _ entry: Placed<Node>, common: PlanFields) -> Placed<
+    private func item(_ kind: ExcerptRequest.Kind, _ entry: Placed<Node>, common: PlanFileFields) -> Placed<
         ExcerptRequest
     >? {
         let known =
@@ -88,7 +88,7 @@ extension SweepPlanReader {
         guard let (subject, ownFields) = named(entry, in: "\(kind.rawValue)s", "NAME", known: known) else {
             return nil
         }
-        func fields(with key: String) -> PlanFields {
+        func fields(with key: String) -> PlanFileFields {
             ownFields.flatMap { $0.node(key) == nil ? nil : $0 } ?? common
         }
         func texts(_ key: String) -> [String] { fields(with: key).texts(key)?.map(\.value) ?? [] }
@@ -113,7 +113,7 @@ extension SweepPlanReader {
         if kind == .table {
             // Common `marks` and `bold` go to the tables that have verdicts.
             let hasVerdicts = request.hasVerdicts
-            func verdictFields(with key: String) -> PlanFields? {
+            func verdictFields(with key: String) -> PlanFileFields? {
                 hasVerdicts ? fields(with: key) : ownFields
             }
             let bold = verdictFields(with: "bold")?.word("bold", of: Report.Bold.allCases.map(\.rawValue))
@@ -139,7 +139,7 @@ extension SweepPlanReader {
         return Placed(value: request, line: entry.line)
     }
 
-    private func width(in fields: PlanFields) -> PageWidth? {
+    private func width(in fields: PlanFileFields) -> PageWidth? {
         guard let text = fields.text("width") else { return nil }
         let width = PageWidth.named(text.value)
         if width == nil {
@@ -149,8 +149,10 @@ extension SweepPlanReader {
     }
 
     /// Common keys go to the tables that can have them. Rows from other papers do not belong into an ablation.
-    private func readAdditions(to request: inout ExcerptRequest, ownFields: PlanFields?, common: PlanFields) {
-        func fields(with key: String, takesCommon: Bool) -> PlanFields? {
+    private func readAdditions(
+        to request: inout ExcerptRequest, ownFields: PlanFileFields?, common: PlanFileFields
+    ) {
+        func fields(with key: String, takesCommon: Bool) -> PlanFileFields? {
             ownFields?.node(key) == nil && takesCommon ? common : ownFields
         }
         let isOfMeans = request.isPlainTableOfMeans
@@ -162,7 +164,7 @@ extension SweepPlanReader {
             ?? []
     }
 
-    private func quotations(in fields: PlanFields) -> [Quotation] {
+    private func quotations(in fields: PlanFileFields) -> [Quotation] {
         guard let node = fields.node("quoted") else { return [] }
         let rows = node.value.mapping?.compactMap { name, row -> Quotation? in
             guard let name = name.scalar?.string, !name.isEmpty else { return nil }
@@ -178,7 +180,8 @@ extension SweepPlanReader {
         return rows ?? []
     }
 
-    private func pairs(_ key: String, in fields: PlanFields, example: String) -> [ExcerptRequest.Renaming] {
+    private func pairs(_ key: String, in fields: PlanFileFields, example: String) -> [ExcerptRequest.Renaming]
+    {
         guard let node = fields.node(key) else { return [] }
         guard let pairs = node.value.textsByName else {
             problems.add("\(key): expected names such as “{ \(example) }”", at: node.line)

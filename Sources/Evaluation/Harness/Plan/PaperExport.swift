@@ -8,7 +8,7 @@ import Results
 import Store
 
 /// The page, tables and figures that a plan lists for a paper, and the folder that gets them.
-package struct PlannedPaper: Sendable {
+package struct PaperExport: Sendable {
     let planFile: String
     let folder: String
     package let items: [Placed<ExcerptRequest>]
@@ -29,12 +29,12 @@ package struct PlannedPaper: Sendable {
 
     /// - Throws: `RunnerError.plan` with every name that the plans do not have.
     func check(_ catalog: NameCatalog, withPublished: Bool) throws {
-        let problems = items.compactMap { item -> PlanProblem? in
+        let problems = items.compactMap { item -> PlanFileProblem? in
             do {
                 try catalog.check(item.value, withPublished: withPublished)
                 return nil
             } catch {
-                return PlanProblem(line: item.line, "\(error)")
+                return PlanFileProblem(line: item.line, "\(error)")
             }
         }
         guard problems.isEmpty else {

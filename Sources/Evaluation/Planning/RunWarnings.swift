@@ -5,7 +5,7 @@ import Media
 import Metrics
 
 /// Everything that a plan would skip or fail on, as far as that is known before the first video.
-package struct PlanWarnings {
+package struct RunWarnings {
     private let resolved: ResolvedPlan
     /// Ids of the metrics whose weights are about to be downloaded.
     private let awaited: [String]

@@ -4,9 +4,9 @@ import Harness
 import Yams
 
 // Reads the settings of generators. Which of them a model gets is decided by `SettingResolver`.
-extension SweepPlanReader {
+extension PlanFileReader {
     /// The settings for all models: the plan's, unless the command line replaces them, and then those of the command line.
-    func commonSettings(_ fields: PlanFields, for models: [ChosenGenerator]) -> [GivenSetting] {
+    func commonSettings(_ fields: PlanFileFields, for models: [ChosenGenerator]) -> [GivenSetting] {
         let given = commandLineSettings(for: models)
         // Bundled models keep the plan's value of a setting that only custom models are given.
         let replaced = given.filter { !$0.isForCustomModels }.map(\.name)
@@ -15,7 +15,7 @@ extension SweepPlanReader {
             except: Set(replaced + givenValues.fixedSettings))
 
         guard !models.isEmpty || givenSettings.isEmpty else {
-            problems.add(Self.noModelTakesOptions, at: PlanProblem.commandLine)
+            problems.add(Self.noModelTakesOptions, at: PlanFileProblem.commandLine)
             return ownSettings
         }
         let declared = given.compactMap { setting -> GivenSetting? in
@@ -25,7 +25,7 @@ extension SweepPlanReader {
             }
             // A single value that no model takes is reported when the variants are planned.
             if models.hasCustomModel || !setting.isFactor { return setting }
-            problems.addUnknown("field", setting.name, models.settingNames, at: PlanProblem.commandLine)
+            problems.addUnknown("field", setting.name, models.settingNames, at: PlanFileProblem.commandLine)
             return nil
         }
         let named = PlanOption.all.compactMap { option -> GivenSetting? in
@@ -56,7 +56,7 @@ extension SweepPlanReader {
         var setting = given
         setting.name = option.name
         setting.values = given.values.compactMap { written in
-            let text = Placed(value: written.text, line: PlanProblem.commandLine)
+            let text = Placed(value: written.text, line: PlanFileProblem.commandLine)
             return written.isDefault ? written : value(text, of: given.name, option: option)
         }
         return setting.values.count == given.values.count ? setting : nil
@@ -64,7 +64,7 @@ extension SweepPlanReader {
 
     /// The `options`, weights and `negative_prompt` of a plan or of one of its variants.
     func settings(
-        in fields: PlanFields, weightsField: String, origin: VariantSetting.Origin,
+        in fields: PlanFileFields, weightsField: String, origin: VariantSetting.Origin,
         for models: [ChosenGenerator], except replaced: Set<String> = []
     ) -> [GivenSetting] {
         let named = [weightsField: VariantSetting.weights, "negative_prompt": VariantSetting.negativePrompt]
@@ -98,7 +98,7 @@ extension SweepPlanReader {
         let written = mapping.keys.compactMap(\.scalar?.string)
         let accepted = written.filter { models.hasCustomModel || Self.option(like: $0, of: models) != nil }
         guard
-            let fields = PlanFields(
+            let fields = PlanFileFields(
                 field.value, "options", known: (models.settingNames + accepted).uniqued(), problems: problems,
                 keepsNull: true)
         else { return [] }

@@ -1,5 +1,5 @@
 /// One difference between the plans or inputs of two runs.
-package struct PlanChange: Sendable, Hashable, Encodable {
+package struct RunChange: Sendable, Hashable, Encodable {
     package enum Kind: String, Sendable, Encodable {
         case testSets = "suites", variants, settings, weights, samples, videos, seeds, metrics
         /// i2vbench computes something differently.
@@ -21,7 +21,7 @@ package struct PlanChange: Sendable, Hashable, Encodable {
     }
 }
 
-extension [PlanChange] {
+extension [RunChange] {
     /// The first changes in one line.
     package var summary: String {
         let limit = 8

@@ -3,7 +3,7 @@ import Generators
 import Harness
 
 // Names the variants that a plan gives settings but no name.
-extension SweepPlanReader {
+extension PlanFileReader {
     /// Only bundled generators: a program tells its own name when the plan is resolved.
     func nameByDifferences(_ generators: inout [NamedGenerator]) {
         let weights = generators.compactMap { Self.fixedValue(VariantSetting.weights, of: $0) }.uniqued()

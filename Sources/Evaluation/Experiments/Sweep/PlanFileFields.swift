@@ -4,14 +4,14 @@ import Harness
 import Yams
 
 /// Collects everything that is wrong with a plan, so that one reading tells it all.
-final class PlanProblems {
-    private(set) var list: [PlanProblem] = []
+final class PlanFileProblems {
+    private(set) var list: [PlanFileProblem] = []
 
     private static let listings = [
         "field": "sweep --help-hidden", "metric": "list metrics", "test set": "list suites",
     ]
 
-    func add(_ text: String, at line: Int) { list.append(PlanProblem(line: line, text)) }
+    func add(_ text: String, at line: Int) { list.append(PlanFileProblem(line: line, text)) }
 
     func addUnknown(_ kind: String, _ name: String, _ known: [String], at line: Int) {
         if let variable = PlanPath.unsetVariable(in: name) {
@@ -33,14 +33,15 @@ final class PlanProblems {
 }
 
 /// The fields of one record of a plan file, read by name and type. What does not fit is noted and counts as absent.
-struct PlanFields {
+struct PlanFileFields {
     private let fields: [(name: String, line: Int, node: Node)]
-    private let problems: PlanProblems
+    private let problems: PlanFileProblems
     let line: Int
 
     /// - Parameter known: the fields that the record may have; others are noted with the nearest of these.
     /// - Parameter keepsNull: whether `null` is a value. Otherwise such a field counts as absent.
-    init?(_ node: Node, _ what: String, known: [String], problems: PlanProblems, keepsNull: Bool = false) {
+    init?(_ node: Node, _ what: String, known: [String], problems: PlanFileProblems, keepsNull: Bool = false)
+    {
         line = node.mark?.line ?? node.mapping?.first?.value.mark?.line ?? 1
         self.problems = problems
         guard case .mapping(let mapping) = node else {
@@ -48,7 +49,7 @@ struct PlanFields {
             return nil
         }
         fields = mapping.compactMap { key, value in
-            let line = key.mark?.line ?? value.mark?.line ?? PlanProblem.commandLine
+            let line = key.mark?.line ?? value.mark?.line ?? PlanFileProblem.commandLine
             guard case .scalar(let name) = key else {
                 problems.add("\(what): expected a field name, found \(key.kind)", at: line)
                 return nil
@@ -71,7 +72,7 @@ struct PlanFields {
     /// Where a key is valid that this record does not take; nil if it is only misspelt.
     private static func properSection(of name: String, among known: [String], isSetting: Bool) -> String? {
         guard known.spelt(like: name) == nil, isSetting || known.contains("options") else { return nil }
-        if let key = SweepPlanReader.keys.spelt(like: name) {
+        if let key = PlanFileReader.keys.spelt(like: name) {
             return "at the top of the plan, as in “\(key): …”"
         }
         if ["data", "annotations"].contains(name) {
@@ -154,7 +155,7 @@ struct PlanFields {
     }
 }
 
-extension PlanFields {
+extension PlanFileFields {
     /// The values of some `PlanOption`s, as far as they have the right types.
     func values(of isIncluded: (PlanOption) -> Bool) -> PlanValues {
         var values = PlanValues()

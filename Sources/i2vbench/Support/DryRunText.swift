@@ -7,13 +7,13 @@ import Generators
 import I2VBenchKit
 import Statistics
 
-struct PlanText {
+struct DryRunText {
     let plan: RunPlan
     let estimate: PlanEstimate
     /// Whether the estimate counts networks that are yet to be downloaded.
     var awaitsDownload = false
     /// What a dry run knows beside the plan and its estimate.
-    private var preview: PlanPreview?
+    private var preview: DryRunSummary?
     /// Whether it is one of several test sets.
     private var isNamed = false
 
@@ -22,7 +22,7 @@ struct PlanText {
         self.estimate = estimate
     }
 
-    init(_ preview: PlanPreview, isNamed: Bool = false) {
+    init(_ preview: DryRunSummary, isNamed: Bool = false) {
         self.init(plan: preview.plan, estimate: preview.estimate)
         self.preview = preview
         self.isNamed = isNamed

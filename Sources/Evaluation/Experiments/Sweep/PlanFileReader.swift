@@ -7,7 +7,7 @@ import Tensor
 import Yams
 
 /// Reads plan files. Whatever is wrong is found before any work, and all of it at once.
-struct SweepPlanReader {
+struct PlanFileReader {
     private static let fields =
         [
             "name", "test_sets", "models", "ablations", "metrics", "options", "with_published",
@@ -29,14 +29,14 @@ struct SweepPlanReader {
     let givenSettings: [GivenSetting]
     /// Whether weights may be absent, as in a plan that is printed for another machine.
     var allowsMissingWeights = false
-    let problems = PlanProblems()
+    let problems = PlanFileProblems()
 
     /// - Throws: `RunnerError.plan` with every problem.
     func read(_ root: Node) throws -> Plan {
         let plan = draft(root)
         guard problems.list.isEmpty, let plan else {
             var list = problems.list.uniqued().sorted { $0.line < $1.line }
-            for index in list.indices where isImplied { list[index].line = PlanProblem.commandLine }
+            for index in list.indices where isImplied { list[index].line = PlanFileProblem.commandLine }
             throw RunnerError.plan(file: file, problems: list)
         }
         return plan
@@ -44,14 +44,14 @@ struct SweepPlanReader {
 
     /// As much of the plan as can be read in spite of its problems.
     func draft(_ root: Node) -> Plan? {
-        PlanFields(root, "the plan", known: Self.keys, problems: problems).map(plan)
+        PlanFileFields(root, "the plan", known: Self.keys, problems: problems).map(plan)
     }
 
     /// The settings for all models, the weakest first. Other parts of the plan may have problems.
     ///
     /// - Throws: `RunnerError.plan` if a setting cannot be read.
     func readCommonSettings(_ root: Node) throws -> [GivenSetting] {
-        guard let fields = PlanFields(root, "the plan", known: Self.keys, problems: problems) else {
+        guard let fields = PlanFileFields(root, "the plan", known: Self.keys, problems: problems) else {
             return []
         }
         let models = readModels(fields).generators.map(\.choice)
@@ -63,7 +63,7 @@ struct SweepPlanReader {
         return settings
     }
 
-    private func plan(_ fields: PlanFields) -> Plan {
+    private func plan(_ fields: PlanFileFields) -> Plan {
         let models = readModels(fields)
         let generators = models.generators
         let values = commonValues(fields)
@@ -94,12 +94,12 @@ struct SweepPlanReader {
     /// Paths of a plan are relative to its file.
     func path(_ text: String) -> String { PlanPath.full(text, in: file.parentFolder) }
 
-    private func name(_ fields: PlanFields) -> String {
+    private func name(_ fields: PlanFileFields) -> String {
         folderName(fields) ?? URL(fileURLWithPath: file).deletingPathExtension().lastPathComponent
     }
 
     /// The field `name`, which a folder can have.
-    private func folderName(_ fields: PlanFields) -> String? {
+    private func folderName(_ fields: PlanFileFields) -> String? {
         guard let name = fields.text("name") else { return nil }
         if name.value.isEmpty || name.value.hasPrefix(".") || name.value.contains("/") {
             problems.add("name: expected a folder name, found “\(name.value)”", at: name.line)
@@ -109,12 +109,14 @@ struct SweepPlanReader {
 
     /// What an entry of a list names, as a word or in the first of its fields.
     func named(_ entry: Placed<Node>, in list: String, _ form: String, known: [String]) -> (
-        Placed<String>, PlanFields?
+        Placed<String>, PlanFileFields?
     )? {
         if case .scalar(let scalar) = entry.value {
             return (Placed(value: scalar.string, line: entry.line), nil)
         }
-        guard let fields = PlanFields(entry.value, list, known: known, problems: problems) else { return nil }
+        guard let fields = PlanFileFields(entry.value, list, known: known, problems: problems) else {
+            return nil
+        }
         if let name = fields.text(known[0]) { return (name, fields) }
         if fields.node(known[0]) == nil {
             // The manual's word for the key is the singular of the list's name.
@@ -124,13 +126,13 @@ struct SweepPlanReader {
     }
 }
 
-extension SweepPlanReader {
+extension PlanFileReader {
     private static let testSetFields =
         ["test_set", "data", "name", "annotations", "metrics", "ablations", "options", "table"]
         + PlanOption.all.filter(\.isOfTestSet).map(\.key)
 
     private func testSetEntries(
-        _ fields: PlanFields, _ models: Models, common: RunConfiguration
+        _ fields: PlanFileFields, _ models: Models, common: RunConfiguration
     ) -> [Plan.PlannedTestSet] {
         let generators = models.generators
         let needsNoTestSet = !models.folders.isEmpty && generators.isEmpty && models.imported.isEmpty
@@ -170,7 +172,7 @@ extension SweepPlanReader {
         return entries
     }
 
-    private func entry(ofTestSet node: Placed<Node>) -> (Plan.PlannedTestSet, PlanFields?)? {
+    private func entry(ofTestSet node: Placed<Node>) -> (Plan.PlannedTestSet, PlanFileFields?)? {
         guard let (id, fields) = named(node, in: "test_sets", "ID", known: Self.testSetFields) else {
             return nil
         }
@@ -178,11 +180,11 @@ extension SweepPlanReader {
     }
 
     /// Scores the plan's folders as `score` does.
-    private func entry(ofFolders node: Placed<Node>) -> (Plan.PlannedTestSet, PlanFields?)? {
+    private func entry(ofFolders node: Placed<Node>) -> (Plan.PlannedTestSet, PlanFileFields?)? {
         let known = Self.testSetFields.filter {
             !["data", "annotations", "ablations", "options", "table"].contains($0)
         }
-        guard let fields = PlanFields(node.value, "test_sets", known: known, problems: problems) else {
+        guard let fields = PlanFileFields(node.value, "test_sets", known: known, problems: problems) else {
             return nil
         }
         var entry = entry(named: "scores", id: "folder", fields, line: node.line)
@@ -190,7 +192,7 @@ extension SweepPlanReader {
         return (entry, fields)
     }
 
-    private func entry(named name: String, id: String, _ fields: PlanFields?, line: Int)
+    private func entry(named name: String, id: String, _ fields: PlanFileFields?, line: Int)
         -> Plan.PlannedTestSet
     {
         Plan.PlannedTestSet(
@@ -198,7 +200,7 @@ extension SweepPlanReader {
             line: line)
     }
 
-    private func testSetEntry(_ given: Placed<String>, _ fields: PlanFields?) -> Plan.PlannedTestSet? {
+    private func testSetEntry(_ given: Placed<String>, _ fields: PlanFileFields?) -> Plan.PlannedTestSet? {
         var id = given.value
         var name = id
         var data = fields?.text("data")
@@ -272,7 +274,7 @@ extension SweepPlanReader {
             for: definition)
         problems.add(
             "the dataset \(definition.title) is not at \(path(data.value)); name its place with --data."
-                + (advice.map { " \($0)" } ?? ""), at: PlanProblem.commandLine)
+                + (advice.map { " \($0)" } ?? ""), at: PlanFileProblem.commandLine)
     }
 
     /// If datasets of the paper are missing, says which of its tables can do without them.
@@ -284,11 +286,11 @@ extension SweepPlanReader {
         let list = ready.map(String.init).joined(separator: ",")
         problems.add(
             "To fill only the tables whose datasets are there, add --table \(list)",
-            at: PlanProblem.commandLine)
+            at: PlanFileProblem.commandLine)
     }
 }
 
-extension SweepPlanReader {
+extension PlanFileReader {
     fileprivate typealias Imported = (file: String, model: ImportedModel, line: Int)
 
     struct NamedGenerator {
@@ -318,7 +320,7 @@ extension SweepPlanReader {
     }
 
     /// Ids of generators, files that `i2vbench import` wrote, manifests, folders and patterns; either as a word or as a record of fields.
-    private func readModels(_ fields: PlanFields) -> Models {
+    private func readModels(_ fields: PlanFileFields) -> Models {
         guard let nodes = fields.entries("models", of: "model") else {
             return Models(generators: [generator(ConsistI2VGenerator.id, at: fields.line, nil)])
         }
@@ -375,7 +377,7 @@ extension SweepPlanReader {
     }
 
     /// - Parameter paths: what the entry stands for.
-    private func words(of paths: [String], _ entry: Placed<String>, _ fields: PlanFields?) -> [String] {
+    private func words(of paths: [String], _ entry: Placed<String>, _ fields: PlanFileFields?) -> [String] {
         for field in ["options", "weights", "negative_prompt"] {
             guard let odd = fields?.node(field) else { continue }
             problems.add(
@@ -395,10 +397,11 @@ extension SweepPlanReader {
             ? name : path
     }
 
-    private func generator(_ id: String, at line: Int, _ fields: PlanFields?) -> NamedGenerator {
+    private func generator(_ id: String, at line: Int, _ fields: PlanFileFields?) -> NamedGenerator {
         var generator = NamedGenerator(
             choice: ChosenGenerator(
-                id, place: .init(file: file, line: isImplied ? PlanProblem.commandLine : line)), line: line)
+                id, place: .init(file: file, line: isImplied ? PlanFileProblem.commandLine : line)),
+            line: line)
         guard let fields else { return generator }
         generator.optionsLine = fields.node("options")?.line
         generator.choice.settings = settings(
@@ -412,7 +415,7 @@ extension SweepPlanReader {
         return generator
     }
 
-    private func smallModel(at line: Int, _ fields: PlanFields?) -> NamedGenerator {
+    private func smallModel(at line: Int, _ fields: PlanFileFields?) -> NamedGenerator {
         if let weights = fields?.node("weights") {
             problems.add(
                 "models: “small” has its own weights; remove “weights”, or write “consisti2v”",
@@ -423,7 +426,9 @@ extension SweepPlanReader {
         return small
     }
 
-    private func imported(_ name: Placed<String>, _ fields: PlanFields?, _ importedModels: inout [Imported]) {
+    private func imported(
+        _ name: Placed<String>, _ fields: PlanFileFields?, _ importedModels: inout [Imported]
+    ) {
         for field in Self.modelFields.dropFirst().dropLast() {
             guard let odd = fields?.node(field) else { continue }
             problems.add(

@@ -1,5 +1,5 @@
 /// A command that fills a plan, as a value. Runs record it, and `reproduce` and advice print their commands from it.
-package struct PlanCommand: Sendable, Hashable, Codable {
+package struct RecordedCommand: Sendable, Hashable, Codable {
     /// A flag has no values, and only `--reference` has several.
     package struct Option: Sendable, Hashable, Codable {
         package var flag: String
@@ -57,23 +57,23 @@ package struct PlanCommand: Sendable, Hashable, Codable {
         options.append(Option(flag, [value]))
     }
 
-    package func mapValues(_ transform: (String) -> String) -> PlanCommand {
+    package func mapValues(_ transform: (String) -> String) -> RecordedCommand {
         let changed = options.map { Option($0.flag, $0.values.map(transform)) }
-        return PlanCommand(name, operands.map(transform), options: changed)
+        return RecordedCommand(name, operands.map(transform), options: changed)
     }
 }
 
-extension [PlanCommand.Option] {
+extension [RecordedCommand.Option] {
     /// An option once for each value, and so not at all for none.
     package init(_ flag: String, each values: [String?]) {
-        self = values.compactMap(\.self).map { PlanCommand.Option(flag, [$0]) }
+        self = values.compactMap(\.self).map { RecordedCommand.Option(flag, [$0]) }
     }
 
     package var words: [String] { flatMap(\.words) }
 }
 
 // Earlier versions and other programs give a command as words.
-extension PlanCommand {
+extension RecordedCommand {
     /// The options that take no value. Others are known as flags only if a further option follows them.
     private static let flags: Set = [
         "--ablate", "--dry-run", "--exact", "--factorial", "--free-gpu", "--json", "--keep-videos",

@@ -6,9 +6,9 @@ import Generators
 import Harness
 
 // Reads the `PlanOption`s. A value with a problem is noted and counts as absent.
-extension SweepPlanReader {
+extension PlanFileReader {
     /// What holds for all test sets. The settings of models are read with their `options`.
-    func commonValues(_ fields: PlanFields) -> PlanValues {
+    func commonValues(_ fields: PlanFileFields) -> PlanValues {
         let replaced = givenValues.replacedNames
         let entryValues = fields.values { $0.isCommon && !replaced.contains($0.name) }
         let values = checked(entryValues.replaced(by: givenValues.of(\.isCommon)))
@@ -59,7 +59,7 @@ extension SweepPlanReader {
             }
         case .besides(let words) where PathKind(at: full) == nil && !full.contains(where: "{*?[".contains):
             if words.contains(text) { return entry }
-            let rule = entry.line == PlanProblem.commandLine ? "" : " (paths are relative to the plan)"
+            let rule = entry.line == PlanFileProblem.commandLine ? "" : " (paths are relative to the plan)"
             problems.add("\(option.key): \(full) does not exist\(rule)", at: entry.line)
             return nil
         case .all, .besides: return PlanValue.Entry(.text(full), line: entry.line)
@@ -87,9 +87,9 @@ extension SweepPlanReader {
             return path
         }
         guard !allowsMissingWeights, let path = missing.first else { return choice.description }
-        if text.value.contains("/"), text.line != PlanProblem.commandLine {
+        if text.value.contains("/"), text.line != PlanFileProblem.commandLine {
             problems.add("\(name): \(path) does not exist (paths are relative to the plan)", at: text.line)
-        } else if text.line == PlanProblem.commandLine {
+        } else if text.line == PlanFileProblem.commandLine {
             problems.add(
                 "\(name): expected official, small, demo, synthetic or a path, but \(path) does not exist",
                 at: text.line)

@@ -46,7 +46,7 @@ struct TestSetOptions: ParsableArguments {
     var versions: [String] = []
 
     /// The options that select the same versions in another command.
-    var versionOptions: [PlanCommand.Option] { .init("--suite-version", each: versions) }
+    var versionOptions: [RecordedCommand.Option] { .init("--suite-version", each: versions) }
 
     /// Full paths of all such folders.
     var folders: [String] {
@@ -54,7 +54,7 @@ struct TestSetOptions: ParsableArguments {
     }
 
     /// For a command that is recorded. It names the folders of the environment, so that it can be repeated without that.
-    var recorded: [PlanCommand.Option] {
+    var recorded: [RecordedCommand.Option] {
         .init("--suites", each: Self.fullPaths(Self.always) + suites) + versionOptions
     }
 
@@ -209,7 +209,7 @@ struct CommonOptions: ParsableArguments {
 }
 
 /// The options of `score` that say what is computed, and where the results go.
-struct HarnessOptions: ParsableArguments {
+struct ScoreOptions: ParsableArguments {
     @Option(
         help: .value(
             "a,b",
@@ -247,7 +247,7 @@ struct HarnessOptions: ParsableArguments {
         configuration.apply(checked: values)
         configuration.directory = FileManager.default.currentDirectoryPath
 
-        var command = PlanCommand("score", videos, options: .init("--metrics", each: [metrics]))
+        var command = RecordedCommand("score", videos, options: .init("--metrics", each: [metrics]))
         command.options += values.replaced(by: computing.arithmetic.given).options + testSetOptions.recorded
         command.options += .init("--device", each: [computing.chosenDevice?.name])
         command.options += .init("--store", each: [store]) + .init("--out", each: [out])
@@ -261,7 +261,7 @@ struct HarnessOptions: ParsableArguments {
     }
 }
 
-extension HarnessOptions {
+extension ScoreOptions {
     /// - Parameter folder: where results go when `--out` names none.
     func evaluation(_ configuration: RunConfiguration, folder: ResultFolder) throws -> Evaluation {
         var evaluation = try Evaluation(

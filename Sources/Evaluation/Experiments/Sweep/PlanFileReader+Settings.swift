@@ -5,10 +5,10 @@ import Generators
 import Harness
 import Yams
 
-extension SweepPlanReader {
+extension PlanFileReader {
     /// What holds for all test sets.
     func configuration(
-        _ fields: PlanFields, _ values: PlanValues, _ generators: [NamedGenerator], folders: [String]
+        _ fields: PlanFileFields, _ values: PlanValues, _ generators: [NamedGenerator], folders: [String]
     )
         -> RunConfiguration
     {
@@ -17,7 +17,7 @@ extension SweepPlanReader {
         run.generators = generators.map(\.choice)
         run.settings = commonSettings(fields, for: run.generators)
         run.applyFrameRate(checked: values)
-        check(run, generators, line: fields.node("options")?.line ?? PlanProblem.commandLine)
+        check(run, generators, line: fields.node("options")?.line ?? PlanFileProblem.commandLine)
 
         run.ablationsOrigin = .plan
         run.ablations = ablations(fields, generators)
@@ -31,7 +31,7 @@ extension SweepPlanReader {
     ///
     /// - Parameter common: what holds for all test sets.
     func addSettings(
-        _ fields: PlanFields, to entry: inout Plan.PlannedTestSet, _ generators: [NamedGenerator],
+        _ fields: PlanFileFields, to entry: inout Plan.PlannedTestSet, _ generators: [NamedGenerator],
         common: RunConfiguration
     ) {
         entry.metrics = metrics(fields)
@@ -44,7 +44,7 @@ extension SweepPlanReader {
     }
 
     /// They apply to the models that have those components.
-    private func ablations(_ fields: PlanFields, _ generators: [NamedGenerator]) -> AblationRows? {
+    private func ablations(_ fields: PlanFileFields, _ generators: [NamedGenerator]) -> AblationRows? {
         guard let names = fields.texts("ablations") else { return nil }
         // A custom model is asked when its variants are planned.
         let bundled = generators.compactMap { $0.choice.bundled?.descriptor.components }
@@ -86,7 +86,7 @@ extension SweepPlanReader {
         }
     }
 
-    private func metrics(_ fields: PlanFields) -> [String]? {
+    private func metrics(_ fields: PlanFileFields) -> [String]? {
         var seen: Set<String> = []
         return fields.texts("metrics")?.map { name in
             let isOurs = !MetricRegistry.ids(named: name.value).isEmpty
