@@ -29,7 +29,7 @@ let incrementalFlags = quick(
     "-no-whole-module-optimization", "-enable-batch-mode", "-incremental", "-driver-batch-size-limit", "100")
 let incremental = Context.environment["I2VBENCH_INCREMENTAL"] == "1" ? incrementalFlags : []
 let incrementalModules: Set = [
-    "Analysis", "Planning", "Running", "Reports", "Results", "Experiments", "Samples", "i2vbench",
+    "Analysis", "Planning", "Running", "Reports", "Results", "Workflows", "Samples", "i2vbench",
     "CommandLineTests",
 ]
 
@@ -58,7 +58,7 @@ func cards(in folder: String) -> [String] {
 let layers: KeyValuePairs<String, Set<String>> = [
     "Interface": ["i2vbench", "i2vbench-benchmark", "I2VBenchKit"],
     "Evaluation": [
-        "Analysis", "Planning", "StoredWork", "Running", "Reports", "Results", "Harness", "Experiments",
+        "Analysis", "Planning", "StoredWork", "Running", "Reports", "Results", "Harness", "Workflows",
         "Samples", "Store", "Studies", "Server", "Benchmarks", "DemoClips", "Metrics",
     ],
     "Models": ["Networks", "Generators", "Workers", "Tokenizers", "Checkpoints", "Downloads"],
@@ -225,17 +225,17 @@ let package = Package(
         module("Harness", ["Results", "Running"]),
 
         module(
-            "Experiments",
+            "Workflows",
             [
                 "Harness", "KernelCases", "CArchive", "CKernels", "CLibAV", "COpenSSL", "CPNG", "CZlib",
                 .product(name: "Yams", package: "Yams"),
             ],
             resources: [.copy("Study/Questions"), .copy("Sweep/Plans")]),
-        module("I2VBenchKit", path: "Sources/I2VBenchKit", ["Harness", "Experiments"]),
+        module("I2VBenchKit", path: "Sources/I2VBenchKit", ["Harness", "Workflows"]),
         module(
             "Server",
             [
-                "Experiments", "Harness", "Reports", "Store", "Studies", "Files", "Tensor",
+                "Workflows", "Harness", "Reports", "Store", "Studies", "Files", "Tensor",
                 .product(name: "FlyingFox", package: "FlyingFox"),
                 .product(name: "FlyingSocks", package: "FlyingFox"),
             ], resources: [.copy("Pages")]),
@@ -313,7 +313,7 @@ let package = Package(
         tests("RunningTests", ["HarnessTestSupport"]),
         tests("ResultsTests", ["HarnessTestSupport"]),
         tests("HarnessTests", ["HarnessTestSupport"]),
-        tests("ExperimentsTests", ["Experiments", "HarnessTestSupport"]),
+        tests("WorkflowsTests", ["Workflows", "HarnessTestSupport"]),
         // These start the program, but do not depend on it: every new link would compile them again.
         tests(
             "CommandLineTests",

@@ -15,7 +15,7 @@ for catalog in Sources/*/*.docc Sources/*/*/*.docc Metrics/*.docc Benchmarks/Dem
     module="$(basename "$catalog" .docc)"
     mkdir -p "$scratch/symbols/$module"
     # `I2VBenchKit` and `Reports` pass on the names of other modules.
-    passed_on=Experiments,Harness,Planning,Running,Results,StoredWork
+    passed_on=Workflows,Harness,Planning,Running,Results,StoredWork
     [[ $module != Reports ]] || passed_on=Analysis
     swift symbolgraph-extract -module-name "$module" "${includes[@]}" -target "$(uname -m)-unknown-linux-gnu" \
         -experimental-allowed-reexported-modules="$passed_on" -minimum-access-level public \

@@ -1,3 +1,3 @@
 /// What a program gets with `import I2VBenchKit`: the evaluation, and what is built on it.
-@_exported import Experiments
+@_exported import Workflows
 @_exported import Harness

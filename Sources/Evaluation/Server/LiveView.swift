@@ -1,4 +1,4 @@
-import Experiments
+import Workflows
 import Files
 import Foundation
 import Harness
