@@ -32,7 +32,7 @@ struct MessageOptionTests {
         "Sources/Models/Generators": generating,
         "Sources/Evaluation/Planning/RunConfiguration": [],
         "Sources/Evaluation/Planning/Variants/AblationRows": [],
-        "Sources/Evaluation/Planning/NumericOption": [],
+        "Sources/Evaluation/Planning/Options/NumericOption": [],
         "Sources/Evaluation/Planning/Inputs/PlanResolver+Pictures": ["score"],
         "Sources/Evaluation/Planning/DatasetOutline": generating,
         "Sources/Evaluation/Planning/Variants": generating,
