@@ -113,16 +113,6 @@ extension TestSet {
 }
 
 extension TestSetRegistry {
-    /// Opens finished videos as a test set of one variant, with the protocol of `folder`; see `VideoSet`. For programs that use the
-    /// library: `score` calls `systems`, also for one folder.
-    ///
-    /// Throws: `TestSetError`.
-    package func videos(
-        _ paths: [String], prompts: String? = nil, images: String? = nil
-    ) throws -> FolderTestSet {
-        FolderTestSet(
-            try VideoSet(paths: paths, prompts: prompts, images: images), try definition("folder"), decoder)
-    }
 
     /// Opens finished videos as a test set: several folders as its variants, others as the videos of one.
     ///

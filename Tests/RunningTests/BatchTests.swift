@@ -62,8 +62,9 @@ struct BatchTests {
         bench.jobs = jobs
         let outcome = try bench.run()
         #expect(outcome.isComplete && outcome.finishedScores == 72)
-        let timings = try bench.open().timings(run: outcome.run).values
-        #expect(timings.count == 36 && timings.allSatisfy { $0.count { $0.stage == "score" } == 1 })
+        let timings = try bench.open().rows(
+            "SELECT count(*) FROM timing WHERE stage = 'score' GROUP BY video")
+        #expect(timings == Array(repeating: "1", count: 36))
         #expect(try bench.contents() == alone.contents())
         #expect(try bench.run().work == RunOutcome.Work())
     }

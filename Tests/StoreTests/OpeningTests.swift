@@ -186,7 +186,7 @@ struct OpeningTests {
                 scoring: video, ScoredVideo(extractors: [extractor], features: [feature], scores: [score]))
         }
         #expect(try store.settledMetrics(videos: [video]).isEmpty)
-        #expect(try store.extractors().isEmpty)
+        #expect(try store.rows("SELECT * FROM extractor").isEmpty)
         #expect(try store.videos(run: run).first?.file == exampleFile)
         #expect(try store.problems() == ["the video videos/a.mp4 is recorded as finished and is not there"])
     }

@@ -105,10 +105,7 @@ public struct RunConfiguration: Sendable {
     public init(_ task: Task) { self.task = task }
 
     /// The command line that repeats the run, such as `i2vbench score videos`; empty if there is none.
-    public var command: String {
-        get { request?.text ?? "" }
-        set { request = RecordedCommand(text: newValue) }
-    }
+    public var command: String { request?.text ?? "" }
 
     /// The same run with other variants, also in its command line.
     ///
@@ -162,11 +159,6 @@ public struct ChosenGenerator: Sendable, Hashable {
 extension ChosenGenerator {
     /// The name of the built-in model that only moves the camera.
     package static let smallModel = "small"
-
-    /// That model is ConsistI2V's code with weights of its own, which leave the metrics' networks as they are.
-    package static func small(place: Place? = nil) -> ChosenGenerator {
-        ChosenGenerator(ConsistI2VGenerator.id, weights: smallModel, place: place)
-    }
 
     /// Alone, the small model is stored as `ConsistI2V`, like the videos of `--generator-weights small`. Beside that model, it needs
     /// another name.

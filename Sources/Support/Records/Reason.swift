@@ -6,9 +6,6 @@ public enum MetricInput: String, Sendable, Codable, CaseIterable {
     case objectPair = "object_pair", colorLabel = "color_label", relationshipLabel = "relationship_label"
     case styleLabel = "style_label", actionLabel = "action_label"
 
-    /// Message for samples without this input.
-    package var missing: String { Reason.lacks(self).description }
-
     /// What is not there.
     package var lack: String {
         switch self {

@@ -87,12 +87,6 @@ package struct VideoFile: Sendable, Hashable, Codable {
     /// Properties that affect the file's scores, such as a variable frame rate.
     package var traits: [FileTrait]
 
-    /// The same in words.
-    package var notes: [String] {
-        get { traits.map(\.description) }
-        set { traits = newValue.map(FileTrait.init(words:)) }
-    }
-
     private enum CodingKeys: String, CodingKey {
         case sha256, path, frames, width, height, framesPerSecond, traits = "notes"
     }

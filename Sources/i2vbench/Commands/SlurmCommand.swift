@@ -125,11 +125,11 @@ extension SlurmCommand {
             try sweep.driver().downloadCheckInputs(
                 of: previews.map(\.plan), observer: ConsoleObserver(messages))
             // A repeated `--keep-videos` would accept later edits too.
-            var command = RecordedCommand(words: CommandLine.arguments)
-            command?.remove("--keep-videos")
+            let command = ShellWords(
+                ["i2vbench"] + CommandLine.arguments.dropFirst().filter { $0 != "--keep-videos" })
             let request = SlurmCluster.Request(
                 arrayScript: scripts.array, reportScript: scripts.report, tasks: array, plan: scripts.plan,
-                planText: scripts.planText, previews: previews, command: command?.text)
+                planText: scripts.planText, previews: previews, command: command.text)
             let submission = try SlurmCluster.submit(request, for: scripts.folder)
             if let earlier = submission.waitsFor, !earlier.isEmpty {
                 messages.note(

@@ -41,7 +41,7 @@ struct PromptTests {
         try videos(["0.mkv", "1.mkv", "2.mkv"])
         try folder.write("name,prompt\n1,one\n2,two\n3,three\n", to: "p.csv")
         let testSet = try TestSetRegistry().importedModels([folder.path], prompts: folder.path + "/p.csv")
-        let one = try TestSetRegistry().videos([folder.path], prompts: folder.path + "/p.csv")
+        let one = try TestSetRegistry().importedModels([folder.path], prompts: folder.path + "/p.csv")
         #expect(one.samples.map(\.prompt) == testSet.samples.map(\.prompt))
         #expect(testSet.samples.map(\.prompt) == ["one", "two", "three"])
         #expect(testSet.files?.notes.first?.contains("counting from the first number") == true)

@@ -25,7 +25,7 @@ struct LevelTests {
         let testSetRegistry = try TestSetRegistry()
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: folder.folder))
         let sweep = try Sweep(
-            file: folder.file, suites: testSetRegistry,
+            file: folder.file, testSetRegistry: testSetRegistry,
             resolver: PlanResolver(suites: testSetRegistry, locator: locator),
             only: PlanFilter(), threads: 1, command: "i2vbench sweep plan.yaml", directory: "/")
         return sweep.runs[0].resolved.plan.variants.filter { $0.kind == .generated }

@@ -14,7 +14,7 @@ struct ModelOptionTests {
         try text.write(toFile: folder.file, atomically: true, encoding: .utf8)
         let testSetRegistry = try TestSetRegistry()
         return try Sweep(
-            file: folder.file, suites: testSetRegistry,
+            file: folder.file, testSetRegistry: testSetRegistry,
             resolver: PlanResolver(
                 suites: testSetRegistry,
                 locator: .init(environment: [:], home: URL(fileURLWithPath: folder.folder))), only: part,

@@ -291,7 +291,7 @@ struct SweepPlanTests {
         func sweep(_ more: String) throws -> Sweep {
             try (text + more).write(toFile: folder.file, atomically: true, encoding: .utf8)
             return try Sweep(
-                file: folder.file, suites: testSetRegistry, resolver: resolver, threads: 1,
+                file: folder.file, testSetRegistry: testSetRegistry, resolver: resolver, threads: 1,
                 command: "i2vbench sweep plan.yaml")
         }
         #expect(try sweep("").runs.map(\.resolved.plan.command) == ["i2vbench sweep plan.yaml"])

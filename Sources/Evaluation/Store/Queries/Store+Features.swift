@@ -4,14 +4,6 @@ internal import Synchronization
 package import Hashing
 
 extension Store {
-    /// Returns all extractors that have features in the store.
-    package func extractors() throws -> [ExtractorRecord] {
-        try fetch("SELECT * FROM extractor ORDER BY id") {
-            ExtractorRecord(
-                hash: $0["hash"], name: $0["name"], version: $0["version"], weightsName: $0["weights_name"],
-                weightsHash: $0["weights_sha256"], provenance: $0["provenance"], arithmetic: $0["arithmetic"])
-        }
-    }
 
     /// Stores features that do not belong to a video of a run, such as those of reference videos.
     ///

@@ -69,18 +69,6 @@ extension Store {
         ) { Timing($0) }
     }
 
-    /// Time and memory of every stage, by video of the run.
-    package func timings(run: Int64) throws -> [Int64: [Timing]] {
-        let found = try fetch(
-            """
-            SELECT timing.*, 1 AS videos FROM timing
-            WHERE video IN (SELECT video FROM run_video WHERE run = :run)
-                AND session <= (SELECT session FROM run WHERE id = :run)
-            ORDER BY stage
-            """, arguments: ["run": run]
-        ) { ($0["video"] as Int64, [Timing($0)]) }
-        return Dictionary(found, uniquingKeysWith: +)
-    }
 }
 
 extension Timing {

@@ -142,8 +142,4 @@ extension Store {
         }
     }
 
-    /// Version of the SQLite library in use.
-    package static var libraryVersion: String {
-        get throws { SQLiteLibrary.version }
-    }
 }

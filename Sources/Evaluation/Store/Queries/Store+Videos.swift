@@ -10,16 +10,6 @@ extension Store {
         case held(by: WorkingProcess?)
     }
 
-    /// Whether a file is recorded for another video than the given one.
-    package func holds(_ path: String, forOtherThan video: Int64) throws -> Bool {
-        try read { database in
-            try Bool.fetchOne(
-                database,
-                sql: "SELECT EXISTS (SELECT 1 FROM video WHERE path = ? AND id <> ? AND is_current)",
-                arguments: [recorded(path), video]) ?? false
-        }
-    }
-
     /// The path of a run's finished video, by its row id.
     package func path(ofVideo id: Int64, run: Int64) throws -> String? {
         try read { database in

@@ -22,11 +22,6 @@ public struct SweepEvaluation: Sendable {
         get { context.isOffline }
         set { context.isOffline = newValue }
     }
-    /// Where missing weights are downloaded from; nil for the servers that the environment names.
-    package var downloads: DownloadSettings? {
-        get { context.downloads }
-        set { context.downloads = newValue }
-    }
     /// How many videos are scored in parallel; nil for as many as are good for this machine.
     public var jobs: Int? {
         get { context.jobs }
