@@ -101,11 +101,11 @@ struct DatabaseTests {
         for limit in [1, 2] {
             try project.write(
                 """
-                suites:
+                test_sets:
                   - \(TinyInputs.testSet(limit: limit, name: "one"))
                   - \(TinyInputs.testSet(limit: 3, name: "two"))
                 weights: demo
-                systems: [still]
+                models: [still]
                 options: {frames: 4}
                 metrics: [\(Self.flicker)]
                 """, to: "plan.yaml")

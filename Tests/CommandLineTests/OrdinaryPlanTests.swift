@@ -14,22 +14,22 @@ struct OrdinaryPlanTests {
 
     private func dryRun(_ lines: String, testSets: String = "set", status: Int32 = 0) throws -> String {
         try project.write(
-            "suites: [\(testSets)]\nmetrics: [flicker]\nweights: demo\n\(lines)", to: "plan.yaml")
+            "test_sets: [\(testSets)]\nmetrics: [flicker]\nweights: demo\n\(lines)", to: "plan.yaml")
         let result = try project.run(line: "sweep plan.yaml --dry-run", status: status)
         return result.output + result.errors
     }
 
     @Test(arguments: [
-        ("systems: [consisti2v]\noptions: {camera: null}\nablations: ~", "FrameInit on"),
-        ("systems: [consisti2v]\noptions: {camera: [null, zoom_in]}", "ConsistI2V (camera zoom_in)"),
-        ("systems: [consisti2v]\noptions: {no-frameinit: on}", "FrameInit off"),
-        ("systems: [{system: consisti2v, options: {steps: null}}]\noptions: {steps: 3}", "steps 10"),
+        ("models: [consisti2v]\noptions: {camera: null}\nablations: ~", "FrameInit on"),
+        ("models: [consisti2v]\noptions: {camera: [null, zoom_in]}", "ConsistI2V (camera zoom_in)"),
+        ("models: [consisti2v]\noptions: {no-frameinit: on}", "FrameInit off"),
+        ("models: [{model: consisti2v, options: {steps: null}}]\noptions: {steps: 3}", "steps 10"),
         (
-            "systems: [{system: consisti2v, options: &few {steps: 2}}, {system: lookback, options: *few}]",
+            "models: [{model: consisti2v, options: &few {steps: 2}}, {model: lookback, options: *few}]",
             "Look-back (steps 2)"
         ),
         (
-            "x-few: &few {steps: 2, tau: 5}\nsystems: [consisti2v]\noptions: {<<: *few, tau: 7}",
+            "x-few: &few {steps: 2, tau: 5}\nmodels: [consisti2v]\noptions: {<<: *few, tau: 7}",
             "steps 2, tau 7"
         ),
     ])
@@ -38,15 +38,15 @@ struct OrdinaryPlanTests {
     }
 
     @Test func pathsMayHaveVariables() throws {
-        #expect(try dryRun("systems: [consisti2v]", testSets: "$PWD/set").contains("set (custom test set)"))
+        #expect(try dryRun("models: [consisti2v]", testSets: "$PWD/set").contains("set (custom test set)"))
         #expect(
-            try dryRun("systems: [still]", testSets: "$NO_SUCH/set", status: 65).contains(
+            try dryRun("models: [still]", testSets: "$NO_SUCH/set", status: 65).contains(
                 "NO_SUCH is not set"))
     }
 
     @Test func oneCustomModelWithTwoSettingsGivesTwoRows() throws {
         let shown = try dryRun(
-            "systems: [{system: echo.py, options: {steps: 2}}, {system: echo.py, options: {steps: 4}}]")
+            "models: [{model: echo.py, options: {steps: 2}}, {model: echo.py, options: {steps: 4}}]")
         #expect(shown.contains("Echo (steps 2)") && shown.contains("Echo (steps 4)"))
         try project.run(line: "sweep plan.yaml")
         #expect(try project.takeRequests().map(\.steps).sorted() == [2, 4])
@@ -57,7 +57,7 @@ struct OrdinaryPlanTests {
             #"name="Echo""#, with: #"name=f"Echo-{given.get('steps')}""#)
         try project.write("from i2vbench_worker import given\n" + program, to: "echo.py")
         let shown = try dryRun(
-            "systems: [{system: echo.py, options: {steps: 2}}, {system: echo.py, options: {steps: 4}}]")
+            "models: [{model: echo.py, options: {steps: 2}}, {model: echo.py, options: {steps: 4}}]")
         #expect(shown.contains("Echo-2") && shown.contains("Echo-4") && !shown.contains("(steps"), "\(shown)")
     }
 
@@ -72,7 +72,7 @@ struct OrdinaryPlanTests {
     ])
     func namesOfOtherProgramsPointToOurs(theirs: String, ours: String) throws {
         #expect(
-            try dryRun("systems: [consisti2v]\noptions: {\(theirs): 5}", status: 65).contains(
+            try dryRun("models: [consisti2v]\noptions: {\(theirs): 5}", status: 65).contains(
                 "did you mean “\(ours)”?"))
         #expect(
             try project.run(line: "sweep set --\(theirs) 5", status: 64).errors.contains(

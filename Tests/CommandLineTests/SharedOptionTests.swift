@@ -40,8 +40,8 @@ struct SharedOptionTests {
     }
 
     @Test(arguments: [
-        "{systems: [m]}",
-        "{suites: [A], systems: [m, {system: still, options: {fps: 4, frames: 2, width: 16, height: 16}}]}",
+        "{models: [m]}",
+        "{test_sets: [A], models: [m, {model: still, options: {fps: 4, frames: 2, width: 16, height: 16}}]}",
     ])
     func aFolderInAPlanGetsItsFrameRate(plan: String) throws {
         for number in 0..<3 { try script.project.put("m/\(number).npy", number, frames: 12) }
@@ -64,7 +64,7 @@ struct SharedOptionTests {
             for testSet in ["easy", "hard"] { try script.project.put("\(model)/\(testSet)/0.npy", number) }
         }
         try script.project.write(
-            "{suites: [{name: easy}, {name: hard}], systems: ['seine/{suite}', 'mine/{suite}'], metrics: [flicker]}",
+            "{test_sets: [{name: easy}, {name: hard}], models: ['seine/{suite}', 'mine/{suite}'], metrics: [flicker]}",
             to: "plan.yaml")
         try script.sweep()
         #expect(try script.column("SELECT DISTINCT variant FROM variants ORDER BY 1") == ["mine", "seine"])
@@ -73,7 +73,7 @@ struct SharedOptionTests {
     @Test func resultsAreNotWrittenIntoTheFolderOfAModel() throws {
         try script.project.put("other/0.npy", 1)
         try script.project.write(
-            "{suites: [A], systems: [model.py, other], metrics: [flicker]}", to: "plan.yaml")
+            "{test_sets: [A], models: [model.py, other], metrics: [flicker]}", to: "plan.yaml")
         try script.sweep(out: "other", status: 64)
         #expect(
             try FileManager.default.contentsOfDirectory(atPath: script.project.path("other")) == ["0.npy"])
@@ -81,7 +81,7 @@ struct SharedOptionTests {
 
     @Test func otherMetricsReachShardsJobsAndThePrintedPlan() throws {
         try script.project.write(
-            "{suites: [{suite: A, metrics: [clipsim]}], systems: [model.py], metrics: [psnr]}",
+            "{test_sets: [{test_set: A, metrics: [clipsim]}], models: [model.py], metrics: [psnr]}",
             to: "plan.yaml")
         try script.sweep("--metrics flicker --shard 1/2", out: "first")
         try script.sweep("--metrics flicker --shard 2/2", out: "second")

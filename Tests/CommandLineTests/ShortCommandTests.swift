@@ -82,7 +82,7 @@ struct ShortCommandTests {
 
     @Test func aPlanCannotHaveBothNamesOfAKey() throws {
         let clips = try ClipsProject(samples: 1)
-        try clips.project.write("{test_sets: [clips], suites: [demo], models: [still]}", to: "plan.yaml")
+        try clips.project.write("{test_sets: [clips], test_sets: [demo], models: [still]}", to: "plan.yaml")
         try clips.run("sweep plan.yaml --dry-run", status: 65)
     }
 

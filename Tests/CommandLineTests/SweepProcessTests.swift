@@ -10,7 +10,7 @@ struct SweepProcessTests {
     @Test("A report is written again where it would differ, or where a part of it is gone", .withReports)
     func rewriting() throws {
         let fixture = try SweepFixture(
-            "{ suites: [\(TinyInputs.testSet(limit: 1, name: "a b"))], systems: still, metrics: flicker, weights: demo }"
+            "{ test_sets: [\(TinyInputs.testSet(limit: 1, name: "a b"))], models: still, metrics: flicker, weights: demo }"
         )
         func isRewritten(_ options: [String] = []) throws -> Bool {
             let before = FileStamp(path: fixture.path("out/report.md"))
@@ -97,7 +97,7 @@ struct SweepProcessTests {
 
     @Test("A bad plan is refused with file and line before any work")
     func badPlan() throws {
-        let fixture = try SweepFixture("suites: dmo\nsystems: consisti2v\nseeds: 1,1\n")
+        let fixture = try SweepFixture("test_sets: dmo\nmodels: consisti2v\nseeds: 1,1\n")
         let result = try fixture.sweep("out")
         #expect(result.status == 65 && result.output.isEmpty)
         #expect(
@@ -112,7 +112,7 @@ struct SweepProcessTests {
     func dryRun() throws {
         let fixture = try SweepFixture(
             SweepFixture.text.replacing(
-                "suites: [", with: "suites: [{ suite: demo, name: more, limit: 5 }, "))
+                "test_sets: [", with: "test_sets: [{ test_set: demo, name: more, limit: 5 }, "))
         let result = try fixture.sweep("out", ["--dry-run"])
         #expect(result.status == 0, "\(result.errors)")
         #expect(result.output.contains("samples    3\n") && result.output.contains("samples    5\n"))

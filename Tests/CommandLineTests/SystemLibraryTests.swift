@@ -11,9 +11,9 @@ struct SystemLibraryTests {
     init() throws {
         fixture = try SweepFixture(
             """
-            suites: [\(TinyInputs.testSet(limit: 2))]
+            test_sets: [\(TinyInputs.testSet(limit: 2))]
             weights: demo
-            systems: still
+            models: still
             metrics: [temporal_flickering]
             options: { frames: 4 }
             """)

@@ -34,12 +34,12 @@ import Testing
     @Test func metricsOfTheInputImageAndTheReferenceVideoAreSkippedForThatVariantOnly() throws {
         try workspace.write(
             """
-            suites: [{suite: demo, limit: 1}]
+            test_sets: [{test_set: demo, limit: 1}]
             metrics: [temporal_flickering, psnr, isim_first]
             options: {steps: 1}
-            systems:
-              - {system: consisti2v, name: image}
-              - {system: consisti2v, name: text, options: {first-frame: generate, first-frame-steps: 1}}
+            models:
+              - {model: consisti2v, name: image}
+              - {model: consisti2v, name: text, options: {first-frame: generate, first-frame-steps: 1}}
             """, to: "plan.yaml")
         let run = try Tool.run(["sweep", workspace.path("plan.yaml"), "--out", workspace.path("out")])
         #expect(run.status == 0, "\(run.errors)")

@@ -38,8 +38,8 @@ struct NameTests {
             atPath: folder.folder + "/sets/mine", withIntermediateDirectories: true)
         let plan = try folder.read(
             """
-            suites: [sets/mine/, Demo, { suite: sets/mine, name: few, limit: 2, ablations: [S.Cond], metrics: IS }]
-            systems: [ConsistI2V]
+            test_sets: [sets/mine/, Demo, { test_set: sets/mine, name: few, limit: 2, ablations: [S.Cond], metrics: IS }]
+            models: [ConsistI2V]
             ablations: [full, "w/o FrameInit, T.Cond. & S.Cond."]
             metrics: [FVD, flicker]
             """)

@@ -11,14 +11,15 @@ struct BackupTests {
         workspace = try Workspace()
         for (name, limit) in [("small", 1), ("large", 3)] {
             try workspace.write(
-                "{ suites: [\(TinyInputs.testSet(limit: limit))], systems: still, metrics: flicker, weights: demo }",
+                "{ test_sets: [\(TinyInputs.testSet(limit: limit))], models: still, metrics: flicker, weights: demo }",
                 to: "\(name).yaml")
         }
     }
 
     private func write(_ name: String, limit: Int, metrics: String = "flicker") throws {
         try workspace.write(
-            "{ suites: [{ suite: demo, limit: \(limit) }], systems: still, metrics: [\(metrics)] }", to: name)
+            "{ test_sets: [{ test_set: demo, limit: \(limit) }], models: still, metrics: [\(metrics)] }",
+            to: name)
     }
 
     @discardableResult
@@ -103,7 +104,7 @@ struct BackupTests {
             """, to: "model.py")
         func plan(limit: Int) throws {
             try workspace.write(
-                "{ suites: [\(TinyInputs.testSet(limit: limit))], systems: model.py, metrics: flicker }",
+                "{ test_sets: [\(TinyInputs.testSet(limit: limit))], models: model.py, metrics: flicker }",
                 to: "plan.yaml")
         }
         try plan(limit: 1)

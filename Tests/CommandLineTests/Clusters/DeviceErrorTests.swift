@@ -151,7 +151,7 @@ import Testing
     @Test(.enabled(if: dlopen("libcuda.so.1", RTLD_LAZY) == nil, "this machine has a GPU"))
     func plansForAnotherMachineHaveNoTimes() throws {
         let workspace = try Workspace()
-        try workspace.write("suites: demo\nsystems: consisti2v\n", to: "plan.yaml")
+        try workspace.write("test_sets: demo\nmodels: consisti2v\n", to: "plan.yaml")
         for command in [
             ["sweep", "demo", "--device", "cuda"],
             ["sweep", workspace.path("plan.yaml"), "--device", "cuda"],
@@ -168,7 +168,7 @@ import Testing
         #expect(unknown.status == 64 && unknown.errors.contains("cuda"))
         let workspace = try Workspace()
         let plan = workspace.folder + "/plan.yaml"
-        try "suites: demo\nsystems: consisti2v\ndevice: gpu\n".write(
+        try "test_sets: demo\nmodels: consisti2v\ndevice: gpu\n".write(
             toFile: plan, atomically: true, encoding: .utf8)
         let result = try Tool.run(["sweep", plan, "--dry-run"])
         #expect(result.status == 65)

@@ -32,7 +32,7 @@ struct DriverProcessTests {
 
     private func writePlan(variants: String = "still", _ fields: String) throws {
         try workspace.write(
-            "{ suites: [images], systems: [\(variants)], weights: demo, \(fields) }",
+            "{ test_sets: [images], models: [\(variants)], weights: demo, \(fields) }",
             to: "plan.yaml")
     }
 
@@ -65,7 +65,7 @@ struct DriverProcessTests {
         "A sweep takes --reference, --offline and --jobs, and says early which reference videos are unusable",
         .withReports)
     func reference() throws {
-        try writePlan(variants: "{ system: still, options: { frames: [16, 17] } }", "metrics: [fvd@i3d-tats]")
+        try writePlan(variants: "{ model: still, options: { frames: [16, 17] } }", "metrics: [fvd@i3d-tats]")
         _ = try workspace.clip("real/short.mp4", frames: 4)
         let arguments = ["sweep", "plan.yaml", "--offline", "--jobs", "2", "--reference", "real"]
         #expect(
@@ -103,7 +103,7 @@ struct DriverProcessTests {
     func downloads() throws {
         let mirror = try LoopbackServer { _ in .init(404) }
         try workspace.write(
-            "{ suites: [\(TinyInputs.testSet(limit: 1))], systems: '\(TinyInputs.model)', weights: official, "
+            "{ test_sets: [\(TinyInputs.testSet(limit: 1))], models: '\(TinyInputs.model)', weights: official, "
                 + "metrics: [motion_smoothness, flicker] }", to: "plan.yaml")
         let environment = ["I2VBENCH_MIRROR": mirror.address, "HF_ENDPOINT": mirror.address]
         let arguments = ["sweep", workspace.path("plan.yaml"), "--out", workspace.path("out")]
@@ -119,7 +119,7 @@ struct DriverProcessTests {
         arguments: [["sweep", "plan.yaml"], ["ablate", "demo"], ["score", "real"]])
     func devices(command: [String]) throws {
         try workspace.write(
-            "{ suites: [demo, { suite: demo, name: fish, categories: fish }], systems: consisti2v }",
+            "{ test_sets: [demo, { test_set: demo, name: fish, categories: fish }], models: consisti2v }",
             to: "plan.yaml")
         let generating =
             command[0] == "score"

@@ -200,15 +200,15 @@ struct PrecisionTests {
     @Test func aSmallModelKeepsItsVideosBesideAFullSizeOne() throws {
         try writeModel()
         let common = """
-            suites: [set]
+            test_sets: [set]
             metrics: [flicker]
             options: {steps: 1, frames: 2, width: 32, height: 32}
-            systems:
-              - {name: little, system: consisti2v, weights: demo}
+            models:
+              - {name: little, model: consisti2v, weights: demo}
 
             """
         try project.write(common, to: "one.yaml")
-        try project.write(common + "  - {name: big, system: consisti2v, weights: wide}\n", to: "both.yaml")
+        try project.write(common + "  - {name: big, model: consisti2v, weights: wide}\n", to: "both.yaml")
         for plan in ["one", "both"] { try project.run(line: "sweep \(plan).yaml --out out") }
         #expect(try latestRun().decodedPlan().variants.map(\.arithmetic) == ["fp32", nil])
         #expect(try rows("SELECT count(*) FROM generator") == ["2"])

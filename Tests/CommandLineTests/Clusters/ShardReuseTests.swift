@@ -27,8 +27,8 @@ import Testing
     private func plan(seeds: String) throws {
         try project.write(
             """
-            suites: [A]
-            systems: [{ system: model.py, options: { ckpt: model.ckpt } }]
+            test_sets: [A]
+            models: [{ model: model.py, options: { ckpt: model.ckpt } }]
             seeds: \(seeds)
             metrics: [temporal_flickering]
             """, to: "plan.yaml")

@@ -125,7 +125,7 @@ struct SlurmTests {
         }
         let zero = try errors(["submit", fixture.plan, "--array", "0"])
         #expect(zero.0 == 64 && zero.1.contains("--array must be at least 1, found 0."))
-        let bad = try SweepFixture("suites: dmo\nsystems: consisti2v\n")
+        let bad = try SweepFixture("test_sets: dmo\nmodels: consisti2v\n")
         let plan = try errors(["submit", bad.plan, "--array", "2"])
         #expect(plan.0 == 65 && plan.1.contains(":1: unknown test set “dmo”"))
         let absent = try errors(["status", fixture.plan])

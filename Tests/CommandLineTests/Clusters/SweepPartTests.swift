@@ -7,10 +7,10 @@ import Testing
 struct SweepPartTests {
     private static let text = """
         name: two
-        suites: [{ suite: demo, limit: 2 }, { suite: demo, name: aquarium, categories: fish, limit: 2 }]
-        systems:
+        test_sets: [{ test_set: demo, limit: 2 }, { test_set: demo, name: aquarium, categories: fish, limit: 2 }]
+        models:
           - consisti2v
-          - { system: consisti2v, name: guided less, options: { text-guidance: 1.5 } }
+          - { model: consisti2v, name: guided less, options: { text-guidance: 1.5 } }
         ablations: [full, frameinit]
         metrics: [temporal_flickering, clipsim]
         options: { steps: 1, frames: 4 }

@@ -59,7 +59,7 @@ struct GeneratorPromptTests {
         try project.write(lines, to: "own.txt")
         try project.write("unusable", to: "set/prompts.txt")
         try project.write(
-            "{suites: [{suite: set\(key)}], systems: [echo.py], metrics: [flicker], match: order}",
+            "{test_sets: [{test_set: set\(key)}], models: [echo.py], metrics: [flicker], match: order}",
             to: "plan.yaml")
         try project.run(line: "sweep plan.yaml" + (key.isEmpty ? " --prompts own.txt" : ""))
         #expect(try project.takePrompts() == prompts)

@@ -70,7 +70,7 @@ struct ModelIdentityTests {
     @Test func twoCopiesInOnePlanAreTwoModels() throws {
         _ = try twoModels("stems")
         try project.write(
-            "{suites: [A], metrics: [flicker], systems: [{system: one.py, name: One}, {system: two.py, name: Two}]}",
+            "{test_sets: [A], metrics: [flicker], models: [{model: one.py, name: One}, {model: two.py, name: Two}]}",
             to: "plan.yaml")
         #expect(try script.sweep().calls == 4)
         #expect(try script.sweep().calls == 0)

@@ -128,12 +128,12 @@ struct NamedCheckpointTests {
         for (path, source) in zip(paths, ["base", "tuned", "tuned"]) { try copy("\(source)/unet", to: path) }
         try project.write(
             """
-            suites: [set]
+            test_sets: [set]
             metrics: [flicker]
-            systems:
-              - {system: consisti2v, weights: "a/checkpoint-500,base"}
-              - {system: consisti2v, weights: "b/checkpoint-500,base"}
-              - {system: consisti2v, weights: "a/checkpoint-900/unet_ema,base", options: {steps: 3}}
+            models:
+              - {model: consisti2v, weights: "a/checkpoint-500,base"}
+              - {model: consisti2v, weights: "b/checkpoint-500,base"}
+              - {model: consisti2v, weights: "a/checkpoint-900/unet_ema,base", options: {steps: 3}}
             """, to: "plan.yaml")
         let shown = try project.run(line: "sweep plan.yaml --dry-run").output
         for name in ["a/checkpoint-500", "b/checkpoint-500", "checkpoint-900/unet_ema"] {

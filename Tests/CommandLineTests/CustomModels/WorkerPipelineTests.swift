@@ -100,13 +100,13 @@ import Testing
     }
 
     private static let levels =
-        "suites: [A], systems: [model.py], metrics: [flicker], options: {level: [a, b, c]}"
+        "test_sets: [A], models: [model.py], metrics: [flicker], options: {level: [a, b, c]}"
 
     @Test func oneProcessServesAllTestSetsSeedsAndLevels() throws {
         try writeModel(fields: "load=load, restart=['ckpt']")
         try writeJudge()
         try sweep(
-            "suites: [A, B], systems: [model.py, still], seeds: [0, 1], metrics: [flicker, judge.py], "
+            "test_sets: [A, B], models: [model.py, still], seeds: [0, 1], metrics: [flicker, judge.py], "
                 + "options: {level: [a, b], width: 16, height: 16, frames: 4}")
         #expect(count("video") == 24)
         #expect(count("load") == 1)
@@ -144,21 +144,21 @@ import Testing
             "wait_for(lambda: count('video') == 0 or count('judge') > 0)\nreturn write(request, level)",
             fields: "load=load")
         try writeJudge("wait_for(lambda: count('video') == 3)")
-        try sweep("suites: [A], systems: [model.py], metrics: [judge.py]")
+        try sweep("test_sets: [A], models: [model.py], metrics: [judge.py]")
         #expect(count("judge") == 3)
     }
 
     @Test func freeGPUEndsTheModelBeforeScoring() throws {
         try writeModel(fields: "load=load")
         try writeJudge("note('alive' if os.path.exists('/proc/' + open('pid').read()) else 'ended')")
-        try sweep("suites: [A, B], systems: [model.py], metrics: [judge.py], free_gpu: true")
+        try sweep("test_sets: [A, B], models: [model.py], metrics: [judge.py], free_gpu: true")
         #expect(count("ended") == 6)
     }
 
     @Test(.withReports) func aSampleThatCrashesEveryVariantCostsOnlyItsOwnVideos() throws {
         try writeModel("if 'scene 1' in request['prompt']: os._exit(1)\nreturn write(request, level)")
         try project.write(
-            "{suites: [A], systems: [model.py], metrics: [flicker], options: {level: [a, b, c, d, e, f]}}",
+            "{test_sets: [A], models: [model.py], metrics: [flicker], options: {level: [a, b, c, d, e, f]}}",
             to: "plan.yaml")
         try project.run(line: "sweep plan.yaml --out out", status: 2)
         #expect(count("video") == 12)
@@ -245,7 +245,7 @@ import Testing
     @Test func warmUpIsNoCostOfAVariant() throws {
         let body = "if not hasattr(make, 'warm'): make.warm = time.sleep(0.5)\nreturn write(request, level)"
         try writeModel(body, fields: "load=lambda options: None")
-        try sweep("suites: [A], systems: [model.py], metrics: [flicker]")
+        try sweep("test_sets: [A], models: [model.py], metrics: [flicker]")
         let printed = try project.run(line: "show out --json").output
         let cost = try #require(printed.firstMatch(of: #/"seconds_per_video" : ([^,\s]+)/#))
         #expect(try Double(cost.1) == seconds(of: "generate").dropFirst().min())
@@ -253,7 +253,7 @@ import Testing
 
     @Test func loadingWithinTheFirstRequestIsNoCostOfItsVideo() throws {
         try writeModel("if not os.path.exists('events.txt'): time.sleep(0.5)\nreturn write(request, level)")
-        try sweep("suites: [A], systems: [model.py], metrics: [flicker]")
+        try sweep("test_sets: [A], models: [model.py], metrics: [flicker]")
         let generating = try seconds(of: "generate")
         try #require(generating.count == 3)
         #expect(generating[0] <= (generating[1] + generating[2]) / 2 + 1e-9)
@@ -264,7 +264,7 @@ import Testing
         try writeModel()
         // The metric holds the run until it is killed.
         try writeJudge("wait_for(lambda: os.path.exists('resumed'))")
-        try project.write("{suites: [A], systems: [model.py], metrics: [judge.py]}", to: "plan.yaml")
+        try project.write("{test_sets: [A], models: [model.py], metrics: [judge.py]}", to: "plan.yaml")
         let arguments = ["sweep", project.path("plan.yaml"), "--out", project.path("out")]
         let status = try Tool.stop(
             arguments, with: SIGKILL, once: { DemoRun.done(project.path("out/store.sqlite")) == 3 }, reset: {}

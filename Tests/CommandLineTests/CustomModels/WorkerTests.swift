@@ -102,10 +102,10 @@ import Testing
     @Test(.withReports) func shardsOfAPlanWithTwoFormsOfAProgram() throws {
         let fixture = try SweepFixture(
             """
-            suites: [\(TinyInputs.testSet(limit: 4))]
-            systems:
-              - { system: \(workspace.path("copier")), name: with }
-              - { system: \(workspace.path("copier")), name: without, options: { how: else } }
+            test_sets: [\(TinyInputs.testSet(limit: 4))]
+            models:
+              - { model: \(workspace.path("copier")), name: with }
+              - { model: \(workspace.path("copier")), name: without, options: { how: else } }
             metrics: [temporal_flickering]
             """)
         for shard in 1...2 {

@@ -48,7 +48,7 @@ struct ExperimentTests {
 
     @Test func selectionsNeverTakeResultsAway() throws {
         try sweep.plan(
-            testSets: ["{suite: A, name: one, table: 1}", "{suite: A, name: two, table: 3}"],
+            testSets: ["{test_set: A, name: one, table: 1}", "{test_set: A, name: two, table: 3}"],
             withControl: true)
         try sweep.run("sweep plan.yaml --table 3 --row still")
         #expect(try sweep.statuses() == ["one": "not run", "two": "unfinished"])

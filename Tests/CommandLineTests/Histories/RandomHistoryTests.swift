@@ -166,10 +166,10 @@ private final class SweepHistory {
 
     private var plan: String {
         """
-        suites: [{ suite: samples.csv, name: mine }]
-        systems:
-          - { system: model.py, name: new, options: { ckpt: new.ckpt } }
-          - { system: model.py, name: old, options: { ckpt: \(levels.count > 1 ? "\(levels.map { $0 + ".ckpt" })" : "old.ckpt") } }
+        test_sets: [{ test_set: samples.csv, name: mine }]
+        models:
+          - { model: model.py, name: new, options: { ckpt: new.ckpt } }
+          - { model: model.py, name: old, options: { ckpt: \(levels.count > 1 ? "\(levels.map { $0 + ".ckpt" })" : "old.ckpt") } }
         seeds: \(seeds)
         metrics: [\(metrics.joined(separator: ", "))]
         weights: demo

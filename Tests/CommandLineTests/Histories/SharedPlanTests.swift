@@ -40,7 +40,7 @@ import Testing
             $0.contains(">") ? $0.replacing("_", with: " ") : $0
         }
         let testSet = words.contains("--real-clips") ? "real" : "A"
-        try project.write("{suites: [\(testSet)], systems: [still]}", to: "plan.yaml")
+        try project.write("{test_sets: [\(testSet)], models: [still]}", to: "plan.yaml")
         try project.run(["sweep", "plan.yaml", "--out", "swept", "--model"] + words)
         try project.run(["sweep", testSet, "--out", "single", "--model"] + words)
 

@@ -21,7 +21,7 @@ struct TrialTests {
             #expect(videos.allSatisfy(sweep.exists), "\(selection)")
         }
 
-        try sweep.plan(testSets: ["{suite: A, limit: 1}"])
+        try sweep.plan(testSets: ["{test_set: A, limit: 1}"])
         try sweep.run("sweep plan.yaml")
         try sweep.run("prune runs/plan --delete")
         #expect(videos.count(where: sweep.exists) == 1)

@@ -53,8 +53,8 @@ struct FrameOptionTests {
         for name in ["first", "second"] { try project.write(name, to: "\(name).ckpt") }
         try project.write(
             """
-            suites: [{suite: real, exclude: [c]}]
-            systems: [{system: model.py, options: {ckpt: [first.ckpt, second.ckpt]}}]
+            test_sets: [{test_set: real, exclude: [c]}]
+            models: [{model: model.py, options: {ckpt: [first.ckpt, second.ckpt]}}]
             metrics: [flicker]
             crop: left
             """, to: "plan.yaml")

@@ -32,7 +32,7 @@ struct LimitTests {
     }
 
     @Test func aPlanHasOneLimitForAllItsSeeds() throws {
-        try project.write("{suites: [demo], seeds: [0..60000, 70000..130000]}", to: "plan.yaml")
+        try project.write("{test_sets: [demo], seeds: [0..60000, 70000..130000]}", to: "plan.yaml")
         #expect(
             try project.run(["sweep", "plan.yaml", "--dry-run"], status: 65).errors.contains(
                 "at most 100000 seeds"))

@@ -120,11 +120,11 @@ private struct Routes {
             run.skip = nil
             return try evaluate(run, as: "\(route)")
         case .planOfFolders: return try sweep("reference: references\nimages: images", as: "\(route)")
-        case .planOfVideos: return try sweep("suites: [real]", as: "\(route)")
+        case .planOfVideos: return try sweep("test_sets: [real]", as: "\(route)")
         case .planOfImages:
-            return try sweep("suites: [{suite: images, reference: references}]", as: "\(route)")
-        case .planOfMoments: return try sweep("suites: [moments.csv]", as: "\(route)")
-        case .dataset: return try sweep("suites: [{suite: i2v-bench, data: dataset}]", as: "\(route)")
+            return try sweep("test_sets: [{test_set: images, reference: references}]", as: "\(route)")
+        case .planOfMoments: return try sweep("test_sets: [moments.csv]", as: "\(route)")
+        case .dataset: return try sweep("test_sets: [{test_set: i2v-bench, data: dataset}]", as: "\(route)")
         case .scriptBesideImport: return try evaluate(running(), as: "\(route)")
         }
     }
@@ -182,7 +182,7 @@ private struct Routes {
 
     private func sweep(_ inputs: String, as name: String) throws -> Report {
         var lines = [
-            inputs, "systems: [perfect/, bright/]", "metrics: \(metrics)", "weights: demo",
+            inputs, "models: [perfect/, bright/]", "metrics: \(metrics)", "weights: demo",
             "reference_stride: \(draw.stride)",
         ]
         if draw.offset != 0 { lines.append("reference_offset: \(draw.offset)") }

@@ -74,7 +74,7 @@ struct TestSetSampleTests {
 
     @Test func anEditRedoesOnlyItsSampleAndMergeNamesIt() throws {
         try model.project.write(
-            "suites: [real]\nsystems: [{system: still, options: {frames: 2, width: 32, height: 32}}]\nmetrics: [flicker]\nreal_clips: true",
+            "test_sets: [real]\nmodels: [{model: still, options: {frames: 2, width: 32, height: 32}}]\nmetrics: [flicker]\nreal_clips: true",
             to: "plan.yaml")
         func files() throws -> Set<String> {
             try run("sweep plan.yaml --out runs/out")

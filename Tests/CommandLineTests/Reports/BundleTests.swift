@@ -67,7 +67,7 @@ struct BundleTests {
     @Test func oneTestSetOfAPlanInASubfolderKeepsItsVerdictsAndIsReproduced() throws {
         let project = sender.project
         let plan = """
-            test_sets: [{suite: '\(project.path("clips"))', limit: 6}, {suite: '\(project.path("split.csv"))', limit: 6}]
+            test_sets: [{test_set: '\(project.path("clips"))', limit: 6}, {test_set: '\(project.path("split.csv"))', limit: 6}]
             models: [{model: '\(project.path("model.py"))', options: {ckpt: '\(project.path("a.pt"))'}}, still]
             metrics: [flicker]
             """
@@ -92,7 +92,7 @@ struct BundleTests {
 
     @Test func namesAndPromptsThatLookLikePathsAreReproduced() throws {
         let plan = """
-            test_sets: [{suite: demo, limit: 1}]
+            test_sets: [{test_set: demo, limit: 1}]
             models: [{model: consisti2v, name: /ours/v1, negative_prompt: text /usr/logo}]
             options: {steps: 1, frames: 4}
             metrics: [flicker]
@@ -117,7 +117,7 @@ struct BundleTests {
     @Test func twoExperimentsOnSeveralTestSetsHaveARowEach() throws {
         for weights in ["a.pt", "b.pt"] {
             let plan = """
-                test_sets: [{suite: clips, limit: 2}, {suite: split.csv, limit: 2}]
+                test_sets: [{test_set: clips, limit: 2}, {test_set: split.csv, limit: 2}]
                 models: [{model: model.py, name: ours, options: {ckpt: \(weights)}}]
                 metrics: [flicker]
                 """

@@ -26,8 +26,8 @@ struct PaperFolderTests {
 
     private func writePlan(_ entries: String) throws {
         let plan = """
-            suites: [{ name: one }, { name: two }]
-            systems: ['old/{suite}', 'new/{suite}']
+            test_sets: [{ name: one }, { name: two }]
+            models: ['old/{suite}', 'new/{suite}']
             metrics: [flicker]
             paper: { folder: paper, formats: [csv, latex], rename: { new: Ours }, \(entries) }
             """
@@ -50,7 +50,7 @@ struct PaperFolderTests {
 
     @Test(.withReports) func onlyAFinishedSweepReplacesThem() throws {
         try writePlan(
-            "tables: [main], figures: [{ figure: frames, suites: [two], samples: [worst], frames: [1] }]")
+            "tables: [main], figures: [{ figure: frames, test_sets: [two], samples: [worst], frames: [1] }]")
         try sweep("--suite", "one")
         #expect(!exists("paper"))
 
@@ -97,7 +97,7 @@ struct PaperFolderTests {
         func sweep(_ folder: String, table: String, model: String) throws -> String {
             let paper = "{ folder: ../paper, tables: [{ table: main, name: \(table) }] }"
             try project.write(
-                "{ systems: [../\(model)/one], metrics: [flicker], paper: \(paper) }",
+                "{ models: [../\(model)/one], metrics: [flicker], paper: \(paper) }",
                 to: "\(folder)/plan.yaml")
             return try project.run(["sweep", "\(folder)/plan.yaml"]).errors
         }
@@ -118,7 +118,7 @@ struct PaperFolderTests {
         for (file, table) in [("plan-0123abcd.yaml", "first"), ("plan-4567cdef.yaml", "second")] {
             let paper = "{ folder: paper, tables: [{ table: main, name: \(table) }] }"
             try project.write(
-                "{ name: plan, systems: [old/one], metrics: [flicker], paper: \(paper) }", to: file)
+                "{ name: plan, models: [old/one], metrics: [flicker], paper: \(paper) }", to: file)
             try project.run(["sweep", file])
         }
         #expect(!exists("paper/first.tex"))
@@ -151,7 +151,7 @@ struct PaperFolderTests {
 
     @Test func unknownNamesStopThePlanBeforeAnyWork() throws {
         try writePlan(
-            "tables: [sumary, ablations, contrasts, { table: main, variants: [olt] }], figures: [{ figure: frames, suites: [one], samples: [s9] }]"
+            "tables: [sumary, ablations, contrasts, { table: main, variants: [olt] }], figures: [{ figure: frames, test_sets: [one], samples: [s9] }]"
         )
         let errors = try sweep(status: 65).errors
         for nearest in ["summary", "ablation", "old", "s0"] {
@@ -168,7 +168,7 @@ struct PaperFolderTests {
         var tables = registry.tables.flatMap(\.names)
         var figures = registry.figures.flatMap(\.names)
         func writeNames() throws {
-            let entries = figures.map { "{ figure: \($0), name: figure-\($0), suites: [one] }" }
+            let entries = figures.map { "{ figure: \($0), name: figure-\($0), test_sets: [one] }" }
             try writePlan("tables: \(tables), figures: [\(entries.joined(separator: ", "))]")
         }
 

@@ -140,8 +140,8 @@ struct PreviewTests {
         try project.write(
             Project.arrayHeader(shape: "4, 16, 32, 3") + (0..<4 * 16).flatMap { _ in line }, to: "real/a.npy")
         let plan = """
-            suites: [real]
-            systems: [{ system: still, options: { width: 16, height: 16, frames: 4 } }]
+            test_sets: [real]
+            models: [{ model: still, options: { width: 16, height: 16, frames: 4 } }]
             metrics: [flicker]
             paper: { folder: paper, figures: [frames] }
             """

@@ -93,7 +93,7 @@ struct ScriptProject {
 
     func plan(_ more: String = "", metrics: String = "flicker") throws {
         try project.write(
-            "{suites: [A], systems: [model.py], metrics: [\(metrics)], \(more)}", to: "plan.yaml")
+            "{test_sets: [A], models: [model.py], metrics: [\(metrics)], \(more)}", to: "plan.yaml")
     }
 
     func append(_ line: String, to file: String) throws {

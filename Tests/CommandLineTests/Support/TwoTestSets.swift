@@ -35,11 +35,11 @@ struct TwoTestSets {
 
     func plan(testSets: [String] = ["A", "B"], more: String = "", withControl: Bool = false) throws {
         let control =
-            withControl ? ", {system: still, name: still, options: {frames: 4, width: 16, height: 16}}" : ""
+            withControl ? ", {model: still, name: still, options: {frames: 4, width: 16, height: 16}}" : ""
         try project.write(
             """
-            suites: [\(testSets.joined(separator: ", "))]
-            systems: [{system: model.py, options: {ckpt: last.ckpt}}\(control)]
+            test_sets: [\(testSets.joined(separator: ", "))]
+            models: [{model: model.py, options: {ckpt: last.ckpt}}\(control)]
             metrics: [flicker]
             \(more)
             """, to: "plan.yaml")

@@ -32,7 +32,7 @@ struct ClipCaveatTests {
     @Test func aControlFollowsItsOwnModel() throws {
         try model.writeScript(declaring: "frame_stride=3, width=32, height=32, frames=16, fps=8")
         try model.project.write(
-            "suites: [real]\nsystems: [{system: consisti2v, options: {steps: 1, frames: 4}}, model.py, still, frozen/]\n"
+            "test_sets: [real]\nmodels: [{model: consisti2v, options: {steps: 1, frames: 4}}, model.py, still, frozen/]\n"
                 + "reference_stride: frozen=3\nlossless: true", to: "plan.yaml")
         let results = try model.results("sweep plan.yaml --metrics psnr --weights demo --limit 1")
         let control = try #require(results.aggregates.first { $0.variant.hasPrefix("still (32") })
@@ -84,7 +84,7 @@ struct ClipCaveatTests {
     @Test func aModelsOptionReachesItsVariants() throws {
         try model.writeScript(declaring: "options={'steps': {'default': 1}}")
         try model.project.write(
-            "suites: [real]\nsystems: [model.py]\noptions: {steps: [1, 2]}", to: "plan.yaml")
+            "test_sets: [real]\nmodels: [model.py]\noptions: {steps: [1, 2]}", to: "plan.yaml")
         let sweep = "sweep plan.yaml --metrics psnr --reference-stride"
         try model.project.run("\(sweep) prefect=3".components(separatedBy: " "), status: 64)
         #expect(!FileManager.default.fileExists(atPath: model.project.path("runs")))
@@ -103,7 +103,8 @@ struct ClipCaveatTests {
 
     @Test func compressedVideosBesideLosslessOnes() throws {
         try model.project.write(
-            "suites: [real]\nsystems: [consisti2v, perfect/]\noptions: {steps: 1, frames: 4}", to: "plan.yaml"
+            "test_sets: [real]\nmodels: [consisti2v, perfect/]\noptions: {steps: 1, frames: 4}",
+            to: "plan.yaml"
         )
         let sweep = "sweep plan.yaml --metrics flicker --weights demo --limit 1"
         func isWithheld(after command: String) throws -> Bool {

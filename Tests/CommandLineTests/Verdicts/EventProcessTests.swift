@@ -174,8 +174,8 @@ struct EventProcessTests {
     @Test func mergedShardsHaveTheEventsOfAWholeSweep() throws {
         try project.write(
             """
-            suites: [{ suite: demo, limit: 2 }]
-            systems: [still]
+            test_sets: [{ test_set: demo, limit: 2 }]
+            models: [still]
             metrics: [temporal_flickering]
             """, to: "plan.yaml")
         try project.run(["sweep", "plan.yaml", "--out", "whole"])

@@ -33,8 +33,8 @@ struct FactorTests {
     private func plan(_ options: String, variants: String = "consisti2v", more: String = "") throws {
         try project.write(
             """
-            suites: [A, B]
-            systems: [\(variants)]
+            test_sets: [A, B]
+            models: [\(variants)]
             metrics: [flicker]
             weights: demo
             options: {frames: 2, width: 32, height: 32, \(options)}
@@ -99,8 +99,8 @@ struct FactorTests {
     @Test(.withReports) func everySettingHasItsOrigin() throws {
         try project.write(
             """
-            suites: [{suite: A, options: {eta: 0.5}}]
-            systems: [{system: consisti2v, options: {text-guidance: 3}}]
+            test_sets: [{test_set: A, options: {eta: 0.5}}]
+            models: [{model: consisti2v, options: {text-guidance: 3}}]
             metrics: [flicker]
             weights: demo
             options: {frames: 2, width: 32, height: 32}
@@ -227,7 +227,7 @@ struct FactorTests {
 
         // One step flickers far more than two.
         let worse = try project.text("plan.yaml").replacing(
-            "[A, B]", with: "[{suite: A, options: {steps: 1}}, B]")
+            "[A, B]", with: "[{test_set: A, options: {steps: 1}}, B]")
         try project.write(worse, to: "plan.yaml")
         try run("sweep plan.yaml --out worse")
         let gate = try json("compare worse old --fail-if-worse --json", status: 3)["gate"] as? [String: Any]

@@ -115,8 +115,8 @@ struct FolderDesignTests {
         }
         try project.write(
             """
-            suites: [A, B]
-            systems: [{system: "other/{suite}", name: Other}, "ours/cfg{cfg}/{suite}/{sample}.npy"]
+            test_sets: [A, B]
+            models: [{model: "other/{suite}", name: Other}, "ours/cfg{cfg}/{suite}/{sample}.npy"]
             metrics: [flicker]
             baseline: Other
             """, to: "plan.yaml")
@@ -127,7 +127,7 @@ struct FolderDesignTests {
         #expect(try rows("SELECT DISTINCT variant FROM variants WHERE is_baseline") == ["Other"])
         #expect(try rows("SELECT DISTINCT level FROM variant_settings ORDER BY 1") == ["1", "2"])
 
-        try project.write("systems: ['ours/cfg{cfg}']\nmetrics: [flicker]", to: "bare.yaml")
+        try project.write("models: ['ours/cfg{cfg}']\nmetrics: [flicker]", to: "bare.yaml")
         try run("sweep bare.yaml --categories B --out bare")
         #expect(
             try rows("SELECT variant, sample FROM current_scores ORDER BY 1", in: "bare") == [

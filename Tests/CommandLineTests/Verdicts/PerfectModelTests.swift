@@ -11,7 +11,7 @@ struct PerfectModelTests {
 
     private func writePlan(_ model: PerfectModel, variants: String, more: String = "") throws {
         try model.project.write(
-            "suites: [real]\nsystems: [\(variants)]\nlossless: true\n\(more)", to: "plan.yaml")
+            "test_sets: [real]\nmodels: [\(variants)]\nlossless: true\n\(more)", to: "plan.yaml")
     }
 
     @Test func anOptionReplacesTheModelsStrideAndSaysSo() throws {
@@ -274,7 +274,7 @@ struct PerfectModelTests {
             try model.writeAnswers(to: scene, as: name, first: first, stride: layout.stride)
         }
         try project.write(
-            "suites: [{suite: \(layout.testSet), data: data}]\nsystems: [perfect/, frozen/]\n",
+            "test_sets: [{test_set: \(layout.testSet), data: data}]\nmodels: [perfect/, frozen/]\n",
             to: "plan.yaml")
         let stride = layout.testSet == "i2v-bench" ? "--reference-stride \(layout.stride)" : ""
         try model.results("sweep plan.yaml \(options) \(stride)").expectPerfect()

@@ -143,7 +143,7 @@ struct UntilDecidedTests {
     @Test(.withReports) func aSweepLeavesOutDistributionMetricsAndPublishedResults() throws {
         try project.write(
             """
-            { suites: [{ suite: demo, limit: 2, table: 3 }], systems: consisti2v, ablations: [full, S.Cond],
+            { test_sets: [{ test_set: demo, limit: 2, table: 3 }], models: consisti2v, ablations: [full, S.Cond],
               metrics: [flicker, fvd], options: { steps: 1 }, with_published: true }
             """, to: "plan.yaml")
         let result = try project.run(["sweep", "plan.yaml", "--out", "out"] + Self.flag)

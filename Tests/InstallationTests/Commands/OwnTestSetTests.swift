@@ -9,7 +9,7 @@ struct OwnTestSetTests {
         let model = try PerfectModel()
         try model.writeScript(declaring: "frame_stride=3, frames=16, width=32, height=32, fps=8")
         try model.project.write(
-            "suites: [real]\nsystems: [model.py, still]\nlossless: true\n", to: "plan.yaml")
+            "test_sets: [real]\nmodels: [model.py, still]\nlossless: true\n", to: "plan.yaml")
 
         let results = try model.results("sweep plan.yaml \(PerfectModel.options)")
         try results.expectPerfect(beside: "still")

@@ -69,8 +69,8 @@ import Testing
         try project.write("weights", to: "last.ckpt")
         try project.write(
             """
-            suites: [set]
-            systems: [{system: model.py, options: {ckpt: last.ckpt}}]
+            test_sets: [set]
+            models: [{model: model.py, options: {ckpt: last.ckpt}}]
             seeds: [0, 1]
             metrics: [flicker]
             """, to: "plan.yaml")

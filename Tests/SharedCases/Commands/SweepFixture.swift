@@ -13,8 +13,8 @@ package struct SweepFixture: Sendable {
         get throws {
             """
             name: small
-            suites: [\(try TinyInputs.testSet(limit: 3))]
-            systems: [{ system: '\(try TinyInputs.model)', options: { level: [low, high] } }]
+            test_sets: [\(try TinyInputs.testSet(limit: 3))]
+            models: [{ model: '\(try TinyInputs.model)', options: { level: [low, high] } }]
             seeds: [0, 1]
             metrics: [temporal_flickering, psnr]
             """
@@ -24,8 +24,8 @@ package struct SweepFixture: Sendable {
     /// For tests of what networks compute: two rows of the demo model, real clips, and a metric of sets with its features.
     package static let textWithNetworks = """
         name: small
-        suites: [{ suite: demo, limit: 3 }]
-        systems: consisti2v
+        test_sets: [{ test_set: demo, limit: 3 }]
+        models: consisti2v
         seeds: [0, 1]
         ablations: [full, frameinit]
         metrics: [temporal_flickering, subject_consistency, kid@inception-2015]

@@ -13,7 +13,7 @@ package enum TinyInputs {
 
     /// An entry of a plan's `suites`.
     package static func testSet(limit: Int, name: String = "tiny") throws -> String {
-        "{ suite: '\(try samples)', name: \(name), limit: \(limit) }"
+        "{ test_set: '\(try samples)', name: \(name), limit: \(limit) }"
     }
 
     /// It waits before each answer, so that tests can interrupt it. It announces that it has loaded, because otherwise a

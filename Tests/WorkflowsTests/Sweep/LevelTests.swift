@@ -17,9 +17,9 @@ struct LevelTests {
               options={"ema": {"type": "flag", "default": True}, "layers": {"type": "text", "default": "9"}})
         """.write(toFile: folder.folder + "/model.py", atomically: true, encoding: .utf8)
         try """
-        suites: [{suite: demo, limit: 1}]
+        test_sets: [{test_set: demo, limit: 1}]
         metrics: flicker
-        systems: [\(variantID)]
+        models: [\(variantID)]
         options: {\(options)}
         """.write(toFile: folder.file, atomically: true, encoding: .utf8)
         let testSetRegistry = try TestSetRegistry()

@@ -21,7 +21,7 @@ struct ModelOptionTests {
             threads: 1, command: "i2vbench sweep plan.yaml", directory: "/")
     }
 
-    private static let head = "suites: [{suite: demo, limit: 1}]\nmetrics: temporal_flickering\n"
+    private static let head = "test_sets: [{test_set: demo, limit: 1}]\nmetrics: temporal_flickering\n"
 
     @Test("Its options go over the plan's; a flag that is off takes back what holds for all")
     func merged() throws {
@@ -30,15 +30,15 @@ struct ModelOptionTests {
             atPath: folder.folder + "/mine", withIntermediateDirectories: true)
         let plan = try folder.read(
             """
-            suites: demo
-            systems:
+            test_sets: demo
+            models:
               - consisti2v
-              - { system: consisti2v, name: quick, options: { steps: 2, no-temporal-conditioning: false } }
-              - system: consisti2v
+              - { model: consisti2v, name: quick, options: { steps: 2, no-temporal-conditioning: false } }
+              - model: consisti2v
                 options: { tau: 700, text-guidance: 3 }
                 weights: mine
                 negative_prompt: blur
-              - { system: lookback }
+              - { model: lookback }
             options: { steps: 4, no-temporal-conditioning: true }
             """)
         let generators = plan.run.generators
@@ -68,11 +68,11 @@ struct ModelOptionTests {
         let sweep = try Self.sweep(
             try PlanFolder(),
             Self.head + """
-                systems:
+                models:
                   - consisti2v
-                  - { system: consisti2v, name: quick, options: { steps: 2 } }
-                  - { system: consisti2v, negative_prompt: blur }
-                  - { system: consisti2v, weights: synthetic }
+                  - { model: consisti2v, name: quick, options: { steps: 2 } }
+                  - { model: consisti2v, negative_prompt: blur }
+                  - { model: consisti2v, weights: synthetic }
                 ablations: [full, frameinit+tcond]
                 """)
         let resolved = sweep.runs[0].resolved
@@ -99,27 +99,27 @@ struct ModelOptionTests {
         "What a system cannot have is told with its line",
         arguments: [
             (
-                "{system: consisti2v, option: {steps: 3}}",
+                "{model: consisti2v, option: {steps: 3}}",
                 "2: unknown field “option”; did you mean “options”?"
             ),
             (
-                "{system: consisti2v, options: {stepz: 3}}",
+                "{model: consisti2v, options: {stepz: 3}}",
                 "2: unknown field “stepz”; did you mean “steps”?"
             ),
             (
-                "{system: consist2v, options: {steps: 3}}",
+                "{model: consist2v, options: {steps: 3}}",
                 "2: unknown model “consist2v”; did you mean “consisti2v”?"
             ),
             (
-                "[consisti2v,\n  {system: lookback, options: {tau: 3}}]",
+                "[consisti2v,\n  {model: lookback, options: {tau: 3}}]",
                 "3: unknown field “tau”;"
             ),
             (
-                "{system: consisti2v, options: {steps: many}}",
+                "{model: consisti2v, options: {steps: many}}",
                 "2: steps: expected a whole number, found “many”"
             ),
             (
-                "{system: consisti2v,\n  options: {no-frameinit: true, tau: 3}}",
+                "{model: consisti2v,\n  options: {no-frameinit: true, tau: 3}}",
                 "3: options: --tau 3 cannot be combined with --no-frameinit."
             ),
             ("{options: {steps: 3}}", "2: models: “model: NAME” is missing"),
@@ -128,30 +128,30 @@ struct ModelOptionTests {
                 "2: models: expected a name, a mapping, or a list of these, found a list"
             ),
             (
-                "{system: consisti2v, weights: offical}",
+                "{model: consisti2v, weights: offical}",
                 "2: unknown weights “offical”; did you mean “official”?"
             ),
             (
-                "[consisti2v,\n  {system: consisti2v}]",
+                "[consisti2v,\n  {model: consisti2v}]",
                 "3: models: “consisti2v” is also on line 2; remove one"
             ),
             (
-                "[{system: consisti2v, name: a, options: {steps: 3}},\n  {system: lookback, name: a}]",
+                "[{model: consisti2v, name: a, options: {steps: 3}},\n  {model: lookback, name: a}]",
                 "3: models: the name “a” is also on line 2; give one of them another “name”"
             ),
             (
-                "[SEINE.json,\n  {system: consisti2v, name: SEINE}]",
+                "[SEINE.json,\n  {model: consisti2v, name: SEINE}]",
                 "3: models: the name “SEINE” is also on line 2; give one of them another “name”"
             ),
             (
-                "{system: SEINE.json,\n  options: {steps: 3}}",
+                "{model: SEINE.json,\n  options: {steps: 3}}",
                 "3: models: “SEINE.json” is an imported model, which takes no “options”; remove it"
             ),
         ])
     func refused(variants: String, problem: String) throws {
         let folder = try PlanFolder()
         try folder.variant("SEINE", testSet: "demo")
-        let found = try folder.problems("suites: demo\nsystems: \(variants)\n")
+        let found = try folder.problems("test_sets: demo\nmodels: \(variants)\n")
         #expect(found.count == 1 && found[0].hasPrefix(problem), "\(found)")
     }
 
@@ -159,7 +159,7 @@ struct ModelOptionTests {
     func contradiction() throws {
         #expect(
             try PlanFolder().problems(
-                "suites: demo\nsystems:\n  - system: consisti2v\n    options: {no-frameinit: true}\noptions: {tau: 5}\n"
+                "test_sets: demo\nmodels:\n  - model: consisti2v\n    options: {no-frameinit: true}\noptions: {tau: 5}\n"
             )
                 == ["4: options: --tau 5 cannot be combined with --no-frameinit."])
     }
@@ -169,16 +169,16 @@ struct ModelOptionTests {
         func problem(_ variants: String) throws -> String {
             let folder = try PlanFolder()
             do {
-                _ = try Self.sweep(folder, Self.head + "systems:\n" + variants)
+                _ = try Self.sweep(folder, Self.head + "models:\n" + variants)
                 return "none"
             } catch { return "\(error)".replacing(folder.file, with: "plan.yaml") }
         }
         #expect(
-            try problem("  - consisti2v\n  - {system: consisti2v, name: slow, options: {steps: 10}}\n")
+            try problem("  - consisti2v\n  - {model: consisti2v, name: slow, options: {steps: 10}}\n")
                 == "plan.yaml:5: models: “slow” and “ConsistI2V” are identical: same options and weights; change or "
                 + "remove one")
         #expect(
-            try problem("  - consisti2v\n  - {system: consisti2v, name: odd, options: {steps: 0}}\n")
+            try problem("  - consisti2v\n  - {model: consisti2v, name: odd, options: {steps: 0}}\n")
                 .hasPrefix(
                     "plan.yaml:5: models: “odd”: steps: expected "))
     }
@@ -188,7 +188,7 @@ struct ModelOptionTests {
         let folder = try PlanFolder()
         let error = #expect(throws: RunnerError.self) {
             _ = try Self.sweep(
-                folder, "systems: consisti2v\nsuites:\n  - { suite: demo, categories: [boat] }\n")
+                folder, "models: consisti2v\ntest_sets:\n  - { test_set: demo, categories: [boat] }\n")
         }
         let text = error.map { "\($0)" } ?? ""
         #expect(
@@ -199,7 +199,7 @@ struct ModelOptionTests {
     @Test("A plan tells where its videos have another size than the suite asks for")
     func prescribed() throws {
         func plan(_ more: String) throws -> RunPlan {
-            let sweep = try Self.sweep(try PlanFolder(), Self.head + "systems: consisti2v\n" + more)
+            let sweep = try Self.sweep(try PlanFolder(), Self.head + "models: consisti2v\n" + more)
             return sweep.runs[0].resolved.plan
         }
         #expect(try plan("").prescribed == nil)
@@ -212,9 +212,9 @@ struct ModelOptionTests {
     func narrowed() throws {
         let folder = try PlanFolder()
         let text = """
-            suites: [{suite: demo, limit: 1}, {suite: demo, name: more, limit: 2}]
+            test_sets: [{test_set: demo, limit: 1}, {test_set: demo, name: more, limit: 2}]
             metrics: [temporal_flickering, clipsim]
-            systems: [consisti2v, {system: consisti2v, name: quick one, options: {steps: 2}}]
+            models: [consisti2v, {model: consisti2v, name: quick one, options: {steps: 2}}]
             """
         let whole = try Self.sweep(folder, text)
         #expect(

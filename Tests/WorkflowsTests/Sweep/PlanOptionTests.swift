@@ -60,7 +60,7 @@ struct PlanOptionTests {
     @Test(arguments: PlanOption.all.map(\.name)) func everyEntry(name: String) throws {
         let option = try #require(PlanOption.all.first { $0.name == name })
         let value = try example(of: option)
-        let plan = option.group == .generating ? "systems: consisti2v\nsuites: demo\n" : "systems: m\n"
+        let plan = option.group == .generating ? "models: consisti2v\ntest_sets: demo\n" : "models: m\n"
         let plain = try run(plan)
         var command = plain
         command.apply(checked: [name: value])
@@ -77,12 +77,12 @@ struct PlanOptionTests {
         let texts = value.texts.map { "'\($0.trimmingPrefix(folder.folder + "/"))'" }
         let key = "\(option.key): " + (texts.count == 1 ? texts[0] : "[\(texts.joined(separator: ", "))]")
         #expect(meaning(of: try run(plan + key)) == expected)
-        if option.isOfTestSet { #expect(meaning(of: try run(plan + "suites: [{\(key)}]")) == expected) }
+        if option.isOfTestSet { #expect(meaning(of: try run(plan + "test_sets: [{\(key)}]")) == expected) }
     }
 
     @Test func theCommandLineReplacesATestSetsValueAndThatThePlans() throws {
         let plan =
-            "{systems: m, limit: 1, skip: 1, categories: a, suites: [{limit: 2, skip: 2}], weights: gone/x}"
+            "{models: m, limit: 1, skip: 1, categories: a, test_sets: [{limit: 2, skip: 2}], weights: gone/x}"
         var overrides = PlanOverrides()
         overrides.limit = 3
         overrides.weights = "demo"
@@ -91,7 +91,7 @@ struct PlanOptionTests {
     }
 
     @Test func nullIsTheDefaultOnEveryRoute() throws {
-        let plan = "systems: consisti2v\nsuites: demo\n"
+        let plan = "models: consisti2v\ntest_sets: demo\n"
         var overrides = PlanOverrides()
         overrides.vary = ["steps=null,3"]
         let levels = try GivenSetting(varying: overrides.vary[0]).values
@@ -101,7 +101,7 @@ struct PlanOptionTests {
     }
 
     @Test func onlyACommonFrameRateExcludesTheFactor() throws {
-        let plan = "systems: [consisti2v, m]\nsuites: demo\n"
+        let plan = "models: [consisti2v, m]\ntest_sets: demo\n"
         var overrides = PlanOverrides()
         overrides.vary = ["fps=4,8"]
         overrides.values["fps"] = PlanValue(.text("m=16"))
@@ -118,14 +118,14 @@ struct PlanOptionTests {
         overrides.values[isAlias ? "prompt-column" : "column"] = PlanValue(
             .text(isAlias ? "de" : "prompt=de"))
         let key = isAlias ? "column: prompt=en" : "prompt_column: en"
-        #expect(try run("systems: m\n\(key)", overrides).input.promptColumn == "de")
+        #expect(try run("models: m\n\(key)", overrides).input.promptColumn == "de")
     }
 
     @Test(arguments: ["baseline", "include", "key-column", "prompts"])
     func anEmptyArgumentIsRejected(name: String) throws {
         var overrides = PlanOverrides()
         overrides.values[name] = PlanValue(.text(""))
-        let error = #expect(throws: RunnerError.self) { try run("systems: m", overrides) }
+        let error = #expect(throws: RunnerError.self) { try run("models: m", overrides) }
         #expect(error?.description.contains("found nothing") == true)
     }
 
@@ -134,10 +134,10 @@ struct PlanOptionTests {
         overrides.limit = 0
         overrides.margin = "wide"
         overrides.seeds = "x"
-        let error = #expect(throws: RunnerError.self) { try run("systems: m", overrides) }
+        let error = #expect(throws: RunnerError.self) { try run("models: m", overrides) }
         guard case .plan(_, let problems) = try #require(error) else { throw CancellationError() }
         #expect(problems.map(\.line) == [0, 0, 0])
-        #expect(try folder.problems("systems: consisti2v\nsuites: demo\nimages: m").map(\.first) == ["3"])
+        #expect(try folder.problems("models: consisti2v\ntest_sets: demo\nimages: m").map(\.first) == ["3"])
     }
 
     /// The settings of each model, with the factors in their order.
@@ -153,14 +153,14 @@ struct PlanOptionTests {
     }
 
     @Test(arguments: [
-        ("systems: [consisti2v, diffusers_i2v]", [[], ["steps=2"]]),
-        ("systems: [consisti2v, diffusers_i2v], options: {steps: 5}", [["steps=5"], ["steps=2"]]),
-        ("systems: consisti2v, options: {steps: 5}", [["steps=2"]]),
+        ("models: [consisti2v, diffusers_i2v]", [[], ["steps=2"]]),
+        ("models: [consisti2v, diffusers_i2v], options: {steps: 5}", [["steps=5"], ["steps=2"]]),
+        ("models: consisti2v, options: {steps: 5}", [["steps=2"]]),
     ])
     func anOptionOfACustomModelSparesTheBundledOne(fields: String, expected: [[String]]) throws {
         var overrides = PlanOverrides()
         overrides.modelOptions = ["steps=2"]
-        #expect(settings(of: try run("{suites: demo, \(fields)}", overrides)) == expected)
+        #expect(settings(of: try run("{test_sets: demo, \(fields)}", overrides)) == expected)
     }
 
     @Test(
@@ -174,7 +174,7 @@ struct PlanOptionTests {
             "generator-weights=demo,synthetic",
         ])
     func thePrintedPlanHasTheSettingsOfTheCommand(field: String, factor: String) throws {
-        let plan = "{suites: demo, systems: [consisti2v, diffusers_i2v], \(field)}"
+        let plan = "{test_sets: demo, models: [consisti2v, diffusers_i2v], \(field)}"
         var overrides = PlanOverrides()
         overrides.vary = ["frames=4,8", factor]
         overrides.modelOptions = ["steps=2"]
@@ -184,7 +184,7 @@ struct PlanOptionTests {
 
     @Test func whatNoPlanCanExpressIsNotPrinted() throws {
         let plan =
-            "{suites: [demo, {suite: demo, name: b, options: {steps: 3}}], systems: [consisti2v, diffusers_i2v]}"
+            "{test_sets: [demo, {test_set: demo, name: b, options: {steps: 3}}], models: [consisti2v, diffusers_i2v]}"
         var overrides = PlanOverrides()
         overrides.modelOptions = ["steps=2"]
         let source = try source(plan, overrides)

@@ -12,7 +12,7 @@ import Testing
 struct SweepPlanTests {
     @Test("A plan of two words is a whole plan")
     func short() throws {
-        let plan = try PlanFolder().read("suites: demo\nsystems: consisti2v\n")
+        let plan = try PlanFolder().read("test_sets: demo\nmodels: consisti2v\n")
         #expect(plan.name == "plan" && plan.testSets.map(\.id) == ["demo"] && plan.testSets[0].name == "demo")
         let run = plan.run
         #expect(run.generators.map(\.id) == ["consisti2v"] && run.seeds == [0] && run.ablations == nil)
@@ -31,15 +31,15 @@ struct SweepPlanTests {
         let plan = try folder.read(
             """
             name: table-6
-            suites:
+            test_sets:
               - demo
-              - suite: folder
+              - test_set: folder
                 name: own
                 data: clips
                 limit: "3"
                 categories: [cats, dogs]
                 reference: real
-            systems: [consisti2v, SEINE.json]
+            models: [consisti2v, SEINE.json]
             seeds: [0..1, 7]
             ablations: [full, frameinit+tcond]
             metrics: [fvd, clipsim]
@@ -83,7 +83,7 @@ struct SweepPlanTests {
     @Test("Tabs are named where YAML refuses them")
     func tabs() throws {
         let error = #expect(throws: TestSetError.self) {
-            try PlanFolder().read("suites: demo\nsystems: consisti2v\noptions:\n\tsteps: 2")
+            try PlanFolder().read("test_sets: demo\nmodels: consisti2v\noptions:\n\tsteps: 2")
         }
         #expect(error?.description.contains(":4: begins with a tab") == true)
     }
@@ -91,37 +91,37 @@ struct SweepPlanTests {
     @Test(
         "Unknown names are answered with the nearest ones and their line",
         arguments: [
-            ("suites: dmo\nsystems: consisti2v", "1: unknown test set “dmo”; did you mean “demo”?"),
+            ("test_sets: dmo\nmodels: consisti2v", "1: unknown test set “dmo”; did you mean “demo”?"),
             (
-                "suites: demo\nsystems:\n  - consist2v",
+                "test_sets: demo\nmodels:\n  - consist2v",
                 "3: unknown model “consist2v”; did you mean “consisti2v”?"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nmetrics: [isim,\n  clipsm]",
+                "test_sets: demo\nmodels: consisti2v\nmetrics: [isim,\n  clipsm]",
                 "4: unknown metric “clipsm”; did you mean “clipsim” or “isim_first”?"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nmetric: isim",
+                "test_sets: demo\nmodels: consisti2v\nmetric: isim",
                 "3: unknown field “metric”; did you mean “metrics”?"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nprotocol: consisti2v",
+                "test_sets: demo\nmodels: consisti2v\nprotocol: consisti2v",
                 "3: unknown protocol “consisti2v”; did you mean “consisti2v-256”?"
             ),
             (
-                "suites: demo\nsystems: consisti2v\noptions: {step: 3}",
+                "test_sets: demo\nmodels: consisti2v\noptions: {step: 3}",
                 "3: unknown field “step”; did you mean “steps”?"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nweights: offical",
+                "test_sets: demo\nmodels: consisti2v\nweights: offical",
                 "3: unknown weights “offical”; did you mean “official”?"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nprecision: fp33",
+                "test_sets: demo\nmodels: consisti2v\nprecision: fp33",
                 "3: unknown precision “fp33”; did you mean “fp32”?"
             ),
             (
-                "suites: [{suite: demo, limits: 3}]\nsystems: consisti2v",
+                "test_sets: [{test_set: demo, limits: 3}]\nmodels: consisti2v",
                 "1: unknown field “limits”; did you mean “limit”?"
             ),
         ])
@@ -138,49 +138,49 @@ struct SweepPlanTests {
         "Wrong types and values name the field, what was expected, and what was found",
         arguments: [
             (
-                "suites: [{suite: demo, limit: many}]\nsystems: consisti2v",
+                "test_sets: [{test_set: demo, limit: many}]\nmodels: consisti2v",
                 "1: limit: expected a whole number from 1, found “many”"
             ),
             (
-                "suites: [{suite: demo, limit: 0}]\nsystems: consisti2v",
+                "test_sets: [{test_set: demo, limit: 0}]\nmodels: consisti2v",
                 "1: limit: expected a whole number from 1, found “0”"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nlossless: 1",
+                "test_sets: demo\nmodels: consisti2v\nlossless: 1",
                 "3: lossless: expected true or false, found “1”"
             ),
             (
-                "suites: demo\nsystems: consisti2v\ncrf: [10]",
+                "test_sets: demo\nmodels: consisti2v\ncrf: [10]",
                 "3: crf: expected a number from 0.0 to 51.0, found a list"
             ),
             (
-                "suites: demo\nsystems: consisti2v\noptions:\n  steps: 2.5",
+                "test_sets: demo\nmodels: consisti2v\noptions:\n  steps: 2.5",
                 "4: steps: expected a whole number, found “2.5”"
             ),
             (
-                "suites: demo\nsystems: consisti2v\noptions: 3",
+                "test_sets: demo\nmodels: consisti2v\noptions: 3",
                 "3: options: expected fields such as “"
             ),
             (
-                "suites: demo\nsystems: {consisti2v: 1}",
+                "test_sets: demo\nmodels: {consisti2v: 1}",
                 "2: models: “model: NAME” is missing"
             ),
-            ("systems: consisti2v", "1: test_sets: expected at least one test set, found none"),
-            ("{suites: demo, systems: []}", "1: models: expected at least one model, found none"),
+            ("models: consisti2v", "1: test_sets: expected at least one test set, found none"),
+            ("{test_sets: demo, models: []}", "1: models: expected at least one model, found none"),
             (
-                "suites: demo\nsystems: consisti2v\nseeds: two",
+                "test_sets: demo\nmodels: consisti2v\nseeds: two",
                 "3: seeds: expected numbers such as 0, 0..2 or [1, 5, 9], found “two”"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nablations: [full, motion]",
+                "test_sets: demo\nmodels: consisti2v\nablations: [full, motion]",
                 "3: ablations: expected full, paper, factorial, or frameinit, tcond and scond joined by +, found “motion”"
             ),
             (
-                "suites: folder\nsystems: consisti2v",
+                "test_sets: folder\nmodels: consisti2v",
                 "1: the test set “folder” needs its files: add “data: PATH”"
             ),
             (
-                "suites: [{suite: demo, data: x}]\nsystems: consisti2v",
+                "test_sets: [{test_set: demo, data: x}]\nmodels: consisti2v",
                 "1: the test set “demo” has its own samples; remove “data”"
             ),
             ("- demo", "1: the plan: expected fields such as “name: …”, found a list"),
@@ -193,30 +193,30 @@ struct SweepPlanTests {
     @Test(
         "What is listed twice is refused",
         arguments: [
-            ("suites: demo\nsystems: consisti2v\nseeds: [0, 1, 0]", "3: seeds: 0 is listed twice"),
-            ("suites: demo\nsystems: consisti2v\nseeds: 0..3,2", "3: seeds: 2 is listed twice"),
+            ("test_sets: demo\nmodels: consisti2v\nseeds: [0, 1, 0]", "3: seeds: 0 is listed twice"),
+            ("test_sets: demo\nmodels: consisti2v\nseeds: 0..3,2", "3: seeds: 2 is listed twice"),
             (
-                "suites: demo\nsystems: consisti2v\nseeds:\n  - 0..2\n  - 1",
+                "test_sets: demo\nmodels: consisti2v\nseeds:\n  - 0..2\n  - 1",
                 "5: seeds: 1 is listed twice, here and on line 4"
             ),
             (
-                "suites: [demo,\n  demo]\nsystems: consisti2v",
+                "test_sets: [demo,\n  demo]\nmodels: consisti2v",
                 "2: test_sets: “demo” is also on line 1; give one of them another “name”"
             ),
             (
-                "suites: demo\nsystems: [consisti2v, consisti2v]",
+                "test_sets: demo\nmodels: [consisti2v, consisti2v]",
                 "2: models: “consisti2v” is also on line 2; remove one"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nmetrics: [isim, isim]",
+                "test_sets: demo\nmodels: consisti2v\nmetrics: [isim, isim]",
                 "3: metrics: “isim” is listed twice"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nablations: [full, full]",
+                "test_sets: demo\nmodels: consisti2v\nablations: [full, full]",
                 "3: ablations: “full” is listed twice"
             ),
             (
-                "suites: demo\nsystems: consisti2v\nablations: [paper, full]",
+                "test_sets: demo\nmodels: consisti2v\nablations: [paper, full]",
                 "3: ablations: expected each variant once, found “paper, full”"
             ),
         ])
@@ -228,7 +228,7 @@ struct SweepPlanTests {
     func repeatedField() throws {
         let folder = try PlanFolder()
         #expect {
-            _ = try folder.read("suites: demo\nsystems: consisti2v\nsuites: demo\n")
+            _ = try folder.read("test_sets: demo\nmodels: consisti2v\ntest_sets: demo\n")
         } throws: { error in
             "\(error)".contains("plan.yaml:") && "\(error)".contains("“suites” occurs twice")
         }
@@ -237,7 +237,7 @@ struct SweepPlanTests {
     @Test("All problems of a plan are told at once, in the order of their lines")
     func together() throws {
         let folder = try PlanFolder()
-        let text = "metrics: clipsm\nsuites: dmo\nsystems: consist2v\nseeds: 1,1\n"
+        let text = "metrics: clipsm\ntest_sets: dmo\nmodels: consist2v\nseeds: 1,1\n"
         #expect(try folder.problems(text).map { $0.prefix(2) } == ["1:", "2:", "3:", "4:"])
         #expect {
             _ = try folder.read(text)
@@ -255,29 +255,29 @@ struct SweepPlanTests {
         try folder.variant("DynamiCrafter", testSet: "demo")
         try folder.variant("Other", testSet: "ucf-101")
         #expect(
-            try folder.problems("suites: demo\nsystems: [SEINE.json,\n  DynamiCrafter.json]") == [
+            try folder.problems("test_sets: demo\nmodels: [SEINE.json,\n  DynamiCrafter.json]") == [
                 "3: contradictory protocols: “SEINE” was imported with consisti2v-256, “DynamiCrafter” with native; "
                     + "import one of them again"
             ])
         #expect(
-            try folder.problems("suites: demo\nsystems: [SEINE.json]\nprotocol: native") == [
+            try folder.problems("test_sets: demo\nmodels: [SEINE.json]\nprotocol: native") == [
                 "2: contradictory protocols: the plan asks for native, “SEINE” was imported with consisti2v-256; "
                     + "import it again with `i2vbench import --protocol native`"
             ])
-        #expect(try folder.problems("suites: demo\nsystems: SEINE.json\nprotocol: consisti2v-256") == [])
+        #expect(try folder.problems("test_sets: demo\nmodels: SEINE.json\nprotocol: consisti2v-256") == [])
         #expect(
-            try folder.problems("suites: demo\nsystems: [consisti2v, Other.json]") == [
+            try folder.problems("test_sets: demo\nmodels: [consisti2v, Other.json]") == [
                 "2: models: “Other” was imported for the test set “ucf-101”, which is not in the plan"
             ])
         #expect(
-            try folder.problems("suites: demo\nsystems: [SEINE.json]\nlossless: true\ncrf: 3") == [
+            try folder.problems("test_sets: demo\nmodels: [SEINE.json]\nlossless: true\ncrf: 3") == [
                 "4: crf cannot be combined with “lossless: true”; remove one"
             ])
     }
 
     @Test("Ablations need generators with parts that can be switched off")
     func ablations() throws {
-        #expect(try PlanFolder().problems("suites: demo\nsystems: [lookback]\nablations: paper").count == 1)
+        #expect(try PlanFolder().problems("test_sets: demo\nmodels: [lookback]\nablations: paper").count == 1)
     }
 
     @Test("Videos of one table have one size and length where a protocol fixes them")
@@ -287,7 +287,8 @@ struct SweepPlanTests {
         let resolver = PlanResolver(
             suites: testSetRegistry,
             locator: .init(environment: [:], home: URL(fileURLWithPath: folder.folder)))
-        let text = "suites: [{suite: demo, limit: 1}]\nsystems: consisti2v\nmetrics: temporal_flickering\n"
+        let text =
+            "test_sets: [{test_set: demo, limit: 1}]\nmodels: consisti2v\nmetrics: temporal_flickering\n"
         func sweep(_ more: String) throws -> Sweep {
             try (text + more).write(toFile: folder.file, atomically: true, encoding: .utf8)
             return try Sweep(
