@@ -124,7 +124,7 @@ package struct TestSetDefinition: Sendable, Hashable, Codable {
     package var id: String
     package var version: String
     package var title: String
-    /// A one-line description for `list suites`.
+    /// A one-line description for `list test-sets`.
     package var summary: String
     package var source: Source
     /// Manifest file beside `suite.yaml`, for `source: manifest`.

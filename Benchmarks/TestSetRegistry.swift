@@ -53,7 +53,7 @@ public struct TestSetRegistry: Sendable {
         do {
             return try ids.map(definition)
         } catch {
-            preconditionFailure("the bundled suites are part of the program: \(error)")
+            preconditionFailure("the bundled test sets are part of the program: \(error)")
         }
     }
 

@@ -142,7 +142,7 @@ package struct DatasetSurvey: Sendable {
         let (files, dataset) = (files, files.dataset)
         guard let layout = DatasetLayoutRegistry.all.first(where: { type(of: $0).id == dataset.layout })
         else {
-            preconditionFailure("suite definitions are validated, found the layout “\(dataset.layout)”")
+            preconditionFailure("definitions are validated, found the layout “\(dataset.layout)”")
         }
         entries = try layout.entries(in: files)
         let draw = SampleDraw(seed: dataset.seed)

@@ -27,7 +27,10 @@ import Testing
         #expect(metrics.output.contains("isim_decay") && metrics.output.contains("first_frame"))
         let generators = try Tool.run(["list", "generators"]).output
         #expect(generators.contains("consisti2v") && generators.contains("lookback"))
-        #expect(try Tool.run(["list", "suites"]).output.contains("demo"))
+        #expect(try Tool.run(["list", "models"]).output == generators)
+        let testSets = try Tool.run(["list", "test-sets"]).output
+        #expect(testSets.contains("demo"))
+        #expect(try Tool.run(["list", "suites"]).output == testSets)
         #expect(try Tool.run(["list", "networks", "--verbose"]).output.contains("\"vision_width\" : 768"))
     }
 

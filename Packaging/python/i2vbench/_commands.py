@@ -111,9 +111,9 @@ def run(
     """Generates and scores the videos of one test set: :func:`sweep` for a test set instead of a plan.
 
     Args:
-        suite: a folder, a table, or an id of ``i2vbench list suites``, such as ``"i2v-bench"`` or ``"demo"``.
+        suite: a folder, a table, or an id of ``i2vbench list test-sets``, such as ``"i2v-bench"`` or ``"demo"``.
         data: the folder with the files of a dataset or a table.
-        generator: an id of ``i2vbench list generators``.
+        generator: an id of ``i2vbench list models``.
         limit: most samples; a random choice in which the categories keep their proportions.
         skip: leaves out the samples that a ``limit`` of this number selects.
         options: other options of ``i2vbench sweep``, such as ``{"steps": 25}``. ``{"ablate": True}`` adds the paper's ablation.

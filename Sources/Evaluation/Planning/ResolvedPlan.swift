@@ -212,7 +212,7 @@ public struct ResolvedPlan: Sendable {
         metrics: [any Metric], features: FeatureExtractors, encoding: VideoEncoding,
         reference: ReferenceSource = .none
     ) {
-        precondition(sources.count == plan.variants.count, "every system has one source of videos")
+        precondition(sources.count == plan.variants.count, "every variant has one source of videos")
         boxedPlan = plan
         (self.testSet, self.samples, self.sources) = (testSet, samples, sources)
         (self.metrics, self.features, self.encoding) = (metrics, features, encoding)

@@ -69,7 +69,7 @@ extension TestSetError: UserFacingError, ReasonedError {
         case .takesNoData(let testSet, let path):
             "the test set “\(testSet)” has its own samples and cannot use \(path)"
         case .notADataset(let testSet):
-            "the test set “\(testSet)” has no public dataset to check or prepare; see `i2vbench list suites`"
+            "the test set “\(testSet)” has no public dataset to check or prepare; see `i2vbench list test-sets`"
         case .alreadyFrozen(let file): "\(file): already a sample list; give the dataset's folder instead"
         case .unknownProtocol(let id, let known):
             "unknown protocol “\(id)”; \(Self.suggestion(id, known))known: "

@@ -108,7 +108,7 @@ package struct GeneratorDescriptor: Sendable, Hashable {
 
 /// A generator of this package: one folder, and one line in `GeneratorRegistry`.
 ///
-/// The options of the command line, its help and completions, `list generators`, plans and error messages all follow
+/// The options of the command line, its help and completions, `list models`, plans and error messages all follow
 /// from the declarations in the generator's settings.
 package protocol BundledGenerator: VideoGenerator {
     associatedtype Settings: GeneratorSettings

@@ -190,7 +190,7 @@ extension GeneratorError: UserFacingError {
         case .unknownOption(let name, let generator, let known):
             "--\(name) is not an option of the model \(generator). Its options: "
                 + known.map { "--\($0)" }.joined(separator: ", ")
-                + ". `i2vbench list generators --verbose` describes them."
+                + ". `i2vbench list models --verbose` describes them."
         case .notFinite(let step):
             "the result of \(step) is not finite. If fp16 has overflowed, use --precision fp32 (in a plan: "
                 + "“precision: fp32”). Otherwise the weights are probably damaged; check them with `i2vbench weights verify`."

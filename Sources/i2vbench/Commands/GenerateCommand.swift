@@ -33,7 +33,7 @@ struct GenerateCommand: ExampleCommand {
     @Option(help: "Text prompt; optional for some models.")
     var prompt: String?
 
-    @Option(name: .model, help: "small, or the id of a model; see `i2vbench list generators`.")
+    @Option(name: .model, help: "small, or the id of a model; see `i2vbench list models`.")
     var model = ConsistI2VGenerator.id
 
     private var isSmall: Bool { model == ChosenGenerator.smallModel }

@@ -10,7 +10,13 @@ import Reports
 
 struct ListCommand: ExampleCommand {
     enum Kind: String, ExpressibleByArgument, CaseIterable {
-        case networks, metrics, generators, adapters, testSets = "suites"
+        case networks, metrics, models, adapters
+        case testSets = "test-sets"
+
+        /// The manual of version 0.8.0 has other words for two of these.
+        init?(argument: String) {
+            self.init(rawValue: ["generators": "models", "suites": "test-sets"][argument] ?? argument)
+        }
     }
 
     static let configuration = CommandConfiguration(
@@ -19,10 +25,10 @@ struct ListCommand: ExampleCommand {
 
     static let examples = """
         i2vbench list metrics
-        i2vbench list generators --verbose
+        i2vbench list models --verbose
         """
 
-    @Argument(help: "networks, metrics, generators, adapters or suites.")
+    @Argument(help: "networks, metrics, models, adapters or test-sets.")
     var kind: Kind
 
     @OptionGroup var testSetOptions: TestSetOptions
@@ -38,7 +44,7 @@ struct ListCommand: ExampleCommand {
             try messages.show(
                 ["id", "metric", "range", "better", "needs", "features"],
                 MetricRegistry.all.map { Listed($0.descriptor) })
-        case .generators:
+        case .models:
             try messages.show(
                 ["id", "model", "description", "networks", "sizes"],
                 GeneratorRegistry.all.map { Listed($0) } + [.smallModel])

@@ -72,7 +72,7 @@ struct SweepOptions: ParsableArguments {
     func validate() throws {
         if numericRate == nil, let problem = rate.problem { throw ValidationError(problem) }
         try require(
-            generator.map(ScoreOptions.list) != [], "--model is empty; see `i2vbench list generators`.")
+            generator.map(ScoreOptions.list) != [], "--model is empty; see `i2vbench list models`.")
         if let odd = tables.first(where: { Int($0) == nil }) {
             throw ValidationError("--table: expected numbers such as 3 or 1,2, found “\(odd)”.")
         }

@@ -59,7 +59,7 @@ struct KeepingTests {
     @Test("Too few open files are said to be the reason")
     func openFiles() throws {
         let result = try ChildProcess.run([
-            "/usr/bin/env", "sh", "-c", "ulimit -n 6; exec \"$1\" list suites", "sh", Tool.path,
+            "/usr/bin/env", "sh", "-c", "ulimit -n 6; exec \"$1\" list test-sets", "sh", Tool.path,
         ])
         #expect(result.status == 64)
         #expect(result.errors.hasPrefix("error: ulimit -n: expected at least 32 open files, found “6”."))

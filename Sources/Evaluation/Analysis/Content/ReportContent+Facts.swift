@@ -323,7 +323,7 @@ extension ReportContent {
         let categories = testSet.categories.map(\.name)
         for (kind, names) in [
             ("system", ids), ("metric", known), ("category", categories),
-            ("cost of system", costs.map(\.variantID)),
+            ("cost of variant", costs.map(\.variantID)),
             ("set value", setValues.map { "\($0.metric) of \($0.variantID)" }),
         ] {
             var seen: Set<String> = []

@@ -17,7 +17,9 @@ extension PlanResolver {
         let testSet = try registry.importedModels(
             videos, prompts: locator.path(ofPrompts: prompts), images: images,
             categories: configuration.categories, by: configuration.match)
-        guard let found = testSet.finished else { preconditionFailure("a suite of scored videos has them") }
+        guard let found = testSet.finished else {
+            preconditionFailure("a test set of scored videos has them")
+        }
         try Limits.checkTexts(of: testSet)
         let selection = try selection(configuration, in: testSet)
         let scored = found.videos(of: selection.samples)

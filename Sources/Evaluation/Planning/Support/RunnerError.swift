@@ -60,7 +60,7 @@ extension RunnerError: UserFacingError {
         case .unknown(let kind, let id, let nearest, let known):
             let hint = nearest.isEmpty ? "" : "Did you mean \(nearest.joined(separator: " or "))? "
             let listing = [
-                "command": "--help", "metric": "list metrics", "generator": "list generators",
+                "command": "--help", "metric": "list metrics", "generator": "list models",
                 "weight file": "weights list",
             ][kind]
             let noun = kind == "generator" ? "model" : kind

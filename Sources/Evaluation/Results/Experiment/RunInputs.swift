@@ -108,13 +108,14 @@ package struct RunInputs {
         let added = new.filter { !common.contains($0) }
         let removed = old.filter { !common.contains($0) }
 
+        let noun = kind == .testSets ? "test sets" : kind.rawValue
         var changes: [RunChange] = []
         if !added.isEmpty {
             changes.append(
-                RunChange(kind, "\(kind.rawValue) added: \(RunWarnings.listed(added))", isAddition: true))
+                RunChange(kind, "\(noun) added: \(RunWarnings.listed(added))", isAddition: true))
         }
         if !removed.isEmpty {
-            changes.append(RunChange(kind, "\(kind.rawValue) removed: \(RunWarnings.listed(removed))"))
+            changes.append(RunChange(kind, "\(noun) removed: \(RunWarnings.listed(removed))"))
         }
         return changes
     }

@@ -8,7 +8,7 @@ final class PlanFileProblems {
     private(set) var list: [PlanFileProblem] = []
 
     private static let listings = [
-        "field": "sweep --help-hidden", "metric": "list metrics", "test set": "list suites",
+        "field": "sweep --help-hidden", "metric": "list metrics", "test set": "list test-sets",
     ]
 
     func add(_ text: String, at line: Int) { list.append(PlanFileProblem(line: line, text)) }

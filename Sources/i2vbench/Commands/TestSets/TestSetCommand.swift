@@ -17,7 +17,7 @@ struct TestSetCommand: ExampleCommand {
 
 /// The data set that a command looks at.
 struct DatasetOptions: ParsableArguments {
-    @Argument(help: "Id of the test set, such as ucf-101; see `i2vbench list suites`.")
+    @Argument(help: "Id of the test set, such as ucf-101; see `i2vbench list test-sets`.")
     var suite: String
 
     @Option(help: .value("path", "Folder of the unpacked dataset, or a sample list."))

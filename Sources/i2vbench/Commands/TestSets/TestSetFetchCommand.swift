@@ -25,7 +25,7 @@ extension TestSetCommand {
             i2vbench suite fetch msr-vtt --data datasets/msr-vtt --dry-run
             """
 
-        @Argument(help: "Id of the test set, such as ucf-101; see `i2vbench list suites`.")
+        @Argument(help: "Id of the test set, such as ucf-101; see `i2vbench list test-sets`.")
         var suite: String
 
         @Option(help: .value("folder", "Folder to unpack the dataset into (default: data/ and its name)."))
