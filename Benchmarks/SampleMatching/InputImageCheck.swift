@@ -17,6 +17,10 @@ package struct InputImageCheck {
             case unknownImage
             /// A file could not be read.
             case unchecked(String)
+
+            private enum CodingKeys: String, CodingKey {
+                case otherSample, otherFrame, unknownImage, unchecked
+            }
         }
 
         package var row: VideoTable.Row

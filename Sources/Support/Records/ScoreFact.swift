@@ -43,6 +43,14 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         case otherReferenceSize(isOtherShape: Bool)
         case otherReferenceLength, otherReferenceRate
 
+        private enum CodingKeys: String, CodingKey {
+            case alteredDataset, subset, condition, toyNetworks, standIn, emptyAblation, wrongStart,
+                assumedRate, repeatedFrames, blankFrames, bars, panels, unseenFrames, assumedStride,
+                assumedCut, shortReferences, otherStride, otherWindow, otherInputFrame, pairedByTime,
+                pairedByIndex, croppedReferences, separateReferences, unusedReferences, otherReferenceSize,
+                otherReferenceLength, otherReferenceRate
+        }
+
         package static let differentClips = Kind.condition("the variants have different reference clips")
     }
 

@@ -209,6 +209,8 @@ package struct InceptionScoreForm: Sendable, Hashable, Codable {
         /// Shuffled like numpy's `RandomState(seed)`, with the same result as its `shuffle` and `permutation`.
         case shuffled(seed: UInt32)
 
+        private enum CodingKeys: String, CodingKey { case asGiven, shuffled }
+
         func indices(_ count: Int) -> [Int] {
             switch self {
             case .asGiven: return Array(0..<count)
@@ -227,6 +229,8 @@ package struct InceptionScoreForm: Sendable, Hashable, Codable {
         case insideLogarithms
         /// p + 1e-20 replaces p.
         case added
+
+        private enum CodingKeys: String, CodingKey { case limit, insideLogarithms, added }
 
         var addedInsideLogarithms: Double { self == .insideLogarithms ? 1e-7 : 0 }
         var addedToProbabilities: Double { self == .added ? 1e-20 : 0 }

@@ -113,6 +113,8 @@ package enum FrameCrop: Sendable, Hashable, Codable {
     /// The picture between the bars of each video. It is known only once the video is decoded.
     case auto
 
+    private enum CodingKeys: String, CodingKey { case half, window, auto }
+
     /// The percentage of a frame from which bars, or a difference in bars, are reported. It is above the thinnest bars that
     /// are found, so two videos do not differ because theirs lie on either side of that limit.
     package static let notableBars = 5
