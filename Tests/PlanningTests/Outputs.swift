@@ -5,6 +5,7 @@ import Foundation
 import Harness
 import Media
 import Statistics
+import Store
 import Testing
 
 let animals = ["tram", "kite", "otter", "wheel", "ferry", "moth", "crane", "sled"]
