@@ -179,12 +179,10 @@ package struct ReuseDecision {
                 alike.flatMap(\.code.missingFiles))
             let checked =
                 "\(alike[0].program.name) reuses \(videos): checked its options and \(CountText.text(paths.count, "file"))"
-            if alike.allSatisfy(\.code.knowsReads) {
-                return "\(checked) that it read, which `i2vbench explain` lists"
-            }
+            if alike.allSatisfy(\.code.knowsReads) { return "\(checked) that it read" }
             let reason =
                 alike[0].code.seesReads ? "an earlier i2vbench did not record" : "i2vbench cannot see"
-            return "\(checked), which `i2vbench explain` lists; \(reason) what else it reads"
+            return "\(checked); \(reason) what else it reads"
         }
     }
 }
