@@ -92,10 +92,16 @@ package final class ReportFolder {
 
     package static let recordName = ExportRecord.reportName
     /// A report is incomplete without these, so a user's file of such a name is an error.
-    package static let mainFiles = [
-        "report.md", "details.md", "report.html", "report.json", "report.tex", "scores.csv", "aggregates.csv",
-        "scores.xlsx",
-    ]
+    package static let mainFiles = mainFiles(of: Set(ReportFormat.allCases))
+
+    package static func mainFiles(of formats: Set<ReportFormat>) -> [String] {
+        let names: KeyValuePairs<ReportFormat, [String]> = [
+            .markdown: ["report.md", "details.md"], .html: ["report.html"], .json: ["report.json"],
+            .latex: ["report.tex"], .csv: ["scores.csv", "aggregates.csv", "scores.xlsx"],
+        ]
+        return names.filter { formats.contains($0.key) }.flatMap(\.value)
+    }
+
     private static let exportGroups: [Group] = [.tables, .vbench, .npz, .frames]
 
     package let url: URL

@@ -75,6 +75,8 @@ extension ReportExport {
 
     private func writeTestSets(formats: Set<ReportFormat>) throws {
         let folder = try folder(otherwise: only?.destination)
+        try ReportFolder(folder).requireFree(
+            ReportFolder.mainFiles(of: formats.intersection([.markdown, .html])))
         let byName = results.flatMap(\.testSets).grouped(by: \.name)
         let testSets = try byName.map { entries in
             let name = entries[0].name

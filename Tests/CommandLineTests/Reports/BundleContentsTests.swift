@@ -110,6 +110,20 @@ struct BundleContentsTests {
         #expect(try sender.project.text("exported/report.md") == "# My notes")
     }
 
+    @Test(arguments: ["runs/plan", "runs/plan/first"])
+    func aRefusedExportWritesNothing(results: String) throws {
+        let plan = "test_sets: [{name: first, test_set: clips}, {name: second, test_set: split.csv}]"
+        try sender.project.write(plan, to: "plan.yaml")
+        try sender.run("sweep plan.yaml --model still --frames 2 \(options)")
+        try sender.project.write("# My notes", to: "paper/report.md")
+
+        try sender.run("report \(results) --bundle --out paper", status: 1)
+        #expect(
+            try FileManager.default.subpathsOfDirectory(atPath: sender.project.path("paper")) == ["report.md"]
+        )
+        try sender.run("report \(results) --bundle --out other")
+    }
+
     @Test func inputsBesideTheProjectKeepTheirFolders() throws {
         try sender.project.write("", to: "inner/empty.txt")
         for arguments in [

@@ -22,7 +22,7 @@ extension EvaluationDriver {
         }
 
         guard !part.isShard else { return }
-        try ReportFolder(home).requireFree(["report.md", "details.md", "report.html"])
+        try ReportFolder(home).requireFree(ReportFolder.mainFiles(of: [.markdown, .html]))
         for folder in testSetFolders { try ReportFolder(folder).requireFree(ReportFolder.mainFiles) }
     }
 

@@ -63,6 +63,7 @@ package struct ReportWriter {
 
         return try ReportFolder.update(url, replacing: replacedGroups, subject: subject, note: note) {
             folder in
+            try folder.requireFree(ReportFolder.mainFiles(of: formats))
             folder.source = source
             pictures.journal = try folder.openJournal()
             let galleries = runs.map { GalleryFiles(report: $0.report, source: pictures, bundles: bundles) }
