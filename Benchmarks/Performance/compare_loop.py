@@ -35,8 +35,8 @@ def prepare(folder: Path, arguments: argparse.Namespace) -> None:
     for image in list((folder / "images").iterdir()):
         image.with_suffix(".txt").write_text(f"scene {image.stem}")
     plan = {
-        "suites": ["images"],
-        "systems": [str(MODEL)],
+        "test_sets": ["images"],
+        "models": [str(MODEL)],
         "options": {"level": list(range(arguments.variants))},
         "metrics": ["temporal_flickering"],
         "workers": arguments.workers,

@@ -21,10 +21,10 @@ except ImportError:
 
 FLICKER = "temporal_flickering"
 PLAN = """
-suites:
-  - { suite: demo, name: small, limit: 2 }
-  - { suite: demo, name: boats, limit: 1, categories: [boats] }
-systems: [consisti2v]
+test_sets:
+  - { test_set: demo, name: small, limit: 2 }
+  - { test_set: demo, name: boats, limit: 1, categories: [boats] }
+models: [consisti2v]
 ablations: [full, S.Cond]
 metrics: [temporal_flickering]
 options: { steps: 1 }
@@ -222,11 +222,11 @@ class SweepTests(unittest.TestCase):
         self.assertEqual(sorted(set(results["boats"].factors["text-guidance"].values())), [1.5, 4])
 
     def test_a_rival_is_listed_with_its_fixed_setting(self) -> None:
-        systems = [
-            {"system": "consisti2v", "name": name, "options": {"steps": 1, "text-guidance": guidance}}
+        models = [
+            {"model": "consisti2v", "name": name, "options": {"steps": 1, "text-guidance": guidance}}
             for name, guidance in (("Ours", [2, 3]), ("Rival", 5))
         ]
-        plan = {"suites": [{"suite": "demo", "limit": 1}], "systems": systems, "metrics": [FLICKER]}
+        plan = {"test_sets": [{"test_set": "demo", "limit": 1}], "models": models, "metrics": [FLICKER]}
         results = i2vbench.sweep(plan, out="rival", no_report=True, progress=False)
         self.assertEqual(results["demo"].factors["text-guidance"]["Rival"], 5)
 

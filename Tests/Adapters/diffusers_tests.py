@@ -156,13 +156,13 @@ for line in sys.stdin:
     print(json.dumps({"id": request["id"]}))
 """
 PLAN = """
-suites: [{ suite: demo, limit: 1 }]
-systems:
+test_sets: [{ test_set: demo, limit: 1 }]
+models:
   - recorder.py
-  - { system: diffusers_i2v, options: { model: tiny-wan, <<: &small { width: 32, height: 32, num_frames: 9 }, guidance_scale: [0, 5] } }
-  - { system: diffusers_i2v, options: { model: tiny-cogvideox, <<: *small, text-guidance: 3 } }
-  - { system: diffusers_i2v, options: { model: tiny-ltx, <<: *small, fps: 12 } }
-  - { system: diffusers_i2v, options: { model: tiny-svd, <<: *small, motion_bucket_id: 0 } }
+  - { model: diffusers_i2v, options: { model: tiny-wan, <<: &small { width: 32, height: 32, num_frames: 9 }, guidance_scale: [0, 5] } }
+  - { model: diffusers_i2v, options: { model: tiny-cogvideox, <<: *small, text-guidance: 3 } }
+  - { model: diffusers_i2v, options: { model: tiny-ltx, <<: *small, fps: 12 } }
+  - { model: diffusers_i2v, options: { model: tiny-svd, <<: *small, motion_bucket_id: 0 } }
 options: { steps: 2 }
 lossless: true
 metrics: [temporal_flickering]

@@ -131,7 +131,7 @@ def read_results(program, kinds):
 
 
 def try_options(program, draws, count):
-    Path("plan.yaml").write_text("{suites: [images], systems: [consisti2v], metrics: [flicker], weights: demo}")
+    Path("plan.yaml").write_text("{test_sets: [images], models: [consisti2v], metrics: [flicker], weights: demo}")
     Path("rated.csv").write_text("video,quality\na.npy,1\n")
     assert program.run(shlex.split("score npy gif --metrics flicker --out both")) == 0
     assert program.run(shlex.split("study create both --samples 2 --raters 2 --ratings 2 --checks 0 --out study")) == 0

@@ -21,8 +21,8 @@ from plain_png import plain_png
 HOME = Path.cwd()
 CLUSTER = Cluster(HOME / "cluster")
 PLAN = """\
-suites: [A, B]
-systems: [model.py]
+test_sets: [A, B]
+models: [model.py]
 seeds: {seeds}
 metrics: [temporal_flickering, subject_consistency, inception_score@inception-v3]
 weights: demo
@@ -124,7 +124,7 @@ class SlurmTests(unittest.TestCase):
         self.assertEqual([task["state"] for task in status["tasks"]], ["CANCELLED"] * 3)
         self.assertEqual(len(self.generated()), 6)
         self.assertEqual(status["planned_videos"], 18)
-        # Two of them are of the sample that both suites have.
+        # Two of them are of the sample that both test sets have.
         self.assertEqual(status["finished_videos"], 8)
         self.assertEqual(status["failed_videos"], 0)
         self.assertIn("Submit the plan again with `i2vbench slurm submit plan.yaml --array 3", status["next"])
