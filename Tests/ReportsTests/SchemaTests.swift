@@ -27,7 +27,7 @@ struct SchemaTests {
             }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }
             .filter { !["referenceCuts", "hasOtherReferences", "omissions"].contains($0) }
-            .map { $0 == "systems" ? "variants" : $0.lowercased() }
+            .map { $0 == "testSet" ? "suite" : $0.lowercased() }
         #expect(listed.sorted() == fields.sorted())
     }
 }

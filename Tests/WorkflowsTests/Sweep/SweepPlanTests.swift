@@ -230,7 +230,7 @@ struct SweepPlanTests {
         #expect {
             _ = try folder.read("test_sets: demo\nmodels: consisti2v\ntest_sets: demo\n")
         } throws: { error in
-            "\(error)".contains("plan.yaml:") && "\(error)".contains("“suites” occurs twice")
+            "\(error)".contains("plan.yaml:") && "\(error)".contains("“test_sets” occurs twice")
         }
     }
 
