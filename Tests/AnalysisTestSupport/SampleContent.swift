@@ -122,7 +122,7 @@ package enum SampleContent {
             variants: ablation, metrics: metrics, scores: scores, curves: curves, costs: costs,
             scoringStages: scoringStages,
             published: PublishedResults.bundled.selecting([
-                PublishedResults.TableID.ablation, PublishedResults.TableID.inputSimilarity,
+                PublishedResults.TableID.ablation, "lookback_isim",
             ]),
             pictures: [
                 .init(

@@ -40,7 +40,7 @@ import Testing
             #expect(weight == 2951)
             let all = try #require(table.value(column.id, of: "All"))
             #expect(abs(sum / weight - all) <= 0.0101, "\(metric) of \(column.id)")
-            let main = try #require(results.table(PublishedResults.TableID.i2vBench))
+            let main = try #require(results.table("consisti2v_i2v_bench"))
             #expect(main.value(metric, of: column.id) == all)
         }
     }

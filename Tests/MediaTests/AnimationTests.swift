@@ -1,5 +1,6 @@
 import Foundation
 import Media
+import Records
 import Testing
 
 /// Several frames in a format of images are a video; one frame is a picture.
@@ -45,9 +46,9 @@ import Testing
             while try reader.nextFrame() != nil {}
             return reader.properties.notes.filter { $0.contains("transparen") }
         }
-        #expect(try notes("hole.gif") == [MediaProperties.whiteTransparency])
+        #expect(try notes("hole.gif") == [FileTrait.whiteTransparency.description])
         for name in ["hole.png", "hole.webp"] {
-            #expect(try notes(name) == [MediaProperties.droppedTransparency], "\(name)")
+            #expect(try notes(name) == [FileTrait.droppedTransparency.description], "\(name)")
         }
         for name in ["three.png", "three.gif", "three.webp"] {
             #expect(try notes(name) == [], "\(name)")

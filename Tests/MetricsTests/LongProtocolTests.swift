@@ -71,11 +71,11 @@ import Testing
         var captioning = GRiTConfig.demo
         captioning.beginToken = 104
         let expected = try ObjectDetector(network: GRiT.load(captioning, from: SyntheticWeights()))
-            .detect(LongVideoCase.frames[0]).map(\.text)
+            .detect([LongVideoCase.frames[0]])[0].map(\.text)
         let found = try detector.detect([LongVideoCase.frames[0]], withCaptions: true)[0]
         #expect(!expected.isEmpty)
         #expect(found.map(\.caption) == expected)
-        #expect(try found.map(\.text) == detector.detect(LongVideoCase.frames[0]).map(\.text))
+        #expect(try found.map(\.text) == detector.detect([LongVideoCase.frames[0]])[0].map(\.text))
         #expect(found.map(\.text) != expected)
     }
 

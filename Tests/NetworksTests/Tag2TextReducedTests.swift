@@ -70,7 +70,7 @@ import Testing
     @Test func captionsAreWordsWithoutTheirPromptAndTagsHaveNames() throws {
         let captioner = try captioner()
         let picture = RGBImage(width: 100, height: 40, pixels: [UInt8](repeating: 90, count: 12000))
-        let caption = try captioner.caption(picture)
+        let caption = try captioner([picture])[0]
         #expect(!caption.text.isEmpty && !caption.text.hasPrefix("a photo of"))
         #expect(caption.text.split(separator: " ").count <= config.maxLength - 4)
         #expect(caption.tags == caption.tagIndices.map { "w\($0)" } && !caption.tagIndices.contains(3))

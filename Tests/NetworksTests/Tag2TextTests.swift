@@ -65,7 +65,7 @@ extension Tensor {
         let twelve = try network.wordLogits([beginning], states: states["enc_short"]!)
         check("dec.len12", twelve.transposed([2, 0, 1]).everyEntry(61).transposed([1, 2, 0]), 4e-5)
 
-        let caption = try captioner.caption(image)
+        let caption = try captioner([image])[0]
         let (ids, score) = try captioner.write(states["enc"]!)[0]
         #expect(ids.map(Int.init) == golden.integers("beam.ids"))
         check("beam.score", Tensor([1], [score]), 1e-4)

@@ -118,3 +118,14 @@ private struct SplitMix: RandomNumberGenerator {
         return mixed ^ (mixed >> 31)
     }
 }
+
+extension SampleMatching.Failure {
+    /// The names that it is about.
+    fileprivate var names: [String] {
+        switch self {
+        case .ambiguous(let name, let others): [name] + others
+        case .numbering(let name, let same, let neighbour): [name, same, neighbour]
+        case .nothing(let names): names
+        }
+    }
+}

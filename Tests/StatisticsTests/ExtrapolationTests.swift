@@ -35,7 +35,9 @@ import Testing
     }
 
     @Test func aDistanceThatFallsWithOneOverNComesOutExactly() throws {
-        let curve = try SizeExtrapolation().curve(set: "s", units: 120) { 3 + 40 / Double($0.count) }
+        let curve = try SizeExtrapolation().curve(set: "s", blocks: Array(repeating: 1, count: 120)) {
+            3 + 40 / Double($0.count)
+        }
         #expect(abs(curve.fit.intercept - 3) <= 1e-12)
         #expect(abs(curve.fit.slope - 40) <= 1e-9)
         #expect(try #require(curve.fit.interceptError) <= 1e-12)
@@ -49,7 +51,9 @@ import Testing
         let many = try FittedGaussian(
             StatisticsGoldens.first("bias many", 40_000, 24), divisor: .countMinusOne)
         func extrapolated() throws -> ExtrapolationCurve {
-            try SizeExtrapolation().curve(set: features.name, units: features.rows) { kept in
+            try SizeExtrapolation().curve(
+                set: features.name, blocks: Array(repeating: 1, count: features.rows)
+            ) { kept in
                 try FrechetDistance(
                     FittedGaussian(features.selecting(kept), divisor: .countMinusOne), many
                 ).value
@@ -75,7 +79,7 @@ import Testing
 
     @Test func tinySetsAreRefused() {
         #expect(throws: StatisticsError.self) {
-            try SizeExtrapolation().curve(set: "tiny", units: 2) { _ in 0 }
+            try SizeExtrapolation().curve(set: "tiny", blocks: Array(repeating: 1, count: 2)) { _ in 0 }
         }
     }
 }

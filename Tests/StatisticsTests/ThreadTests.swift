@@ -21,7 +21,9 @@ import Testing
                 return try Results(
                     distance: FrechetDistance(FittedGaussian(one, divisor: .count), reference),
                     jackknife: BlockJackknife().frechet(one, against: reference, divisor: .count),
-                    curve: SizeExtrapolation().curve(set: one.name, units: one.rows) { kept in
+                    curve: SizeExtrapolation().curve(
+                        set: one.name, blocks: Array(repeating: 1, count: one.rows)
+                    ) { kept in
                         try FrechetDistance(
                             FittedGaussian(one.selecting(kept), divisor: .count), reference
                         ).value

@@ -48,16 +48,6 @@ package struct TorchNormalSource: NormalSource, Sendable {
         return numbers
     }
 
-    /// An unbiased random integer in `0 ..< bound`, by rejection. Each attempt uses one word of the stream.
-    package mutating func integer(below bound: UInt32) -> UInt32 {
-        precondition(bound > 0, "no integer lies below 0")
-        let limit = UInt32.max - (UInt32.max % bound + 1) % bound
-        while true {
-            let word = generator.nextWord()
-            if word <= limit { return word % bound }
-        }
-    }
-
     private mutating func uniform24() -> Float {
         Float(generator.nextWord() & 0xFF_FFFF) * 0x1p-24
     }

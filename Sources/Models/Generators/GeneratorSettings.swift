@@ -228,11 +228,6 @@ extension GeneratorOptionValues {
 
     /// Names of the options that were given, sorted.
     package var names: [String] { keys.sorted() }
-
-    /// The values of those options that are in `known`.
-    package func among(_ known: [GeneratorOption]) -> GeneratorOptionValues {
-        filter { name, _ in known.contains { $0.name == name } }
-    }
 }
 
 extension OptionValue {

@@ -127,20 +127,4 @@ extension RGBImage {
         precondition((width, height) == (other.width, other.height), "images of different size")
         return sums(ck_byte_differences, [(pixels[...], other.pixels[...])])[0]
     }
-
-    /// Sum of the absolute byte differences to values 0…1 of the same shape, which are truncated to bytes; nil where one
-    /// of them is no number.
-    package func absoluteDifference(toFractions values: Tensor) -> Int? {
-        precondition(values.count == pixels.count, "values of shape \(values.shape)")
-        guard values.isFinite else { return nil }
-        return values.withElements { elements in
-            pixels.withUnsafeBufferPointer { bytes in
-                var sum = 0
-                for index in bytes.indices {
-                    sum += abs(Int(min(max(elements[index] * 255, 0), 255)) - Int(bytes[index]))
-                }
-                return sum
-            }
-        }
-    }
 }

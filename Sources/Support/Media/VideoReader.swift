@@ -160,9 +160,6 @@ public struct MediaProperties: Sendable, Hashable {
         return (1...Double(Limits.frames)).contains(frames) ? Int(frames) : nil
     }
 
-    /// The note for arrays of unrelated images (see `MediaContents.images`).
-    package static let setOfImages = FileTrait.setOfImages.description
-
     /// The note for animations whose frames are shown for different times. Some programs store equal neighbours like that.
     package static let heldFrames =
         "some frames of the animation are shown longer than others; each counts once"
@@ -172,12 +169,6 @@ public struct MediaProperties: Sendable, Hashable {
         "pixels are not square; the frames were used as stored, not stretched as on screen"
 
     package static let interlaced = "the video is interlaced; each frame was used with both its fields"
-
-    /// The notes for videos with transparent pixels.
-    package static let whiteTransparency = FileTrait.whiteTransparency.description
-    package static let droppedTransparency = FileTrait.droppedTransparency.description
-
-    package static let variableFrameRate = FileTrait.variableFrameRate.description
 }
 
 /// A frame rate in frames per second, as a fraction.

@@ -36,13 +36,6 @@ import Testing
         #expect(words[9_999] == 4_123_659_995)
     }
 
-    @Test func integersAreUniformAndBounded() {
-        var source = TorchNormalSource(seed: 11)
-        var counts = [Int](repeating: 0, count: 7)
-        for _ in 0..<70_000 { counts[Int(source.integer(below: 7))] += 1 }
-        #expect(counts.allSatisfy { abs($0 - 10_000) < 500 })
-    }
-
     @Test func injectedDrawsKeepTheirOrder() throws {
         var source = InjectedNormals([[1, 2], [3]])
         #expect(try source.normals(2) == [1, 2])

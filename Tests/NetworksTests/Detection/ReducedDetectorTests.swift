@@ -131,7 +131,7 @@ import Testing
         let found = try detector.detect(images + [other])
         #expect(found.count == 6)
         for (image, objects) in zip(images + [other], found) {
-            #expect(try detector.detect(image) == objects)
+            #expect(try detector.detect([image])[0] == objects)
         }
         let raw = try detector.network.detect(images[1].tensor.reshaped([1, 50, 70, 3]))[0]
         #expect(found[1].map(\.box) == raw.map(\.box) && found[1].map(\.score) == raw.map(\.score))

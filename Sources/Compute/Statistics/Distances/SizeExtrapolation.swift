@@ -41,25 +41,14 @@ package struct SizeExtrapolation: Sendable, Hashable, Codable {
         }
     }
 
-    /// Computes a distance for several numbers of units, and extrapolates it.
-    ///
-    /// - Parameter set: name of the set for error messages.
-    /// - Parameter distance: returns the distance of the units with the given indices. It is called from several
-    ///   threads.
-    /// - Throws: `StatisticsError.tooFewVectors` unless there are two sizes of at least two units, and errors of
-    ///   `distance`.
-    package func curve(
-        set: String, units: Int, of distance: @Sendable ([Int]) throws -> Double
-    ) throws -> ExtrapolationCurve {
-        try curve(set: set, blocks: [Int](repeating: 1, count: units), of: distance)
-    }
-
     /// Computes a distance for several numbers of blocks of units, and extrapolates it.
     ///
     /// - Parameter set: name of the set for error messages.
     /// - Parameter sizes: number of units in each block. Points use the mean number of units of their sub-samples.
     /// - Parameter distance: returns the distance of the blocks with the given indices. It is called from several
     ///   threads.
+    /// - Throws: `StatisticsError.tooFewVectors` unless there are two sizes of at least two units, and errors of
+    ///   `distance`.
     package func curve(
         set: String, blocks sizes: [Int], of distance: @Sendable ([Int]) throws -> Double
     ) throws -> ExtrapolationCurve {

@@ -96,15 +96,6 @@ public struct SampleMatching: Sendable {
         case numbering(String, same: String, neighbour: String)
         /// An example of each list that fits none of the others.
         case nothing([String])
-
-        /// The names that it is about.
-        package var names: [String] {
-            switch self {
-            case .ambiguous(let name, let others): [name] + others
-            case .numbering(let name, let same, let neighbour): [name, same, neighbour]
-            case .nothing(let names): names
-            }
-        }
     }
 }
 

@@ -45,9 +45,6 @@ package struct ImageCaptioner: Sendable {
         return try captions(groups)
     }
 
-    /// Tags and captions one image.
-    package func caption(_ image: RGBImage) throws -> ImageCaption { try self([image])[0] }
-
     /// Ids of the list of tags as the tag encoder takes them.
     package func tagTokens(_ tags: [Int]) -> [Int32] {
         let text = tags.map { tagList.names[$0] }.joined(separator: " | ")

@@ -46,8 +46,6 @@ package final class ObjectDetector: Sendable {
         return result
     }
 
-    package func detect(_ image: RGBImage) throws -> [DetectedObject] { try detect([image])[0] }
-
     package static func inputSize(width: Int, height: Int) -> (width: Int, height: Int) {
         let smaller = min(width, height)
         guard smaller > largestSide else { return (width, height) }

@@ -119,18 +119,16 @@ package struct GRiT: Network {
         let objectness: Float
     }
 
-    /// Detects objects in images of one size. The objects of each image are sorted by objectness.
-    ///
-    /// Shapes: images `[B, H, W, 3]` of RGB values 0…255. Results do not depend on the other images.
-    /// - Throws: `NetworkError.input` for images of another shape, and for features that are not numbers, so that a
-    ///   failed detection is not mistaken for an empty image.
-    package func detect(_ images: Tensor) throws -> [[Detection]] { try detect(images, withCaptions: false) }
-
     /// The begin token of the dense captioning task. The same decoder then writes a phrase instead of a name.
     static let captionToken = 104
 
+    /// Detects objects in images of one size. The objects of each image are sorted by objectness.
+    ///
+    /// Shapes: images `[B, H, W, 3]` of RGB values 0…255. Results do not depend on the other images.
     /// - Parameter withCaptions: whether each box is described a second time, by a caption.
-    package func detect(_ images: Tensor, withCaptions: Bool) throws -> [[Detection]] {
+    /// - Throws: `NetworkError.input` for images of another shape, and for features that are not numbers, so that a
+    ///   failed detection is not mistaken for an empty image.
+    package func detect(_ images: Tensor, withCaptions: Bool = false) throws -> [[Detection]] {
         let features = try features(images)
         let found = try proposals(features).enumerated().map { image, proposals in
             try candidates(proposals, image: image, features)

@@ -23,10 +23,6 @@ public struct PublishedResults: Sendable, Codable, Equatable {
     package enum TableID {
         /// Quality and cost without FrameInit, temporal and spatial conditioning in turn.
         package static let ablation = "consisti2v_ablation"
-        /// Similarity to the input image.
-        package static let inputSimilarity = "lookback_isim"
-        /// The eight metrics of I2V-Bench.
-        package static let i2vBench = "consisti2v_i2v_bench"
         /// Quality on UCF-101 and MSR-VTT, and what people preferred.
         package static let study = "consisti2v_ucf101_msrvtt"
         package static let textToVideo = "consisti2v_text_to_video"
