@@ -118,7 +118,6 @@ enum TestSetHash {
         let inputs: [String]
 
         private enum CodingKeys: String, CodingKey { case definition, samples, inputs }
-
     }
 
     /// SHA-256 of the JSON with sorted keys. File paths do not count, only what the files hold.

@@ -16,7 +16,6 @@ package struct DatasetRelease: Sendable, Decodable {
         package var sha256: String?
 
         private enum CodingKeys: String, CodingKey { case repository, revision, path, bytes, sha256 }
-
     }
 
     /// Who made the dataset and who hosts the archives.

@@ -27,7 +27,6 @@ final class FirstFrames {
         var rivalDistance: Float?
 
         private enum CodingKeys: String, CodingKey { case distance, fits, rivalDistance }
-
     }
 
     /// Distances of `ImagePattern`s. Resizing and compression stay below this one.

@@ -136,7 +136,6 @@ package final class CustomMetric: Metric {
         var options: [String: OptionValue]
 
         private enum CodingKeys: String, CodingKey { case video, pictures, image, prompt, options }
-
     }
 
     /// - Parameters:

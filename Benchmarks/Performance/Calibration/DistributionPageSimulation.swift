@@ -149,7 +149,6 @@ extension DistributionPageSimulation {
         var model: [[[Float]]]
 
         private enum CodingKeys: String, CodingKey { case metric, effect, reference, baseline, model }
-
     }
 
     private static let sizes = [56, 80, 112, 160, 224, 320, 448]

@@ -48,7 +48,6 @@ package struct JSONRenderer: Sendable {
                 correlations, seedScatter, events, worstCases, drift, bootstrap, ranking, vbenchTotals,
                 vbenchScores, factors, plannedComparisons, contrasts, effects, claims
         }
-
     }
 
     package struct Bootstrap: Sendable, Codable, Equatable {
@@ -58,7 +57,6 @@ package struct JSONRenderer: Sendable {
         package var seed: UInt64
 
         private enum CodingKeys: String, CodingKey { case method, resamples, level, seed }
-
     }
 
     /// Everything but the values of single videos.

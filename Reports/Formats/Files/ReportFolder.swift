@@ -48,7 +48,6 @@ package final class ReportFolder {
         private enum CodingKeys: String, CodingKey {
             case path, group, sha256, pending, origin, isKept, isTrial, isUnproven
         }
-
     }
 
     /// What has asked for an excerpt. Several plans and commands can share a folder, and each removes only its own files.
@@ -87,7 +86,6 @@ package final class ReportFolder {
         private enum CodingKeys: String, CodingKey {
             case subject, source, removedExports, isResults, subfolders
         }
-
     }
 
     package static let recordName = ExportRecord.reportName

@@ -9,7 +9,6 @@ struct GalleryTimeline: Encodable {
         var text: String
 
         private enum CodingKeys: String, CodingKey { case kind, frame, last, text }
-
     }
 
     /// A series between its lowest and highest value, as one letter for each point.

@@ -113,5 +113,4 @@ package struct RequestPreview: Sendable, Encodable {
     package var seed: UInt64
 
     private enum CodingKeys: String, CodingKey { case sample, image, prompt, negativePrompt, seed }
-
 }

@@ -13,7 +13,6 @@ final class InputImage {
         let height: Int
 
         private enum CodingKeys: String, CodingKey { case hash, width, height }
-
     }
 
     private let sample: Sample

@@ -11,7 +11,6 @@ package struct PlannedProgram: Sendable, Hashable, Codable {
     package var notes: [String]
 
     private enum CodingKeys: String, CodingKey { case user, key, notes }
-
 }
 
 extension ResolvedPlan {

@@ -19,7 +19,6 @@ package struct StudyServer: Sendable {
         var answers: [StudyAnswer]
 
         private enum CodingKeys: String, CodingKey { case rater, answers }
-
     }
 
     /// - Parameter folder: of the study.

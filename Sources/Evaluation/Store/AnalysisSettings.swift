@@ -9,7 +9,6 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
         var levels: [String: String]
 
         private enum CodingKeys: String, CodingKey { case title, model, levels }
-
     }
 
     /// The id of the variant that the user has named.
@@ -35,7 +34,6 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
             var isBaseline: Bool?
 
             private enum CodingKeys: String, CodingKey { case id, title, model, settings, isBaseline }
-
         }
 
         struct ReportSettings: Decodable {
@@ -43,7 +41,6 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
             var allowed: String?
 
             private enum CodingKeys: String, CodingKey { case margins, allowed }
-
         }
 
         var variants: [StoredVariant]?
@@ -54,7 +51,6 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
         private enum CodingKeys: String, CodingKey {
             case variants, reportSettings, declaredGroups, hasRecordedFactors
         }
-
     }
 
     /// - Parameter text: the JSON of a plan.

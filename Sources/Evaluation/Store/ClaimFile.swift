@@ -16,7 +16,6 @@ final class ClaimFile: Sendable {
         var code: String?
 
         private enum CodingKeys: String, CodingKey { case process, videos, reading, code }
-
     }
 
     private struct Slot {

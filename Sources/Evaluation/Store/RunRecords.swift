@@ -59,7 +59,6 @@ package struct RunRecord: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case id, planHash, plan, testSet = "suite", codeVersion, machine, state, started, finished
     }
-
 }
 
 /// One version of a test set.

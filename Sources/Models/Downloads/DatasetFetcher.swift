@@ -53,7 +53,6 @@ package struct DatasetFetcher {
         var files: [String: Int]
 
         private enum CodingKeys: String, CodingKey { case sha256, verification, files }
-
     }
 
     private let folder: String

@@ -22,7 +22,6 @@ final class ResumableDownload {
         var size: Int?
 
         private enum CodingKeys: String, CodingKey { case url, validator, size }
-
     }
 
     private let source: Source

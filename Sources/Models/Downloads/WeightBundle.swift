@@ -20,7 +20,6 @@ struct WeightManifest: Codable, Equatable {
         private enum CodingKeys: String, CodingKey {
             case id, path, size, sha256, source, licence, citation, hub
         }
-
     }
 
     struct Hub: Codable, Equatable {
@@ -29,7 +28,6 @@ struct WeightManifest: Codable, Equatable {
         var etag: String
 
         private enum CodingKeys: String, CodingKey { case file, commit, etag }
-
     }
 
     static let fileName = "manifest.json"

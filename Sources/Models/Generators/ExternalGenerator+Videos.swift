@@ -43,7 +43,6 @@ extension ExternalGenerator {
         private enum CodingKeys: String, CodingKey {
             case image, prompt, negativePrompt, seed, seed31, options, output
         }
-
     }
 
     /// The frame rate of frames for which a model states none.

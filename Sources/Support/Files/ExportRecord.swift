@@ -19,7 +19,6 @@ package struct ExportRecord {
         var isResults: Bool?
 
         private enum CodingKeys: String, CodingKey { case path, subject, isResults }
-
     }
 
     /// Files and folders, as seen from the record's folder.

@@ -249,7 +249,6 @@ extension Variant {
             var generator: GeneratorIdentity?
 
             private enum CodingKeys: String, CodingKey { case arithmetic, generator }
-
         }
         return try CanonicalJSON.text(Identity(arithmetic: arithmetic, generator: generator))
     }

@@ -12,7 +12,6 @@ struct ScoreRequests {
         var images: String?
 
         private enum CodingKeys: String, CodingKey { case videos, prompts, images }
-
     }
 
     /// Answers until standard input ends: with what `--json --per-video` prints, and the exit code instead of the path of a report.

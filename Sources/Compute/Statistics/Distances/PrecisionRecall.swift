@@ -18,7 +18,6 @@ package struct PrecisionRecall: Sendable, Codable, Equatable {
         package var curve: ExtrapolationCurve?
 
         private enum CodingKeys: String, CodingKey { case jackknife, curve }
-
     }
 
     /// Share of generated vectors within the real neighbourhoods.

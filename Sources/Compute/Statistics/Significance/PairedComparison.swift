@@ -41,7 +41,6 @@ package struct PairedPermutationTest: Sendable, Hashable, Codable {
         package var isExact: Bool
 
         private enum CodingKeys: String, CodingKey { case difference, pairs, clusters, pValue, isExact }
-
     }
 
     /// Tests whether the mean difference is zero.

@@ -8,7 +8,6 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         package var videos: Int
 
         private enum CodingKeys: String, CodingKey { case variant, samples, videos }
-
     }
 
     /// One comparison of the rule in one of its metrics.

@@ -58,7 +58,6 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
         package var interval: Interval?
 
         private enum CodingKeys: String, CodingKey { case value, interval }
-
     }
 
     /// Id of the variant.
@@ -185,7 +184,6 @@ extension VBenchTotals {
         package var adds: Double?
 
         private enum CodingKeys: String, CodingKey { case metric, score, lower, upper, share, adds }
-
     }
 
     /// The dimensions that a total is made from.

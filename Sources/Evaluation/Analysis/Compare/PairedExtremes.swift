@@ -8,7 +8,6 @@ package struct PairedExtremes: Sendable, Equatable {
         package var difference: Double
 
         private enum CodingKeys: String, CodingKey { case sample, difference }
-
     }
 
     /// In either direction, the largest first. No tie is among them.

@@ -25,7 +25,6 @@ package final class RunComparison: Sendable {
         package var reason: String
 
         private enum CodingKeys: String, CodingKey { case metric, reason }
-
     }
 
     package let run: Report

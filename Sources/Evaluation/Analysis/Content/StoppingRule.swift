@@ -8,7 +8,6 @@ package struct StoppingRule: Sendable, Hashable, Codable {
         package var baseline: String
 
         private enum CodingKeys: String, CodingKey { case variant, baseline }
-
     }
 
     /// Ids of the metrics that have to be decided.

@@ -336,7 +336,6 @@ package struct FactorRecord: Sendable, Codable, Equatable {
         package var variants: [String]
 
         private enum CodingKeys: String, CodingKey { case level, number, variants }
-
     }
 
     package var name: String
@@ -345,7 +344,6 @@ package struct FactorRecord: Sendable, Codable, Equatable {
     package var levels: [Level]
 
     private enum CodingKeys: String, CodingKey { case name, kind, isOrdered, levels }
-
 }
 
 extension Design {

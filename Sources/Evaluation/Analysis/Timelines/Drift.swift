@@ -10,7 +10,6 @@ package struct Drift: Sendable, Codable, Equatable {
         package var videos: Int
 
         private enum CodingKeys: String, CodingKey { case mean, interval, videos }
-
     }
 
     package struct Point: Sendable, Codable, Equatable {
@@ -19,7 +18,6 @@ package struct Drift: Sendable, Codable, Equatable {
         package var value: Estimate
 
         private enum CodingKeys: String, CodingKey { case seconds, value }
-
     }
 
     /// Id of the metric, or `motion`.
@@ -36,7 +34,6 @@ package struct Drift: Sendable, Codable, Equatable {
     package var contrast: Estimate
 
     private enum CodingKeys: String, CodingKey { case metric, variant, curve, start, end, change, contrast }
-
 }
 
 /// Computes the drift of every measure and model from the stored per-frame values.

@@ -24,7 +24,6 @@ package struct EventSummary: Sendable, Codable, Equatable {
         package var affected: Int?
 
         private enum CodingKeys: String, CodingKey { case variant, inspected, notInspected, affected }
-
     }
 
     /// In the order of the models, then by video and frame.

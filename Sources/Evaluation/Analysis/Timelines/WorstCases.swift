@@ -13,7 +13,6 @@ package struct WorstCase: Sendable, Codable, Equatable {
         package var deviations: Double
 
         private enum CodingKeys: String, CodingKey { case metric, baseline, value, baselineValue, deviations }
-
     }
 
     package var video: ReportContent.VideoKey
@@ -27,7 +26,6 @@ package struct WorstCase: Sendable, Codable, Equatable {
     package var earlierFrame: Int?
 
     private enum CodingKeys: String, CodingKey { case video, loss, events, frame, earlierFrame }
-
 }
 
 /// Finds the videos that lost most against a baseline, and those with events.

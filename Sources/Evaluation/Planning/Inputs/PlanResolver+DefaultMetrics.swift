@@ -14,7 +14,6 @@ package struct DefaultMetrics: Sendable, Hashable, Codable {
     package var leftOut: [String] = []
 
     private enum CodingKeys: String, CodingKey { case added, leftOut }
-
 }
 
 extension PlanResolver {

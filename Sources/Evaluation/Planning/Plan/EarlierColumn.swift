@@ -8,7 +8,6 @@ package struct EarlierColumn: Sendable, Hashable, Codable {
         package var variantIDs: [String]
 
         private enum CodingKeys: String, CodingKey { case rule, variantIDs = "systems" }
-
     }
 
     package struct Origin: Sendable, Hashable, Codable {
@@ -16,7 +15,6 @@ package struct EarlierColumn: Sendable, Hashable, Codable {
         package var variantIndex: Int
 
         private enum CodingKeys: String, CodingKey { case variantIndex = "system" }
-
     }
 
     /// By sample: the prompts, images and labels that only that command had.
@@ -27,5 +25,4 @@ package struct EarlierColumn: Sendable, Hashable, Codable {
     package var origins: [Origin?]?
 
     private enum CodingKeys: String, CodingKey { case inputs, stopping, origins }
-
 }

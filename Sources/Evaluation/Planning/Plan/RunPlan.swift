@@ -74,7 +74,6 @@ public struct RunPlan: Sendable, Hashable, Codable {
             case promptSource, promptIssues, declaredGroups, movementsInPaths, realClips, clipGaps, programs,
                 earlierColumns
         }
-
     }
 
     /// What planning has found out for the user and for the report.

@@ -54,7 +54,6 @@ package struct CutRules: Sendable, Hashable, Codable {
         package var header: VideoHeader?
 
         private enum CodingKeys: String, CodingKey { case content, inputFrame, header }
-
     }
 
     /// By the position of the variant.

@@ -14,7 +14,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         package var sha256: String
 
         private enum CodingKeys: String, CodingKey { case network, version, provenance, name, sha256 }
-
     }
 
     /// The metric with its weights and reference set.
@@ -33,7 +32,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         private enum CodingKeys: String, CodingKey {
             case id, version, title, source, card, weights, reference, referenceHash
         }
-
     }
 
     /// The variant that made the videos.
@@ -67,7 +65,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         private enum CodingKeys: String, CodingKey {
             case testSet = "suite", testSetVersion = "suiteVersion", testSetHash = "suiteHash", settings
         }
-
     }
 
     /// The program that computed the number.
@@ -85,7 +82,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         private enum CodingKeys: String, CodingKey {
             case run, planHash, version, machine, started, finished, command, directory
         }
-
     }
 
     /// A video behind the number.
@@ -112,7 +108,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         private enum CodingKeys: String, CodingKey {
             case sample, category, seed, value, reason, path, sha256, file
         }
-
     }
 
     /// How a recomputed number compares with the stored one.
@@ -153,7 +148,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         case address, value, printed, rule, recomputed, recomputation, agreement, metric, generator, testSet =
             "suite", code, videos, perFrame, framesPerSecond, events
     }
-
 }
 
 /// One of VBench-I2V's totals, with the dimensions that it is made from.

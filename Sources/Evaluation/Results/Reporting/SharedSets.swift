@@ -72,7 +72,6 @@ package struct SharedSets {
         var scores: SampleScores?
 
         private enum CodingKeys: String, CodingKey { case value, pairing, scores }
-
     }
 
     private let metric: any SetMetric

@@ -50,7 +50,6 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         private enum CodingKeys: String, CodingKey {
             case network, seconds, fewerSeconds, furtherSeconds, metrics
         }
-
     }
 
     /// - Parameters:

@@ -38,7 +38,6 @@ package struct StatisticsBuilder {
         package var files: FileCounts?
 
         private enum CodingKeys: String, CodingKey { case path, statistics, failed, failures, files }
-
     }
 
     private let testSetRegistry: TestSetRegistry

@@ -61,7 +61,6 @@ package struct FileCounts: Sendable, Hashable, Codable {
         package var paths: [String]
 
         private enum CodingKeys: String, CodingKey { case reason, count, paths = "places" }
-
     }
 
     /// What is counted: `video`, or `sample` for generation.

@@ -131,7 +131,6 @@ struct CarriedColumn: Hashable {
             var isOmission: Bool
 
             private enum CodingKeys: String, CodingKey { case subject, reason, isOmission }
-
         }
 
         var metric: MetricInfo
@@ -142,7 +141,6 @@ struct CarriedColumn: Hashable {
         var setGaps: [Gap] = []
 
         private enum CodingKeys: String, CodingKey { case metric, sources, inputs, sets, setGaps }
-
     }
 
     /// JSON, which has more than `details`: the reference videos, and the rule of a source that stopped early.
@@ -167,7 +165,6 @@ private struct CarriedTable {
         var keys: [Int: String]
 
         private enum CodingKeys: String, CodingKey { case details, keys }
-
     }
 
     let run: Int64

@@ -15,7 +15,6 @@ struct ImpliedColumns {
         var reference: Reference?
 
         private enum CodingKeys: String, CodingKey { case metrics, reference }
-
     }
 
     private struct Video {

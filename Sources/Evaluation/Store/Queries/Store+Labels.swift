@@ -8,7 +8,6 @@ extension VideoInputs {
         var labels: SemanticLabels
 
         private enum CodingKeys: String, CodingKey { case objects, labels }
-
     }
 
     var storedLabels: String? {

@@ -17,7 +17,6 @@ extension Store {
         package var unused: Int
 
         private enum CodingKeys: String, CodingKey { case removed, freed, kept, bytes, unused }
-
     }
 
     /// Removes the oldest features until the rest takes at most `limit` bytes, and reduces the size of the file.

@@ -25,7 +25,6 @@ public struct SelfTest: Sendable {
         public var problem: String?
 
         private enum CodingKeys: String, CodingKey { case name, problem }
-
     }
 
     public init() {}

@@ -26,7 +26,6 @@ package struct SlurmStatus: Sendable, Hashable, Codable {
             case shard, state, note, plannedVideos, videos, failedVideos, scores, secondsSinceBackup, reason,
                 log
         }
-
     }
 
     package var array: String

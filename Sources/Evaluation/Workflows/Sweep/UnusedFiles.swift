@@ -20,7 +20,6 @@ package struct UnusedFiles {
         package var bytes = 0
 
         private enum CodingKeys: String, CodingKey { case kind, folder, videos, files, bytes }
-
     }
 
     package private(set) var items: [Item] = []

@@ -186,7 +186,6 @@ package struct GeneratorTable: Sendable, Codable {
         private enum CodingKeys: String, CodingKey {
             case name, values, goingRight, moving, rightByFlow, surelyByFlow
         }
-
     }
 
     package let metrics: [String]

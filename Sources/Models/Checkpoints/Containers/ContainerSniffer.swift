@@ -107,7 +107,6 @@ enum ShardedReader {
         let weight_map: [String: String]
 
         private enum CodingKeys: String, CodingKey { case weight_map }
-
     }
 
     static func read(_ file: MappedFile) throws -> CheckpointContents {

@@ -258,7 +258,6 @@ extension ConsistI2VGenerator {
             private enum CodingKeys: String, CodingKey {
                 case generator, firstFrame, prompt, negativePrompt, seed, arithmetic
             }
-
         }
         let (image, compute) = (request.firstFrame, abilities.compute)
         return SHA256.hex(

@@ -31,7 +31,6 @@ package struct ReferenceSetup: Sendable {
         var merges = TextLines.bundled("bpe_simple_vocab_16e6.txt.gz")
 
         private enum CodingKeys: String, CodingKey { case configuration, weights, merges }
-
     }
 
     package let original: ConsistI2VGenerator

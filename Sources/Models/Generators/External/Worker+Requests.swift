@@ -26,7 +26,6 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
         private enum CodingKeys: String, CodingKey {
             case fresh, written, optional, listed, dated, branches, passed, variables
         }
-
     }
 
     /// nil from the `serve` of earlier versions.

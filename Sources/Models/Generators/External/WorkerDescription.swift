@@ -65,7 +65,6 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
         var option: String
 
         private enum CodingKeys: String, CodingKey { case name, option }
-
     }
 
     package var `protocol`: Int

@@ -94,7 +94,6 @@ package struct ImageCaption: Sendable, Hashable, Codable {
     package let score: Float
 
     private enum CodingKeys: String, CodingKey { case tagIndices, tags, text, score }
-
 }
 
 /// The names of the tags that a tagger knows.

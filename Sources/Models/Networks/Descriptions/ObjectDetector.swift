@@ -90,7 +90,6 @@ package struct DetectedObject: Sendable, Hashable, Codable {
     package let caption: String?
 
     private enum CodingKeys: String, CodingKey { case box, score, objectness, text, inputBox, caption }
-
 }
 
 /// VBench's object class test: a frame passes if one of its descriptions equals the object's name.

@@ -13,7 +13,6 @@ struct PacketIndex: Codable {
         var approach: Int64
 
         private enum CodingKeys: String, CodingKey { case number, time, approach }
-
     }
 
     /// The number of packets that are not hidden.

@@ -11,7 +11,6 @@ public struct PublishedResults: Sendable, Codable, Equatable {
         package var reference: String
 
         private enum CodingKeys: String, CodingKey { case id, title, reference }
-
     }
 
     package var sources: [Source]
@@ -92,7 +91,6 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         package var meant: Double
 
         private enum CodingKeys: String, CodingKey { case row, column, meant }
-
     }
 
     /// One column of the table.
@@ -116,7 +114,6 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         private enum CodingKeys: String, CodingKey {
             case id, title, metric, scale, direction, decimals, testSet = "suite", cost, total, rounding
         }
-
     }
 
     /// One model or variant.
@@ -133,7 +130,6 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         package var note: String?
 
         private enum CodingKeys: String, CodingKey { case name, values, facts, toggles, source, note }
-
     }
 
     package var id: String
