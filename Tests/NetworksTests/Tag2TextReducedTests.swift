@@ -60,7 +60,7 @@ import Testing
         #expect(Set(together.map(\.text)).count > 1, "pictures that cannot be told apart test nothing")
         for threads in [1, 3] {
             let alone = try Compute.$current.withValue(Compute(threads: threads)) {
-                try pictures.map(captioner.caption)
+                try pictures.map { try captioner([$0])[0] }
             }
             #expect(alone == together)
         }
