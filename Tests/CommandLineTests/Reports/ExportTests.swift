@@ -38,7 +38,7 @@ struct ExportTests {
     @Test func thePicturesOfAnUnfinishedExportAreNoSamples() throws {
         try clips.run(Self.sweep)
         // This stops the export after its pictures, as a kill might.
-        try project.write("mine", to: "clips/export/details.md")
+        try project.write("mine", to: "clips/export/tables")
         #expect(
             try Tool.run(["report", "runs/clips", "--out", "clips/export"], in: project.path("")).status != 0)
         try #require(FileManager.default.fileExists(atPath: project.path("clips/export/assets")))
