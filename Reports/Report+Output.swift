@@ -6,11 +6,17 @@ extension Report {
     /// The whole text of the report after its first page, independent of the output format.
     package var document: Document { DetailsPage(context: ReportContext(self)).document }
 
+    /// Every table that `tables/` has, except the first page's.
+    package var namedTables: Document { DetailsPage(context: ReportContext(self)).namedTables }
+
     /// The label of the weights and the table of means, for a run that goes on.
     package var overview: [Block] { SummarySection(context: ReportContext(self)).overview }
 
     /// The charts that the document refers to.
-    package var charts: [Chart] { ReportContext(self).charts.all }
+    package var charts: [Chart] { ReportContext(self).charts.inDetails }
+
+    /// Those that only `--figure` draws.
+    package var chartsOnRequest: [Chart] { ReportContext(self).chartsOnRequest }
 
     /// Writes the report in some formats into a folder, each file whole or not at all, and the charts. What VBench's
     /// scripts read is written by `VBenchFiles`, which knows where the videos are.

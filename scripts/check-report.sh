@@ -14,7 +14,7 @@ complain() {
 
 check_files() {
     local name
-    for name in report.md details.md report.json scores.csv tables/{summary,ablation,categories}.md; do
+    for name in report.md details.md report.json scores.csv tables/{main,summary,ablation,categories}.md; do
         [[ -s "$folder/$name" ]] || complain "$folder/$name is missing or empty"
     done
 }
@@ -39,12 +39,11 @@ check_pictures() {
     ((shown >= 4)) || complain "the report shows $shown pictures, expected two on its first page and more in its details"
 }
 
-# The main table has a column for each variant, with its switches: FrameInit, T.Cond and S.Cond, each on (✓) or off.
+# The main table has a column for the full model, and one for each of the three removals.
 check_ablation() {
-    local variants lines
-    variants="$(awk -F '|' '/^\| FrameInit, T\.Cond, S\.Cond / { for (i = 3; i < NF; i++) count += $i ~ /✓|✗/ }
-                            END { print count + 0 }' "$folder/report.md")"
-    ((variants == 4)) || complain "the main table has $variants variants, expected 4"
+    local removals lines
+    removals="$(grep --max-count=1 '^| Metric ' "$folder/report.md" | grep --only-matching 'w/o' | wc -l)"
+    ((removals == 3)) || complain "the main table has $removals removals, expected 3"
     lines="$(wc -l <"$folder/report.md")"
     ((lines <= 100)) || complain "the first page has $lines lines, expected at most 100"
 }

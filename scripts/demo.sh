@@ -18,5 +18,5 @@ cat "$results" >&2
     exit 1
 }
 
-printf 'tables to paste: %s/tables/*.md\nwith videos and charts: %s/report.html\n' "$folder" "$folder" >&2
+printf 'tables: %s/tables/*.md\nwith videos and charts: %s/report.html\n' "$folder" "$folder" >&2
 printf '%s/report.md\n' "$PWD/$folder"

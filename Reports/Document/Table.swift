@@ -15,8 +15,6 @@ package struct Table: Sendable, Equatable {
     package struct Column: Sendable, Equatable {
         package var title: String
         package var alignment: Alignment
-        /// Where the title leads to: an address, or a path seen from the document.
-        package var link: String?
         /// A title over neighbouring columns, such as their test set.
         package var group: String?
         /// For a table that has no room for the title.
@@ -27,8 +25,9 @@ package struct Table: Sendable, Equatable {
         /// For formats with one row of titles.
         var titleWithGroup: String { group.map { "\($0): \(title)" } ?? title }
 
-        package init(_ title: String, _ alignment: Alignment = .leading, link: String? = nil) {
-            (self.title, self.alignment, self.link) = (title, alignment, link)
+        package init(_ title: String, _ alignment: Alignment = .leading) {
+            self.title = title
+            self.alignment = alignment
         }
     }
 

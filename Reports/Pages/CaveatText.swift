@@ -69,12 +69,6 @@ struct CaveatText {
         case .stoppedEarly:
             return "With early stopping, means of \(metrics) are over each \(context.noun)'s own samples."
         case .noise: return "Biased at this N: \(metrics)."
-        case .smallSet:
-            return
-                "Below \(ReportContent.samplesForStableDistances) samples, \(metrics) can favour a model with less diversity."
-        case .ceiling(let value):
-            return
-                "\(metrics) cannot exceed \(value) here, because it is computed on groups of at most \(value) samples."
         case .notInSubset: return "No values of \(metrics): computed only for the whole test set."
         case .inferenceOnly: return inferenceOnly(alike.flatMap(\.variants))
         }
@@ -82,14 +76,14 @@ struct CaveatText {
 
     private func inferenceOnly(_ variants: [String]) -> String {
         let allVariants = context.content.variants
-        guard allVariants.contains(where: { !$0.trainedWithout.isEmpty }) else {
-            return
-                "Variants without T.Cond or S.Cond were not retrained: the component is only switched off at inference."
-        }
-        let scopes = allVariants.filter { variants.contains($0.id) }.map {
-            "\(Phrase.list($0.removedAtInference)) in “\($0.title)”"
-        }
-        return "Not retrained, but only switched off at inference: \(scopes.joined(separator: "; "))."
+        let ablated = allVariants.filter { variants.contains($0.id) }
+        let components = ablated.flatMap(\.removedAtInference).uniqued()
+        // Other variants may have been trained without the same components.
+        let hasRetrained = allVariants.contains { !$0.trainedWithout.isEmpty }
+        let scope = hasRetrained ? " in \(list(ablated.map { name($0.id) }))" : ""
+        return
+            "\(Phrase.list(components)) \(components.count == 1 ? "was" : "were") switched off at inference\(scope), "
+            + "without retraining."
     }
 
     private func defects(_ alike: [Caveat], like first: ModelDefect) -> String {

@@ -14,13 +14,7 @@ extension MetricInfo {
         return both.isEmpty ? "" : " (\(both.joined(separator: " ")))"
     }
 
-    /// The heading of its note in the details. The id alone could be the heading of another section, which has the title.
-    var noteTitle: String { "About \(id)" }
-
-    var noteLink: String? { card == nil ? nil : Block.anchor(noteTitle) }
-
-    /// Its column in a table, whose title links to the note.
-    var tableColumn: Table.Column { Table.Column(titleWithUnit, .trailing, link: noteLink) }
+    var tableColumn: Table.Column { Table.Column(titleWithUnit, .trailing) }
 }
 
 extension Direction {

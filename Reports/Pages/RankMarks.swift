@@ -42,6 +42,9 @@ struct RankMarks {
         untested = withoutTest.subtracting(emphases.keys)
     }
 
+    /// The id of a variant whose value is bold.
+    var best: String? { emphases.filter { $0.value == .best }.keys.min() }
+
     func mark(_ cell: inout Table.Cell, of variantID: String) {
         cell.emphasis = emphases[variantID] ?? .none
         cell.remarks.isUntested = untested.contains(variantID)

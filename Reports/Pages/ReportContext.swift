@@ -7,9 +7,8 @@ final class ReportContext {
     let report: Report
     let content: ReportContent
     /// Drawn on first use; the terminal needs none.
-    private(set) lazy var charts = ChartSet(report, costs: costTradeOff)
-    private(set) lazy var costTradeOff: CostTradeOff? = CostTradeOff(
-        report, metrics: pageMetrics)
+    private(set) lazy var charts = ChartSet(report)
+    private(set) lazy var motionMetrics = report.motionMetrics
     let grid: ResultGrid
     /// nil if no variant is hidden or moved.
     private lazy var whole = report.selection.variants.map { _ in ReportContext(report.withAllVariants) }

@@ -96,8 +96,8 @@ struct DesignTests {
         var still = Variant(id: "still")
         still.isControl = true
         let report = try report(variants(guidance: [1, 4, 7.5]) + [still])
-        #expect(report.allFindings[0].hasPrefix("guidance 4 is significantly best"))
-        #expect(report.allFindings[0].contains("A still image scores even better"))
+        #expect(report.allFindings[0].hasPrefix("guidance 4 is best"))
+        #expect(FirstPage(report).claims.contains { $0.kind == .control })
         #expect(!report.comparisons.all.contains { [$0.variantID, $0.baseline].contains("still") })
     }
 }

@@ -11,7 +11,7 @@ import Testing
     ]
 
     /// - Parameter standing: of the added model, in points.
-    @Test(arguments: 0..<8, [-5.0, 5]) func anAddedModelIsInTheChartAndTheCategories(
+    @Test(arguments: 0..<8, [-9.0, 5]) func anAddedModelIsInTheChartAndTheCategories(
         design: Int, standing: Double
     )
         throws

@@ -110,7 +110,7 @@ struct FactorGuessTests {
         #expect(folders.content.variants.map(\.id) == names)
         #expect(FirstPage(folders).marks() == FirstPage(generated).marks())
         #expect(folders.allFindings == generated.allFindings)
-        #expect(folders.allFindings.dropFirst(2).first?.hasPrefix("S.Cond matters most") == true)
+        #expect(folders.allFindings.dropFirst(2).first?.hasPrefix("S.Cond helps") == true)
         #expect(FirstPage(folders).claims.map(\.test) == FirstPage(generated).claims.map(\.test))
         #expect(
             folders.comparisons.effects.map(\.assessment) == generated.comparisons.effects.map(\.assessment))

@@ -21,8 +21,9 @@ struct FindingWordsTests {
         let finding = try PlantedScores.page(content).findings[0]
         #expect(finding.claims.count { $0.kind == .equivalent } == 7)
         #expect(finding.claims.filter { $0.kind == .undecided }.map(\.metrics) == [["clipsim"]])
-        #expect(
-            finding.plain.hasPrefix("FrameInit: no practical difference in 7 metrics; CLIPSIM is undecided."))
+        #expect(finding.kind == .undecided)
+        #expect(finding.plain.contains("CLIPSIM"))
+        #expect(!finding.plain.contains("ISIM_FIRST"))
     }
 
     /// - Parameter change: of the pixels from frame to frame.
@@ -60,13 +61,13 @@ struct FindingWordsTests {
         #expect(page.contains("Blank frames that the reference videos have too") == areBlank)
     }
 
-    @Test(arguments: [3, 12]) func equalCategoriesGetOneSentenceAndANarrowTable(categories: Int) throws {
+    @Test(arguments: [3, 12]) func equalCategoriesGetNoSentenceAndANarrowTable(categories: Int) throws {
         var content = PlantedScores.content(
             [Variant(id: "model")], metrics: Self.metrics, samples: 48, categories: categories)
         content.mainMetrics = Self.metrics
         let page = try WrittenPage(content)
-        #expect(page.text.contains("no category differs significantly"))
-        #expect(!page.text.contains("best in"))
+        let section = page.lines.drop { $0 != "## By category" }.prefix { !$0.hasPrefix("|") }
+        #expect(!section.joined().contains("kind-"))
         let table = try #require(page.tables.last)
         #expect(table[0].count <= 8)
         #expect(table.count == (categories == 3 ? 10 : 14))

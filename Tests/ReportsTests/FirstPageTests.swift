@@ -43,9 +43,9 @@ import Testing
         let page = try WrittenPage(content)
         #expect(
             page.findings.map(rounded) == [
-                "FrameInit makes no practical difference to QUALITY (within ±1 % on average). That is not shown for FID.",
-                "T.Cond makes no practical difference to QUALITY (within ±1 % on average). It was removed with FrameInit already off. That is not shown for FID.",
-                "S.Cond matters most. Without it (with FrameInit and T.Cond already off), QUALITY (90 → 70) is significantly worse.",
+                "FrameInit makes no practical difference to QUALITY.",
+                "T.Cond makes no practical difference to QUALITY (FrameInit already off).",
+                "S.Cond helps. Without it (FrameInit and T.Cond already off): worse in QUALITY (-20).",
             ])
         let table = page.tables[0]
         #expect(
@@ -53,15 +53,13 @@ import Testing
                 "Metric", "Model", "w/o FrameInit", "w/o FrameInit & T.Cond.",
                 "w/o FrameInit, T.Cond. & S.Cond.",
             ])
-        #expect(table[1] == ["FrameInit, T.Cond, S.Cond", "✓ ✓ ✓", "✗ ✓ ✓", "✗ ✗ ✓", "✗ ✗ ✗"])
-        #expect(table[2].dropFirst(2).map(\.last) == ["=", "=", "▼"])
-        #expect(table[3][0] == "FID ↓ ° (biased at this N)")
+        #expect(table[1].dropFirst(2).map(\.last) == ["=", "=", "▼"])
+        #expect(table[2][0] == "FID ↓ ° (biased at this N)")
         let parts = [
             "- **S.Cond", "| Metric", "![Effect of removing", "## By category", "## Set-up", "(details.md)",
         ]
         let positions = try parts.map { try #require(page.text.range(of: $0), "\($0)").lowerBound }
         #expect(positions == positions.sorted())
-        #expect(page.text.contains("this may be chance"))
         #expect(page.files["assets/first-page.svg"]?.contains("S.Cond") == true)
         #expect(page.files["details.md"]?.contains("## By category") == true)
     }
@@ -76,34 +74,15 @@ import Testing
         #expect(names.map { content.variant(called: $0)?.id } == content.variants.map(\.id))
     }
 
-    @Test func anInteractionQualifiesTheAverage() throws {
-        let page = try WrittenPage(
+    @Test func anInteractionGetsOneLine() throws {
+        let page = try PlantedScores.page(
             ablation(Ablation.factorialRows) { toggles, _ in
                 toggles.spatialConditioning ? 0 : toggles.temporalConditioning ? 0.2 : 0.3
             })
-        #expect(page.findings[2].hasPrefix("S.Cond matters most."))
-        #expect(
-            page.findings.map { rounded($0).replacing(#/[-+]0 /#, with: "0 ") }.contains(
-                "T.Cond helps QUALITY only when S.Cond is off. The effect is +10 with S.Cond off, and 0 with S.Cond on."
-            ))
-        #expect(page.findings[1].hasPrefix("T.Cond helps on average."))
-    }
-
-    @Test func aLargeUncertainEffectWithoutAnotherComponentIsNamed() throws {
-        let metrics = ["quality", "steady"].map { VerdictContent.metric($0) }
-        let variants = VerdictContent.variants(Ablation.factorialRows)
-        let content = VerdictContent.make(variants, metrics: metrics, samples: 12) {
-            variant, metric, sample in
-            let lacksBoth = !variant.toggles!.spatialConditioning && !variant.toggles!.temporalConditioning
-            let loss = metric == metrics[0] && lacksBoth && sample < 3 ? 0.4 : 0
-            return 0.9 - loss + noise(variant, sample)
-        }
-        let findings = try WrittenPage(content).findings.map(rounded)
-        #expect(
-            findings.joined().contains(
-                #/Without it \(with .*\.Cond already off\), 3 samples lose/#),
-            "\(findings)"
-        )
+        #expect(page.findings.map(\.kind) == [.equivalent, .effect, .effect, .interaction])
+        #expect(page.findings[3].plain.hasPrefix("T.Cond and S.Cond interact"))
+        // A main effect has the sign of its table.
+        #expect(rounded(page.findings[2].plain).contains("QUALITY (+25)"))
     }
 
     @Test func settingsInteractToo() throws {
@@ -111,11 +90,7 @@ import Testing
             variant, _, sample in
             (variant.id.hasSuffix("guidance 4, steps 10)") ? 0.7 : 0.9) + noise(variant, sample)
         }
-        let findings = try WrittenPage(content).findings
-        #expect(
-            findings.joined().contains(
-                #/(guidance 4 harms QUALITY only with steps 10|steps 50 helps QUALITY only with guidance 4)\./#
-            ))
+        #expect(try PlantedScores.page(content).findings.count { $0.kind == .interaction } == 1)
     }
 
     @Test func anEffectInOneCategoryIsAFinding() throws {
@@ -126,7 +101,7 @@ import Testing
         let finding = try #require(page.lines.first { $0.hasPrefix("**Removing") })
         #expect(
             rounded(finding)
-                == "**Removing S.Cond hurts QUALITY especially in the category kind-1:** -30 there, against -10 over all categories."
+                == "**Removing S.Cond changes QUALITY more in the category kind-1:** -30 there, against -10 over all categories."
         )
         #expect(page.tables[1][1].prefix(2) == ["kind-1", "8"])
         #expect(page.tables[1][1].last?.hasSuffix("◆") == true)
@@ -139,8 +114,8 @@ import Testing
                 return sample % 8 == 1 ? 0.22 : 0.05
             })
         try #require(page.findings.count == 3)
-        #expect(page.findings[2].hasPrefix("S.Cond matters most."))
-        #expect(page.afterFindings.contains("especially in the category kind-1"))
+        #expect(page.findings[2].hasPrefix("S.Cond helps."))
+        #expect(page.afterFindings.contains("more in the category kind-1"))
     }
 
     @Test func failuresAndAStaticWinnerBeatEquivalence() throws {
@@ -168,7 +143,7 @@ import Testing
         }
         let page = try WrittenPage(content)
         #expect(page.findings[0].hasPrefix("1 of 40 videos failed, all of old."))
-        #expect(page.findings[1].hasPrefix("new is significantly better than old in SUBJECT_CONSISTENCY"))
+        #expect(page.findings[1].hasPrefix("new is better than old."))
     }
 
     @Test func manyCheckpointsShowTheFirstTheBestAndTheLast() throws {
@@ -180,10 +155,7 @@ import Testing
         let steps = page.tables[0].dropFirst().map(\.[0])
         #expect(steps.count == 8)
         #expect(Set(steps).isSuperset(of: ["100", "3100", "5000"]))
-        #expect(
-            rounded(page.findings[0])
-                == "step 3100, not the last checkpoint, is significantly best in QUALITY (90; step 5000: 71)."
-        )
+        #expect(rounded(page.findings[0]) == "step 3100 is best. Against step 5000: better in QUALITY (+19).")
         #expect(page.text.contains("42 more checkpoints are in the [details](details.md)"))
     }
 
@@ -191,7 +163,7 @@ import Testing
         var content = ablation(metrics: (0..<25).map { VerdictContent.metric("metric\($0)") }) { _, _ in 0 }
         content.mainMetrics = ["metric20", "metric3"]
         let page = try WrittenPage(content)
-        #expect(page.tables[0].dropFirst(2).map(\.[0]) == ["METRIC20 ↑", "METRIC3 ↑"])
+        #expect(page.tables[0].dropFirst().map(\.[0]) == ["METRIC20 ↑", "METRIC3 ↑"])
         #expect(page.text.contains("23 more metrics are in the [details]"))
         let tables = WrittenPage.tables(in: try #require(page.files["tables/ablation.md"]))
         #expect(tables.map(\.count) == [1 + 3 + 25])
@@ -243,7 +215,7 @@ import Testing
         let page = try WrittenPage(SweepDocument(title: "Sweep", testSets))
         #expect(page.lines.count <= 100)
         #expect(page.findings.count == 4)
-        #expect(page.findings[3].hasPrefix("set-27: S.Cond matters most."))
+        #expect(page.findings[3].hasPrefix("set-27: S.Cond helps."))
         #expect(page.tables[0].contains { $0[0].hasPrefix("set-27: ") })
         #expect(page.files["details.md"]?.contains("set-29") == true)
     }

@@ -18,7 +18,8 @@ import Testing
             { variant, _, _ in
                 variant.toggles!.spatialConditioning ? 0 : -9
             }
-            let subjects = try PlantedScores.page(content).findings.compactMap { finding in
+            let findings = try PlantedScores.page(content).findings.filter { $0.kind != .interaction }
+            let subjects = findings.compactMap { finding in
                 Self.components.first(where: finding.plain.hasPrefix)
             }
             #expect(subjects == Self.components)
@@ -52,9 +53,6 @@ import Testing
         let names = page.tables[1].map(\.[0])
         #expect(names.count { $0.hasPrefix("kind-") } == min(count, 24))
         #expect((names[13] == "… 6 more categories") == (count == 30))
-        guard count <= 24 || models == 1 else { return }
-        let path = try #require(page.text.firstMatch(of: #/by category\]\((.*\.svg)\)/#)).1
-        #expect(page.files[String(path)]?.ranges(of: ">kind-").count == min(count, 24))
     }
 
     @Test func theVideosAreTypicalOfDifferentCategories() throws {
@@ -69,8 +67,8 @@ import Testing
         }
         let videos = try #require(try PlantedScores.page(content).sideBySide)
         #expect(videos.columns == ["kind-0", "kind-1", "kind-2"])
-        #expect(videos.rows[0].videos.map { $0?.sample } == ["s9", "s7", "s8"])
-        #expect(try WrittenPage(content).lines.count { $0.contains("freeze") } == 1)
+        #expect(videos.rows[0].videos.map { $0?.sample } == ["s6", "s7", "s8"])
+        #expect(try WrittenPage(content).tables[0].last == ["Videos with a freeze", "2 of 15"])
     }
 
     @Test func testSetsWithOtherMetricsOrVariantsHaveTheirOwnTables() throws {
@@ -126,16 +124,6 @@ import Testing
             }
         }
         #expect(cases > 0)
-    }
-
-    @Test func theChartOfMeansHasATitleAndAnAxis() throws {
-        let variants = ["a", "b", "c"].map { Variant(id: $0) }
-        let content = PlantedScores.content(variants, metrics: ["clipsim"], samples: 8) { variant, _, _ in
-            variant.id == "a" ? -17 : 3
-        }
-        let chart = try #require(try WrittenPage(content).files["assets/first-page.svg"])
-        #expect(chart.contains(">CLIPSIM by model<"))
-        for tick in [60, 70, 80] { #expect(chart.contains(">\(tick)</text>")) }
     }
 
     @Test func theDetailsBeginWithTheirContents() throws {

@@ -3,22 +3,14 @@ import Metrics
 import Reports
 
 extension Report {
-    /// In all metrics and variants.
-    var allFindings: [String] {
-        for case .details("All findings", let blocks) in document.blocks {
-            for case .list(let items) in blocks { return items.map { $0.map(\.plain).joined() } }
-        }
-        return []
-    }
+    var allFindings: [String] { FirstPage(self).findings.map(\.plain) }
 
     var findingsText: String { allFindings.joined(separator: " ") }
 
-    /// The first table whose caption begins with some words, folded or not.
+    /// The first table whose caption begins with some words.
     func table(titled start: String) -> Table? {
-        let blocks = document.blocks.flatMap { block in
-            if case .details(_, let content) = block { content } else { [block] }
-        }
-        for case .table(let table) in blocks where table.title.first?.plain.hasPrefix(start) == true {
+        for case .table(let table) in namedTables.blocks
+        where table.title.first?.plain.hasPrefix(start) == true {
             return table
         }
         return nil

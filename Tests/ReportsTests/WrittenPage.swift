@@ -33,19 +33,14 @@ struct WrittenPage {
 
     private var opening: [String] { Array(lines.prefix { !$0.hasPrefix("|") }) }
 
-    /// The page of a factorial design has some findings below its table.
-    private var untilSections: [String] {
-        opening + lines.dropFirst(opening.count).prefix { !$0.hasPrefix("## ") }
-    }
-
     var findings: [String] {
-        untilSections.filter { $0.hasPrefix("- ") }.map { String($0.dropFirst(2)).replacing("**", with: "") }
+        opening.filter { $0.hasPrefix("- ") }.map { String($0.dropFirst(2)).replacing("**", with: "") }
     }
 
     var afterFindings: String { lines.dropFirst(opening.count).joined(separator: "\n") }
 
-    /// The rows of each table, with the header and without the rule.
-    var tables: [[[String]]] { Self.tables(in: text) }
+    /// The rows of each table before the set-up, with the header and without the rule.
+    var tables: [[[String]]] { Self.tables(in: text.components(separatedBy: "## Set-up")[0]) }
 
     static func tables(in text: String) -> [[[String]]] {
         text.components(separatedBy: "\n\n").filter { $0.hasPrefix("|") }.map { table in

@@ -11,7 +11,9 @@ package final class ReportFolder {
     package enum Group: String, Codable, CaseIterable, Sendable {
         /// The files of the `ReportFormat` with the same name.
         case markdown, json, csv, tables, latex, html, vbench, npz, frames
-        case markdownTables, charts, contactSheets, worstFrames, animation, paperTables, plan, videoTable
+        case markdownTables, charts, contactSheets, animation, paperTables, plan, videoTable
+        /// Pictures of single frames. Stored records list them, and the next report removes them.
+        case worstFrames
         /// Single tables and figures, which have a record of their own.
         case excerpts
         /// Copies of input images and videos. They outlast the report, because their originals may be gone.

@@ -20,7 +20,7 @@ package final class ReportPages {
         context = ReportContext(report)
     }
 
-    private var charts: [Chart] { context.charts.all + [chart].compactMap(\.self) }
+    private var charts: [Chart] { context.charts.inDetails + [chart].compactMap(\.self) }
 
     var animation: FirstPage.Animation? {
         guard let animationPath, let videos = firstPage.sideBySide else { return nil }
@@ -64,7 +64,12 @@ package final class ReportPages {
                 JSONRenderer().render(report, page: firstPage), as: JSONRenderer().fileName, in: .json)
         }
 
-        try folder.write(details, formats: formats.subtracting([.html]), as: MarkdownRenderer.detailsFileName)
+        if !formats.isDisjoint(with: [.markdown, .tables, .latex]) {
+            try folder.writeTables(of: DetailsPage(context: context).namedTables, formats: formats)
+            try folder.writeTables(of: firstPage.tableDocument, formats: formats)
+        }
+        try folder.writeText(
+            of: details, formats: formats.subtracting([.html]), as: MarkdownRenderer.detailsFileName)
         if formats.contains(.markdown) {
             var links = FirstPage.Links.markdown(formats)
             links.hasPaperTables = isBesidePaperTables
@@ -81,19 +86,27 @@ package final class ReportPages {
 
 extension ReportFolder {
     /// Writes a document and its tables in the formats that hold text.
-    package func write(
-        _ document: Document, formats: Set<ReportFormat>, as markdownName: String = "report.md"
-    ) throws {
-        func writeTables(_ files: [TablesCSV.File], in group: Group) throws {
-            for file in files { try write(file.text, as: file.path, in: group) }
-        }
+    package func write(_ document: Document, formats: Set<ReportFormat>) throws {
+        try writeTables(of: document, formats: formats)
+        try writeText(of: document, formats: formats, as: MarkdownRenderer().fileName)
+    }
 
-        if formats.contains(.tables) { try writeTables(TablesCSV().files(document), in: .tables) }
-        if !formats.isDisjoint(with: [.markdown, .tables]) {
-            try writeTables(MarkdownRenderer().tableFiles(document), in: .markdownTables)
+    /// Writes each table of a document into `tables/`.
+    func writeTables(of document: Document, formats: Set<ReportFormat>) throws {
+        func write(_ files: [TablesCSV.File], in group: Group) throws {
+            for file in files { try writeIfChanged(file.text, as: file.path, in: group) }
         }
+        if formats.contains(.tables) { try write(TablesCSV().files(document), in: .tables) }
+        if !formats.isDisjoint(with: [.markdown, .tables]) {
+            try write(MarkdownRenderer().tableFiles(document), in: .markdownTables)
+        }
+        if formats.contains(.latex) { try write(LaTeXRenderer().tableFiles(document), in: .latex) }
+    }
+
+    fileprivate func writeText(of document: Document, formats: Set<ReportFormat>, as markdownName: String)
+        throws
+    {
         if formats.contains(.latex) {
-            try writeTables(LaTeXRenderer().tableFiles(document), in: .latex)
             try write(LaTeXRenderer().render(document), as: LaTeXRenderer().fileName, in: .latex)
         }
         if formats.contains(.html) {

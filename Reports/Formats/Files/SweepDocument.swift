@@ -29,6 +29,9 @@ package struct SweepDocument {
         ["videos", "shards"].contains(name) ? "\(name)-report" : name
     }
 
+    /// The kinds of file that it writes.
+    package static let groups = ReportFolder.Group.all(of: ReportFormat.text).union([.charts])
+
     private let command: String?
     private let title: String
     private let parts: [Part]
@@ -82,8 +85,8 @@ package struct SweepDocument {
             command: command, reproduction: reproduction)
     }
 
-    /// Writes `report.md`, `details.md` and `report.html`, if they are among the formats. A file that would not change keeps
-    /// its date.
+    /// Writes `report.md`, `details.md`, `report.html` and `tables/main`, if they are among the formats. A page that would not
+    /// change keeps its date.
     ///
     /// The report of each test set has to be in its subfolder.
     package func write(to folder: ReportFolder, formats: Set<ReportFormat> = ReportFormat.standard) throws {
@@ -102,6 +105,7 @@ package struct SweepDocument {
             let details = details { "\(Self.folder(ofTestSet: $0))/\(renderer.fileName)" }
             try folder.writeIfChanged(renderer.renderDetails(details), as: name, in: .markdown)
         }
+        try folder.writeTables(of: page.tableDocument, formats: formats)
         // An edited page has taken a copy of its chart by now.
         if let chart { try folder.writeIfChanged(chart.svg, as: chart.path, in: .charts) }
         if formats.contains(.html) {
@@ -135,21 +139,13 @@ package struct SweepDocument {
             gif == nil ? nil : FirstPage.Animation(path: "videos.gif", videos: $0)
         }
 
-        var charts: [String: Chart] = [:]
-        for part in parts {
-            for ownChart in part.context.charts.categories.values {
-                charts["\(part.folder)/\(ownChart.path)"] = ownChart
-            }
-        }
-        if let chart { charts[chart.path] = chart }
-
         let name = MarkdownRenderer.detailsFileName
         var links = links(details: name, page: name, ofTestSet: name)
         links.isStandalone = true
         return StandalonePage(page.document(chart: chart, animation: animation, links: links), name: pageName)
         {
             path in
-            charts[path].map { Array($0.svg.utf8) } ?? gif ?? []
+            if let chart, path == chart.path { Array(chart.svg.utf8) } else { gif ?? [] }
         }
     }
 
@@ -166,7 +162,6 @@ package struct SweepDocument {
             categories: { "\(part(named: $0).folder)/\(ofTestSet)\(FirstPage.Links.categoriesAnchor)" },
             testSet: { "\(part(named: $0).folder)/\(page)" },
             files: only.map { [.reference("Videos, tables and scores", to: "\($0.folder)/\(page)")] } ?? [],
-            file: { testSet, path in "\(part(named: testSet).folder)/\(path)" },
             publishedTable: { testSet, table in
                 let isMarkdown = page == MarkdownRenderer().fileName
                 let path =
@@ -214,7 +209,7 @@ package struct SweepDocument {
 
     /// The first problem, or else the largest effect.
     private func conclusion(of context: ReportContext) -> Finding? {
-        let findings = PageTestSet(whole: context).outline
+        let findings = PageTestSet(whole: context).findings
         return findings.first { $0.part == .problems } ?? findings.max { $0.size < $1.size }
     }
 

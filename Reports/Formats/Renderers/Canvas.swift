@@ -5,12 +5,10 @@ struct ChartSubtitle {
     let line: String
     let sentences: [String]
 
-    /// - Parameters:
-    ///   - inCaption: replaces an explanation that cannot stand as a sentence.
-    ///   - labels: where the numbers come from, such as the test set and the kind of weights.
-    init(_ explanation: String, inCaption: String? = nil, labels: [String]) {
+    /// - Parameter labels: where the numbers come from, such as the test set and the kind of weights.
+    init(_ explanation: String, labels: [String]) {
         line = ([explanation] + labels).joined(separator: " · ")
-        sentences = ([inCaption ?? explanation] + labels).map { $0.withCapital + "." }
+        sentences = ([explanation] + labels).map { $0.withCapital + "." }
     }
 }
 

@@ -57,11 +57,7 @@ package struct MarkdownRenderer: DocumentRenderer {
     private static let widestPadding = 64
 
     private func table(_ table: Table) -> String {
-        let header = table.columns.map { column in
-            inline(
-                [column.link.map { .reference(column.title, to: $0) } ?? .text(column.titleWithGroup)],
-                inTable: true)
-        }
+        let header = table.columns.map { inline([.text($0.titleWithGroup)], inTable: true) }
         let rows = [header] + table.rows.map { $0.map(cell) }
         let widths = header.indices.map { column in
             rows.map { TextWidth.characters($0[column]) }.filter { $0 <= Self.widestPadding }.reduce(3, max)

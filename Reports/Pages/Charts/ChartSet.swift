@@ -28,46 +28,24 @@ package struct Chart: Sendable, Equatable {
     }
 }
 
+/// The charts of the details.
 struct ChartSet {
-    private(set) var overview: Chart?
-    /// By metric id.
-    private(set) var categories: [String: Chart] = [:]
     /// Of a report without videos, which has no drift.
     private(set) var curves: [Chart] = []
     private(set) var drifts: [Chart] = []
-    /// By metric id.
-    private(set) var extrapolations: [String: Chart] = [:]
     /// Each metric over the factors, then motion against consistency.
     private(set) var factors: [Chart] = []
-    private(set) var costs: [Chart] = []
-    let tradeOffs: [TradeOff]
 
-    /// In the order of the report.
-    var all: [Chart] {
-        [overview].compactMap(\.self) + factors + costs + metrics.compactMap { extrapolations[$0.id] }
-            + drifts + curves
-            + metrics.compactMap { categories[$0.id] }
-    }
+    var inDetails: [Chart] { factors + drifts + curves }
 
     private let report: Report
-    private let metrics: [MetricInfo]
     private var names = FileNames()
 
-    init(_ report: Report, costs: CostTradeOff?) {
-        (self.report, metrics) = (report, report.content.metrics)
-        tradeOffs = TradeOff.all(in: report)
-        overview = OverviewChart(report).map {
-            Chart($0, path: names.path("overview"))
-        }
+    init(_ report: Report) {
+        self.report = report
+        let metrics = report.content.metrics
         factors = metrics.filter { !report.isNoise($0) }.compactMap { overFactors($0) }
-        factors += tradeOffs.map { $0.chart(&names, report) }
-        self.costs = costs?.charts(&names) ?? []
-        for metric in metrics where !report.content.hasSmallSets(in: metric) {
-            extrapolations[metric.id] = extrapolation(metric)
-        }
-        for metric in metrics where extrapolations[metric.id] == nil {
-            categories[metric.id] = byCategory(metric)
-        }
+        factors += TradeOff.all(in: report).map { $0.chart(&names, report) }
         if report.content.timelines.isEmpty {
             curves = report.curves.grouped(by: \.id).map { overFrames($0) }
         }
@@ -107,63 +85,6 @@ struct ChartSet {
         Provenance.warning(weights).map { [$0.words] } ?? []
     }
 
-    /// The values of sets over 1/N, with the lines that end at infinitely many videos.
-    private mutating func extrapolation(_ metric: MetricInfo) -> Chart? {
-        let found = report.content.variants.enumerated().compactMap { index, variant in
-            report.content.set(variant.id, metric.id).map { (index: index, variant: variant, value: $0) }
-        }
-        let series = found.compactMap { index, variant, value -> ExtrapolationChart.Series? in
-            guard !value.points.isEmpty else { return nil }
-            let scale = metric.scale
-            return .init(
-                title: variant.title, index: index,
-                points: value.points.map {
-                    .init(count: $0.count, value: $0.value * scale, spread: $0.spread.map { $0 * scale })
-                }, intercept: value.limit.map { $0 * scale }, slope: value.slope.map { $0 * scale },
-                interceptError: value.limitError.map { $0 * scale })
-        }
-        guard !series.isEmpty else { return nil }
-        let labels = Self.labels([metric.weights] + found.map(\.variant.namedWeights))
-        let hasLine = series.contains { $0.intercept != nil }
-        let chart = ExtrapolationChart(
-            title: "\(metric.title) and the number of videos",
-            subtitle: "means over subsets" + (hasLine ? ", with a straight line over 1/N" : ""),
-            labels: labels,
-            axisTitle: metric.titleWithUnit, series: series, decimals: metric.decimals)
-        return Chart(
-            chart, path: names.path("extrapolation-" + metric.id),
-            caption: "\(metric.title) of smaller sets"
-                + (hasLine ? ", extrapolated to infinitely many videos." : "."))
-    }
-
-    private mutating func byCategory(_ metric: MetricInfo) -> Chart? {
-        func mean(_ variant: Variant, _ category: String?) -> Double? {
-            report.aggregates.group(variantID: variant.id, metric: metric.id, category: category)?.summary
-                .mean
-        }
-        let content = report.content
-        let isSet = content.setValues.contains { $0.metric == metric.id }
-        let scored = content.variants.filter { mean($0, nil) != nil }
-        guard !isSet, !scored.isEmpty, content.testSet.categories.count > 1 else { return nil }
-        let rows = (content.testSet.categories.map(\.name) + [nil]).map { category in
-            CategoryChart.Row(
-                title: category.map(report.selection.title) ?? "All videos",
-                values: content.variants.map { mean($0, category).map { $0 * metric.scale } },
-                isTotal: category == nil)
-        }
-        let chart = CategoryChart(
-            title: metric.title + " by category",
-            subtitle: ChartSubtitle(
-                "means over videos", labels: Self.labels([metric.weights] + scored.map(\.namedWeights))),
-            axisTitle: metric.titleWithUnit,
-            description:
-                "Points: \(metric.title) of \(Phrase.quoted(scored.map(\.title))), by category and over all "
-                + "videos. The numbers are in the table above.",
-            series: content.variants.map { scored.contains($0) ? $0.title : "" }, rows: rows,
-            variants: scored.map(\.id))
-        return Chart(chart, path: names.path("categories-" + metric.id))
-    }
-
     /// - Parameter curves: of one kind, a variant each.
     private mutating func overFrames(_ curves: [MeanCurve]) -> Chart {
         let content = report.content
@@ -174,6 +95,40 @@ struct ChartSet {
         return Chart(
             chart, path: names.path("curve-" + first.id),
             caption: "\(first.title): means over \(DriftChart.videos(curves.flatMap(\.counts))) per model.")
+    }
+}
+
+extension ReportContext {
+    /// Those that only `--figure` draws: all differences at a glance, and each metric by category.
+    var chartsOnRequest: [Chart] {
+        var names = FileNames()
+        let overview = PageTestSet(whole: self).differencesChart(from: nil, isLimited: false)
+        var charts = overview.map { [Chart($0, path: names.path("overview"))] } ?? []
+        for metric in videoMetrics where content.testSet.categories.count > 1 {
+            charts.append(Chart(categoryChart(of: metric), path: names.path("categories-" + metric.id)))
+        }
+        return charts
+    }
+
+    private func categoryChart(of metric: MetricInfo) -> CategoryChart {
+        let scored = content.variants.filter { group($0, metric) != nil }
+        let rows = (content.testSet.categories.map(\.name) + [nil]).map { category in
+            CategoryChart.Row(
+                title: category.map(report.selection.title) ?? "All videos",
+                values: content.variants.map {
+                    group($0, metric, category).map { $0.summary.mean * metric.scale }
+                },
+                isTotal: category == nil)
+        }
+        return CategoryChart(
+            title: metric.title + " by category",
+            subtitle: ChartSubtitle(
+                "means over videos", labels: ChartSet.labels([metric.weights] + scored.map(\.namedWeights))),
+            axisTitle: metric.titleWithUnit,
+            description:
+                "Points: \(metric.title) of \(Phrase.quoted(scored.map(\.title))), by category and over all videos.",
+            series: content.variants.map { scored.contains($0) ? $0.title : "" }, rows: rows,
+            variants: scored.map(\.id))
     }
 }
 

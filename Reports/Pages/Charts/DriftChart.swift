@@ -56,16 +56,14 @@ struct DriftChart: Drawing {
     private let countsFrames: Bool
     private var panels: [Panel]
 
-    /// More bands would hide the lines.
-    private static let mostBands = 5
-
     /// - Parameter labels: say which weights are not the official ones.
     init(_ measure: FrameMeasure, _ report: Report, labels: [String]) {
         let metric = measure.metric
         let drifts = report.drifts.filter { $0.metric == metric.id }
         let motion = report.drifts.filter { $0.metric == FrameSeries.motionMetric }
         let estimates = drifts.flatMap(\.curve).map(\.value)
-        let hasBands = drifts.count <= Self.mostBands && estimates.contains { $0.interval != nil }
+        // Bands of several variants would overlap even where their paired difference is clear.
+        let hasBands = drifts.count == 1 && estimates.contains { $0.interval != nil }
         let ends = drifts.map { drift in
             "\(report.content.title(of: drift.variant)): \(NumberFormat.cell(drift.start, of: metric)) at the start, "
                 + "\(NumberFormat.cell(drift.end, of: metric)) at the end."

@@ -40,8 +40,11 @@ private struct Slice {
     }
 }
 
-/// One metric over the levels of an ordered factor, with confidence intervals: a line for each combination of the others.
-/// A model without the factor is a horizontal line.
+/// One metric over the levels of an ordered factor: a line for each combination of the others. A model without the factor is a
+/// horizontal line.
+///
+/// The bars are the intervals of the paired differences from the baseline, or else from the best variant. A bar misses the level
+/// of that variant exactly if the difference is significant.
 struct FactorCurve: Drawing {
     private struct Point {
         var variant: String
@@ -69,6 +72,8 @@ struct FactorCurve: Drawing {
     let subtitle: ChartSubtitle
     private let lines: [Line]
     private let constants: [Constant]
+    /// The value of the variant that the bars refer to; nil without bars.
+    private let referenceValue: Double?
 
     /// Returns nil if no line has two points.
     ///
@@ -77,6 +82,17 @@ struct FactorCurve: Drawing {
         self.metric = metric
         self.factor = factor
         factorTitle = report.design.titles[factor.name] ?? factor.name
+        let reference = Self.reference(in: metric, report)
+        let hasVideoScores = !report.content.setValues.contains { $0.metric == metric.id }
+        func pairedInterval(of variant: String) -> ClosedRange<Double>? {
+            guard hasVideoScores, let reference, reference.variantID != variant,
+                let test = report.test(VariantContrast(variant, against: reference.variantID), metric),
+                test.isTested,
+                let interval = test.intervalOfVerdict
+            else { return nil }
+            let level = reference.summary.mean
+            return (level + interval.lower) * metric.scale...(level + interval.upper) * metric.scale
+        }
         let slices = Slice.all(along: [factor], in: report.design)
         let all = slices.map { slice in
             let ids = Dictionary(slice.variants.map { ($0.levels[factor.name], $0.id) }) { first, _ in first }
@@ -87,7 +103,7 @@ struct FactorCurve: Drawing {
                 return Point(
                     variant: id, level: level.name, position: level.number ?? 0,
                     value: group.summary.mean * metric.scale,
-                    interval: group.interval.map { $0.lower * metric.scale...$0.upper * metric.scale })
+                    interval: pairedInterval(of: id))
             }
             return Line(title: slices.count > 1 ? slice.title : slice.variants[0].model, points: points)
         }.filter { !$0.points.isEmpty }
@@ -104,15 +120,41 @@ struct FactorCurve: Drawing {
 
         // Each line needs a colour. Neither kind may take them all.
         let colours = ChartStyle.light.count
-        let curves = all.filter { $0.points.count > 1 } + all.filter { $0.points.count == 1 }
-        lines = Array(curves.prefix(colours - min(others.count, colours / 2)))
+        lines = all.keepingLargest(colours - min(others.count, colours / 2)) { line in
+            let values = line.points.map(\.value)
+            let hasReference = line.points.contains { $0.variant == reference?.variantID }
+            return hasReference ? .infinity : (values.max() ?? 0) - (values.min() ?? 0)
+        }
         constants = Array(others.prefix(colours - lines.count))
+
+        var parts = ["means over videos"]
+        if let reference, lines.flatMap(\.points).contains(where: { $0.interval != nil }) {
+            referenceValue = reference.summary.mean * metric.scale
+            parts = [
+                "bars: paired \(report.confidence) intervals against the grey line, "
+                    + Self.name(of: reference.variantID, in: report)
+            ]
+        } else {
+            referenceValue = nil
+        }
+        if !constants.isEmpty { parts.append("dashed: not varied") }
         let shown = lines.count + constants.count
         let total = all.count + others.count
-        let omitted = total > shown ? "; \(shown) of \(total) lines" : ""
-        let dashed = constants.isEmpty ? "" : "; dashed: not varied"
-        let explanation = "with \(report.confidence) confidence intervals" + dashed + omitted
-        subtitle = ChartSubtitle(explanation, inCaption: "shown " + explanation, labels: labels)
+        if shown < total { parts.append("the \(shown) steepest of \(total) lines") }
+        subtitle = ChartSubtitle(parts.joined(separator: "; "), labels: labels)
+    }
+
+    /// The mean of the baseline that the user has named, or else the best or highest mean.
+    private static func reference(in metric: MetricInfo, _ report: Report) -> Aggregate? {
+        let means = report.design.variants.compactMap {
+            report.aggregates.group(variantID: $0.id, metric: metric.id)
+        }
+        return means.first { $0.variantID == report.content.statedBaseline }
+            ?? means.max { metric.sign * $0.summary.mean < metric.sign * $1.summary.mean }
+    }
+
+    private static func name(of variant: String, in report: Report) -> String {
+        VariantLabels(report.content.variants, report.design).shortName(of: variant, in: report)
     }
 
     var variants: [String]? { lines.flatMap(\.points).map(\.variant) + constants.map(\.variant) }
@@ -142,11 +184,14 @@ struct FactorCurve: Drawing {
         let points = lines.flatMap(\.points)
         let ends = points.compactMap(\.interval).flatMap { [$0.lowerBound, $0.upperBound] }
         let vertical = plot.drawVerticalAxis(
-            metric.titleWithUnit, covering: points.map(\.value) + ends + constants.map(\.value))
+            metric.titleWithUnit,
+            covering: points.map(\.value) + ends + constants.map(\.value)
+                + [referenceValue].compactMap(\.self))
+        if let y = referenceValue.map(vertical.position) { plot.canvas.line([(left, y), (right, y)], .axis) }
         let first = points.map(\.position).min() ?? 0
         let span = (points.map(\.position).max() ?? 1) - first
         func x(_ point: Point) -> Double {
-            left + 30 + (point.position - first) / span * (right - left - 60)
+            left + 30 + (point.position - first) / max(span, .leastNonzeroMagnitude) * (right - left - 60)
         }
         var labelEnd = -Double.infinity
         for point in points.uniqued(by: \.level).sorted(by: { $0.position < $1.position }) {
@@ -222,7 +267,7 @@ struct FactorHeatMap: Drawing {
         "\(metric.title) by \(names.title(of: rows)) and \(names.title(of: columns))" + metric.unitSuffix
     }
 
-    var description: String { "Heat map: \(title). The numbers are in the table above." }
+    var description: String { "Heat map: \(title)." }
 
     func draw(width canvasWidth: Double) -> Canvas {
         let rowTitles = [names.title(of: rows)] + rows.levels.map(\.name)

@@ -1,19 +1,18 @@
 import Analysis
 import Statistics
 
-/// A grid of values with their confidence intervals. Differences are better to the right; means have a numeric axis.
+/// Paired differences with their intervals: a row for each metric, and a panel for each comparison. Better is to the right, and
+/// each row has its own scale.
 struct IntervalChart: Drawing {
     struct Point {
         var metric: MetricInfo
         var value: Double
         var interval: Interval?
         var text: String
-        /// Colours the point; nil for a plain one.
+        /// Colours the point. A difference that was not tested has none, and shows only its text.
         var verdict: Verdict?
-        /// Of equivalence, for a difference.
+        /// Of equivalence.
         var margin: Double?
-        /// Without a test, a difference has only its text.
-        var hasMarker = true
 
         fileprivate var ends: [Double] { [interval?.lower ?? value, interval?.upper ?? value] }
     }
@@ -24,11 +23,10 @@ struct IntervalChart: Drawing {
     var panels: [String]
     /// By row and panel.
     var points: [[Point?]]
-    /// By panel; nil for a chart of means.
-    var contrasts: [VariantContrast]?
+    /// By panel.
+    var comparisons: [VariantContrast]
 
-    /// Differences have a line at zero and one scale for each row. Means have one scale for each panel.
-    private var showsDifferences: Bool { contrasts != nil }
+    var contrasts: [VariantContrast]? { comparisons }
 
     private static let narrowestPanel = 150.0
     private static let gap = 22.0
@@ -40,9 +38,8 @@ struct IntervalChart: Drawing {
         var shape: Int
         var meaning: String
 
-        init(_ verdict: Verdict?) {
+        init(_ verdict: Verdict) {
             switch verdict {
-            case nil: self.init(colour: 0, shape: 0, meaning: "")
             case .better: self.init(colour: 0, shape: 2, meaning: "better")
             case .worse: self.init(colour: 1, shape: 3, meaning: "worse")
             case .higher, .lower: self.init(colour: 3, shape: 3, meaning: "higher or lower")
@@ -58,7 +55,7 @@ struct IntervalChart: Drawing {
         }
     }
 
-    var description: String { showsDifferences ? "\(title): \(Phrase.list(panels))." : title + "." }
+    var description: String { "\(title): \(Phrase.list(panels))." }
 
     /// Panels that do not fit beside each other go below.
     func draw(width: Double) -> Canvas {
@@ -105,41 +102,14 @@ struct IntervalChart: Drawing {
     ) {
         let middle = (span.lowerBound + span.upperBound) / 2
         let bottom = top + 8 + rowHeight * Double(rows.count)
-        if showsDifferences {
-            canvas.line([(middle, top + 10), (middle, bottom)], .axis)
-            // A row of differences says itself if it has no better side.
-            let hasBetterSide = points.contains { $0[panel]?.metric.measuresQuality == true }
-            canvas.text(
-                hasBetterSide ? "← worse" : "← lower", x: middle - 5, y: bottom + 14, anchor: .end,
-                style: .muted)
-            canvas.text(hasBetterSide ? "better →" : "higher →", x: middle + 5, y: bottom + 14, style: .muted)
-        } else {
-            drawAxis(scale(ofMeansIn: panel, span), at: bottom + 2, on: &canvas)
-        }
+        canvas.line([(middle, top + 10), (middle, bottom)], .axis)
+        // A row says itself if it has no better side.
+        let hasBetterSide = points.contains { $0[panel]?.metric.measuresQuality == true }
+        canvas.text(
+            hasBetterSide ? "← worse" : "← lower", x: middle - 5, y: bottom + 14, anchor: .end, style: .muted)
+        canvas.text(hasBetterSide ? "better →" : "higher →", x: middle + 5, y: bottom + 14, style: .muted)
         for row in rows.indices {
             draw(row, panel, in: span, y: top + rowHeight * (Double(row) + 0.5) + 13, on: &canvas)
-        }
-    }
-
-    /// In the units of the tables.
-    private func scale(ofMeansIn panel: Int, _ span: ClosedRange<Double>) -> Scale {
-        let values = points.compactMap { $0[panel] }.flatMap { point in
-            point.ends.map { $0 * point.metric.scale }
-        }
-        return Scale(covering: values, includeZero: false, start: span.lowerBound, end: span.upperBound)
-    }
-
-    private func drawAxis(_ scale: Scale, at y: Double, on canvas: inout Canvas) {
-        canvas.line([(scale.start, y), (scale.end, y)], .axis)
-        // A narrow panel has no room for a number at every tick.
-        let widest = scale.ticks.map { ChartStyle.width(of: scale.label($0)) }.max() ?? 0
-        let spacing = scale.position(scale.lower + scale.step) - scale.start
-        let stride = max(1, Int(((widest + 6) / max(1, spacing)).rounded(.up)))
-        for (index, tick) in scale.ticks.enumerated() {
-            let x = scale.position(tick)
-            canvas.line([(x, y), (x, y + 4)], .axis)
-            guard index.isMultiple(of: stride) else { continue }
-            canvas.text(scale.label(tick), x: x, y: y + 16, anchor: .middle, style: .muted)
         }
     }
 
@@ -152,8 +122,7 @@ struct IntervalChart: Drawing {
     }
 
     private func legendEntries(width: Double) -> [LegendEntry] {
-        guard showsDifferences else { return [] }
-        let drawn = points.joined().compactMap(\.self).filter(\.hasMarker)
+        let drawn = points.joined().compactMap(\.self).filter { $0.verdict != nil }
         let used = Verdict.allCases.filter { verdict in drawn.contains { $0.verdict == verdict } }
         var entries = used.map { Style($0) }.uniqued(by: \.meaning).map {
             LegendEntry(text: $0.meaning, style: $0)
@@ -186,14 +155,12 @@ struct IntervalChart: Drawing {
     ) {
         canvas.line([(span.lowerBound, y), (span.upperBound, y)], .grid)
         guard let point = points[row][panel] else { return }
-        guard point.hasMarker else {
+        guard let verdict = point.verdict else {
             let middle = (span.lowerBound + span.upperBound) / 2
             return canvas.text(point.text, x: middle + 5, y: y - 8, style: .value)
         }
-        let axis = showsDifferences ? nil : scale(ofMeansIn: panel, span)
         let reach = points[row].compactMap(\.self).flatMap { $0.ends + [$0.margin ?? 0] }.map(abs).max() ?? 0
         func x(_ value: Double) -> Double {
-            if let axis { return axis.position(value * point.metric.scale) }
             let fraction = reach > 0 ? 0.5 + point.metric.sign * value / reach / 2 : 0.5
             return span.lowerBound + fraction * (span.upperBound - span.lowerBound)
         }
@@ -202,12 +169,12 @@ struct IntervalChart: Drawing {
                 x: x(-margin), y: y - 6, width: x(margin) - x(-margin), height: 12,
                 colour: Style(.equivalent).colour, opacity: 0.15)
         }
-        let style = Style(point.verdict)
+        let style = Style(verdict)
         let centre = x(point.value)
         canvas.line(point.ends.map { (x($0), y) }, .curve(style.colour))
         canvas.marker(shape: style.shape, colour: style.colour, x: centre, y: y, radius: 4)
         // The text of a difference stays clear of the line at zero.
-        let isNearZero = showsDifferences && abs(centre - x(0)) < 30
+        let isNearZero = abs(centre - x(0)) < 30
         let isLeft = centre <= x(0)
         canvas.text(
             point.text, x: isNearZero ? centre + (isLeft ? -5 : 5) : centre, y: y - 8,

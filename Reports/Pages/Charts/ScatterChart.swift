@@ -20,8 +20,6 @@ struct ScatterChart: Drawing {
     var front: [Int]
     var colours: [String]
     var shapes: [String]
-    /// Places of the points that get their names; nil for those of the front.
-    var named: [Int]?
     var variants: [String]?
 
     func draw(width: Double) -> Canvas {
@@ -54,14 +52,13 @@ struct ScatterChart: Drawing {
     /// Points are named beside them, above or below where names would meet.
     private func drawNames(_ positions: [(x: Double, y: Double)], on canvas: inout Canvas) {
         var taken: [(left: Double, right: Double, y: Double)] = []
-        for index in named ?? front {
+        for index in front {
             let (x, y) = positions[index]
             let width = ChartStyle.width(of: points[index].name, size: 11) + 4
             let isLate = x + 10 + width > canvas.width - 30
             let left = isLate ? x - 10 - width : x + 10
             // A front falls to the right: the free side is above it, and below where names stand to the left.
-            let around = [y - 9, y + 17, y - 23, y + 31, y - 37].map { isLate ? 2 * y + 8 - $0 : $0 }
-            let heights = named == nil ? around : [y + 4] + around
+            let heights = [y - 9, y + 17, y - 23, y + 31, y - 37].map { isLate ? 2 * y + 8 - $0 : $0 }
             let free = heights.first { candidate in
                 !taken.contains { $0.left < left + width && left < $0.right && abs($0.y - candidate) < 13 }
             }

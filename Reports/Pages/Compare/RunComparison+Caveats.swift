@@ -21,27 +21,29 @@ extension RunComparison {
         return
             (sentences(of: run, titles: pairs.map(\.variantID))
             + sentences(of: baselineRun, titles: pairs.map(\.baseline))).uniqued()
-            + pairs.compactMap(lessMotion)
+            + pairs.compactMap { motionLine(of: $0)?.text().withCapital }
     }
 
-    /// Says which leads a significant loss of motion may explain.
-    private func lessMotion(in pair: Pair) -> String? {
-        func difference(in metric: MetricInfo) -> Double? {
-            finding(of: pair, in: metric).flatMap { $0.assessment.verdict.isDifference ? $0.difference : nil }
+    private func motionLine(of pair: Pair) -> MotionLine? {
+        let shown = shown(pair)
+        let names =
+            shown.variantID == shown.baseline ? ["first", "second"] : [shown.variantID, shown.baseline]
+        let motions = run.motionMetrics.compactMap { metric in
+            finding(of: pair, in: metric).map { MotionLine.Win.Motion(metric: metric, test: $0.assessment) }
         }
-        let metrics = run.content.metrics
-        guard let motion = metrics.filter(\.measuresMotion).lazy.compactMap(difference).first else {
-            return nil
+        let contrast = VariantContrast(pair.variantID, against: pair.baseline)
+        let wins = run.content.metrics.compactMap { metric -> MotionLine.Win? in
+            switch finding(of: pair, in: metric)?.verdict {
+            case .better:
+                MotionLine.Win(
+                    metric: metric, contrast: contrast, winner: names[0], loser: names[1], motions: motions)
+            case .worse:
+                MotionLine.Win(
+                    metric: metric, contrast: contrast.reversed, winner: names[1], loser: names[0],
+                    motions: motions.map { MotionLine.Win.Motion(metric: $0.metric, test: $0.test.reversed) })
+            default: nil
+            }
         }
-        let flattered = metrics.filter {
-            $0.favoursStaticVideos && $0.sign * (difference(in: $0) ?? 0) * motion < 0
-        }
-        guard !flattered.isEmpty else { return nil }
-
-        let names = shown(pair)
-        let name = motion < 0 ? names.variantID : names.baseline
-        let scope =
-            names.variantID == names.baseline ? " in the \(motion < 0 ? "first" : "second") experiment" : ""
-        return "“\(name)” moves less\(scope), which flatters \(Phrase.names(flattered))."
+        return MotionLine(wins)
     }
 }

@@ -6,7 +6,6 @@ package struct ResultOutline {
     package struct Plan {
         package var mayStopEarly = true
         package var mayShowPublishedTables = true
-        package var generatesSeveralVariants = true
         package var hasVideos = false
         /// A lower bound, because a folder may lack some samples.
         package var fewestVideos = 0
@@ -68,7 +67,6 @@ package struct ExcerptRegistry {
         case twoSettings = "variants that differ in two settings"
         case tradeOff = "variants that differ in a setting, dynamic degree, and a metric of consistency"
         case knownSettings = "a model with settings"
-        case generatedVariants = "at least two variants whose videos the plan generates"
         case stoppingRule = "`until_decided` and at least two variants"
         case distributionMetric = "a distribution metric, such as FVD"
         case videoMetric = "a metric with values for single videos, unlike FVD"
@@ -101,7 +99,6 @@ package struct ExcerptRegistry {
             case .twoSettings: outline.design.variedSettings.count > 1
             case .tradeOff: TradeOff.isPossible(in: outline.design, with: outline.metrics)
             case .knownSettings: !SettingsSummary(outline.variants, outline.design).section.isEmpty
-            case .generatedVariants: outline.plan.generatesSeveralVariants && Need.variants.isMet(by: outline)
             case .stoppingRule: outline.plan.mayStopEarly && Need.variants.isMet(by: outline)
             case .distributionMetric: outline.videoMetrics.count < outline.metrics.count
             case .videoMetric: !outline.videoMetrics.isEmpty
@@ -155,7 +152,7 @@ package struct ExcerptRegistry {
 
     package var tables: [Entry] {
         func entry(_ section: any ReportSection.Type, _ names: [String], _ need: Need? = nil) -> Entry {
-            Entry(names: names, need: need) { section.init(context: $0).blocks }
+            Entry(names: names, need: need) { section.init(context: $0).namedTables }
         }
         return [
             // It spans all test sets, so `SelectedResults` builds it.
@@ -176,7 +173,7 @@ package struct ExcerptRegistry {
             entry(StoppingSection.self, ["stopping"], .stoppingRule),
             entry(IntervalSection.self, ["intervals"]),
             Entry(names: ["means-over-frames"], need: .videoMetric) {
-                IntervalSection(context: $0).termWeightedMeans
+                IntervalSection(context: $0).meansOverFrames
             },
             entry(DistributionSection.self, ["distribution-metrics"], .distributionMetric),
             entry(WorstCaseSection.self, ["worst-cases"]),
@@ -205,7 +202,6 @@ package struct ExcerptRegistry {
         let metrics = outline.metrics.map(\.id)
         let curves = outline.metrics.compactMap(\.frameCurve)
         let measures = videoMetrics + curves.compactMap(\.quantity?.id) + [FrameMeasure.motion.id]
-        let setMetrics = metrics.filter { !videoMetrics.contains($0) }
         return [
             Entry(names: [FrameFigure.name, "main", "first-page", "overview"] + names("drift", measures)),
             Entry(names: ["curve-isim"], need: .noVideos),
@@ -216,8 +212,6 @@ package struct ExcerptRegistry {
                 names: ["grid"] + names("grid", outline.metrics.filter(\.favoursStaticVideos).map(\.id)),
                 need: .tradeOff),
             Entry(names: names("checkpoints", metrics), need: .checkpoints),
-            Entry(names: names("cost", metrics), need: .generatedVariants),
-            Entry(names: ["extrapolation"] + names("extrapolation", setMetrics), need: .distributionMetric),
         ]
     }
 

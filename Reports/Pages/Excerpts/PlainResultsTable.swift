@@ -23,7 +23,11 @@ struct PlainResultsTable {
     init(_ results: SelectedResults, name: String) {
         self.results = results
         self.name = name
-        let main = MainTable(whole: results.sources, design: results.design)
+        let shown = Set(results.parts.flatMap(\.context.content.variants).map(\.id))
+        // An ablation compares its own rows, even if the baseline of the experiment is a rival.
+        let main = MainTable(whole: results.sources, design: results.design) { variant in
+            name != "ablation" || shown.contains(variant.id) || results.wholeDesign.isInAblation(variant.id)
+        }
         self.main = main
         measures = main.measures.filter { measure in
             main.variants.contains { main.result(measure, $0) != nil }

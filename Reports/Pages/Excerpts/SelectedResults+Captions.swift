@@ -36,6 +36,12 @@ extension SelectedResults {
             facts.append("(n=…): only so many videos have a value.")
         }
         facts += perTestSet { $0.unequalCounts + $0.caveatSentences(layout.scope, except: \.isProtocol) }
+        facts += perTestSet { context in
+            let testSet = PageTestSet(
+                nil, context, metrics: shown(in: context), shownVariants: context.content.variants,
+                labels: VariantLabels(context.content.variants, context.design))
+            return [testSet.motionLineOfPlainTable?.text(isBrief: true).withCapital].compactMap(\.self)
+        }
         let details = perTestSet { context in
             context.caveatSentences(layout.scope) { !$0.isProtocol }
                 + context.missingDeviations(in: shown(in: context))

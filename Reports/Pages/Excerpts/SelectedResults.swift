@@ -71,7 +71,7 @@ package struct SelectedResults {
 
 extension SelectedResults {
     package var tableNames: [String] {
-        let details = parts.flatMap { DetailsPage(context: $0.context).document.tablesByName.map(\.name) }
+        let details = parts.flatMap { DetailsPage(context: $0.context).namedTables.tablesByName.map(\.name) }
         return details.uniqued() + [FirstPage.tableName]
     }
 
@@ -103,8 +103,10 @@ extension SelectedResults {
 
     /// Only the ablated model beside the real clips and controls, unless the user has chosen the rows.
     private var withoutRivals: SelectedResults {
-        guard selection.variants == nil, let full = wholeDesign.fullModelAmongRivals else { return self }
-        let modelVariantIDs = wholeDesign.variants.filter { $0.model == full.model }.map(\.id)
+        let modelVariantIDs = wholeDesign.variants.map(\.id).filter(wholeDesign.isInAblation)
+        guard selection.variants == nil, modelVariantIDs.count < wholeDesign.variants.count else {
+            return self
+        }
         var narrowed = selection
         narrowed.variants = allVariants.filter { modelVariantIDs.contains($0.id) || !$0.competes }.map(\.id)
         let ablated = testSets.filter { testSet in
@@ -135,10 +137,12 @@ extension SelectedResults {
     /// The charts of the first test set, by the names of their files. That of the first page is `main`.
     package var charts: [(name: String, figure: ChartFigure)] {
         let part = parts[0]
-        let named = part.context.charts.all.map { chart in
+        let all = part.context.charts.inDetails + part.context.chartsOnRequest
+        let named = all.map { chart in
             (FileSlug.text(String(chart.path.dropFirst("assets/".count).dropLast(".svg".count))), chart)
         }
-        let main = FirstPage(part.context).chart.map { [("main", $0)] } ?? []
+        // The page of a single model may have no chart.
+        let main = (FirstPage(part.context).chart ?? all.first).map { [("main", $0)] } ?? []
         return (main + named).map {
             ($0, figure(of: $1.drawing, named: $0))
         }

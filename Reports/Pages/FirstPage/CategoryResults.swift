@@ -26,9 +26,7 @@ struct CategoryResults {
         var pValues: [String: Double] = [:]
 
         /// Whether the change is an improvement on average, or a rise in a metric without a better direction.
-        var isGain: Bool { !showsLosses && change != nil && metric.sign * (mean(in: nil) ?? 0) > 0 }
-        /// Whether its largest loss is of interest, whatever its mean is.
-        var showsLosses = false
+        var isGain: Bool { change != nil && metric.sign * (mean(in: nil) ?? 0) > 0 }
 
         func mean(in category: String?) -> Double? {
             Summary(samples.filter { category == nil || $0.category == category }.map(\.value))?.mean
@@ -40,7 +38,7 @@ struct CategoryResults {
 
     /// With fewer samples, a category cannot be told from the rest.
     private static let fewestSamples = 3
-    static let mostRows = 24
+    private static let mostRows = 24
     private static let mostColumns = 6
     private static let mark = "◆"
 
@@ -169,28 +167,20 @@ struct CategoryResults {
         let scope = category
         let name = testSet.name(metric)
         var title =
-            "\(name.withCapital)\(testSet.competitorIDs.count > 1 ? " of \(testSet.labels[column.variantID])" : "") is "
+            "\(name.withCapital)\(testSet.competitorIDs.count > 1 ? " of \(testSet.name(of: column.variantID))" : "") is "
             + "\(mean < overall ? "low" : "high") in the category \(scope):"
         if let change = column.change {
             let subject =
-                change.step?.component.map { "Removing \($0)" } ?? testSet.labels[change.variant]
-            let isLoss = metric.sign * mean < 0
-            var verb = isLoss ? "lowers" : "raises"
-            if metric.measuresQuality {
-                let loss = change.step?.component == nil ? "loses" : "hurts"
-                let gain = change.step?.component == nil ? "gains" : "improves"
-                verb = isLoss ? loss : gain
-            }
-            title =
-                abs(mean) > abs(overall) || mean * overall < 0
-                ? "\(subject) \(verb) \(name) especially in the category \(scope):"
-                : "\(subject) changes \(name) less in the category \(scope):"
+                change.step?.component.map { "Removing \($0)" }
+                ?? "Going from \(testSet.name(of: change.baseline)) to \(testSet.name(of: change.variant))"
+            let degree = mean * overall < 0 ? "the other way" : abs(mean) > abs(overall) ? "more" : "less"
+            title = "\(subject) changes \(name) \(degree) in the category \(scope):"
         }
         return Finding(
             kind: .category, title: title,
             text:
                 "\(text(mean, in: column)) there, against \(text(overall, in: column)) over all categories.",
-            metric: metric, claims: [claim(about: category, in: column)])
+            claims: [claim(about: category, in: column)])
     }
 
     /// The column that orders the table and chooses the videos.
@@ -205,33 +195,6 @@ struct CategoryResults {
         let candidates = columns.filter { $0.metric == wanted }
         let planned = candidates.filter { $0.change?.step != nil }
         return (planned.isEmpty ? candidates : planned).max { overallSize($0) < overallSize($1) }
-    }
-
-    /// The differences behind the finding in which one sample loses most; nil if no finding is about the quality of single videos.
-    func columnWithLargestLoss(among findings: [Finding]) -> Column? {
-        let losses = findings.flatMap { finding -> [(VariantContrast, MetricInfo)] in
-            let leads = finding.leads.filter {
-                finding.kind == .effect && $0.metric == finding.metric && $0.metric.measuresQuality
-            }
-            return leads.map { ($0.contrast.reversed, $0.metric) }
-                + [finding.largeLosses].compactMap { $0.map { ($0.contrast, $0.metric) } }
-        }
-        let candidates = losses.filter { testSet.shows($0.0) }.flatMap { contrast, metric in
-            zip(contrast.baselines, contrast.variants).compactMap { baseline, variant in
-                column(
-                    metric,
-                    PageTestSet.Change(
-                        from: baseline, to: variant, step: testSet.design.step(from: baseline, to: variant)))
-            }
-        }
-        func largestLoss(_ column: Column) -> Double {
-            let loss = column.samples.map { -column.metric.sign * $0.value }.max() ?? 0
-            return column.metric.size(
-                of: max(0, loss), from: testSet.mean(column.variantID, column.metric) ?? 0)
-        }
-        var chosen = candidates.max { largestLoss($0) < largestLoss($1) }
-        chosen?.showsLosses = true
-        return chosen
     }
 
     private func overallSize(_ column: Column) -> Double {
@@ -249,35 +212,28 @@ struct CategoryResults {
 extension CategoryResults {
     private var isOfOneModel: Bool { testSet.competitorIDs.count == 1 }
 
-    /// The leading column, those of its kind and one for each other model, in the order of the main table.
-    private func shownColumns(beside leading: Column) -> [Column] {
-        // A row has one N, so all columns need the same samples.
-        let alike = columns.filter {
+    /// The columns that the table would have if it had room for all. A row has one N, so they need the same samples.
+    private func columns(like leading: Column) -> [Column] {
+        columns.filter {
             isOfOneModel
                 || $0.metric == leading.metric && testSet.haveSameBlock($0.variantID, leading.variantID)
         }
-        if isOfOneModel {
-            guard !hasFewCategories else { return alike }
-            // The table cannot be turned, so it keeps the metrics that matter most.
-            let wanted =
-                [leading.metric] + alike.filter { !$0.distinct.isEmpty }.map(\.metric)
-                + alike.map(\.metric).usualFirst
-            let fitting = wanted.uniqued().prefix(Self.mostColumns)
-            return alike.filter { fitting.contains($0.metric) }
+    }
+
+    /// The leading column, those with a distinct category, and the largest differences or the main metrics.
+    private func fitting(_ all: [Column], beside leading: Column) -> [Column] {
+        // The table of one model is turned if it has few categories.
+        guard !isOfOneModel || !hasFewCategories else { return all }
+        func isLeading(_ column: Column) -> Bool {
+            column.metric == leading.metric && column.variantID == leading.variantID
+                && column.change == leading.change
         }
-        guard let first = leading.change else {
-            let others = alike.filter { $0.metric != leading.metric || $0.variantID != leading.variantID }
-            let omitted = others.dropFirst(Self.mostColumns - 1)
-            return alike.filter { column in
-                !omitted.contains { $0.metric == column.metric && $0.variantID == column.variantID }
-            }
+        let usual = all.map(\.metric).usualFirst
+        return all.keepingLargest(Self.mostColumns) { column in
+            if isLeading(column) { return .infinity }
+            if !column.distinct.isEmpty { return .greatestFiniteMagnitude }
+            return isOfOneModel ? -Double(usual.firstIndex(of: column.metric) ?? 0) : overallSize(column)
         }
-        let ofItsKind = alike.filter { ($0.change?.step == nil) == (first.step == nil) }
-        let preferred = [first] + ofItsKind.sorted { overallSize($0) > overallSize($1) }.compactMap(\.change)
-        let chosen = testSet.selection(
-            of: alike.compactMap(\.change), preferring: preferred)
-        let fitting = ([first] + chosen).uniqued().prefix(Self.mostColumns)
-        return alike.filter { $0.change.map(fitting.contains) == true }
     }
 
     /// The categories from the worst to the best.
@@ -307,33 +263,6 @@ extension CategoryResults {
         var gap: String { "… " + CountText.text(omitted, "more category", "more categories") }
     }
 
-    /// The means of all variants in the rows of the table; nil without categories.
-    func chart(led leading: Column) -> CategoryChart? {
-        let categories = Rows(order(in: leading))
-        guard categories.first.count > 1 else { return nil }
-        let metric = leading.metric
-        let variants = testSet.variants.filter { testSet.mean($0.id, metric) != nil }
-        func row(_ category: String?) -> CategoryChart.Row {
-            let means = variants.map { testSet.context.grid[$0.id, metric, category]?.mean }
-            return CategoryChart.Row(
-                title: category.map(testSet.context.report.selection.title) ?? "All",
-                values: means.map { mean in mean.map { $0 * metric.scale } }, isTotal: category == nil)
-        }
-
-        var rows = categories.first.map(row)
-        if categories.omitted > 0 { rows.append(CategoryChart.Row(title: categories.gap, values: [])) }
-        rows += categories.last.map(row) + [row(nil)]
-
-        // The axis covers only the means, so any gap looks large.
-        let mayBeChance = isOfOneModel && leading.distinct.isEmpty
-        let explanation = mayBeChance ? "means over videos; the gaps may be chance" : "means over videos"
-        return CategoryChart(
-            title: metric.title + " by category",
-            subtitle: ChartSubtitle(explanation, labels: testSet.chartLabels),
-            axisTitle: metric.titleWithUnit, description: metric.title + " by category",
-            series: variants.map { testSet.labels[$0.id] }, rows: rows, variants: variants.map(\.id))
-    }
-
     /// Empty without categories, or without scores of single videos.
     ///
     /// - Parameter details: the address of the tables of all metrics and categories.
@@ -344,7 +273,8 @@ extension CategoryResults {
         let counts = Dictionary(grouping: leading.samples, by: \.category).mapValues(\.count)
         let categories = Rows(ordered)
 
-        let shown = shownColumns(beside: leading)
+        let candidates = columns(like: leading)
+        let shown = fitting(candidates, beside: leading)
         let changes = shown.compactMap(\.change)
         let baselines = changes.map(\.baseline)
         let base =
@@ -370,31 +300,19 @@ extension CategoryResults {
         if shown.flatMap(\.distinct).contains(where: (categories.first + categories.last).contains) {
             note.append(.text("\(Self.mark) Significantly different from the other categories. "))
         }
-        let showsEverything =
-            isOfOneModel && categories.omitted == 0 && shown.count == testSet.context.videoMetrics.count
-        let further = showsEverything ? "a chart for each metric" : "every metric by category"
-        if let details { note += ["The ", .reference("details", to: details), .text(" have \(further).")] }
+        if shown.count < candidates.count {
+            let noun = isOfOneModel ? "metrics" : "comparisons, the largest,"
+            note.append(.text("Only \(shown.count) of \(candidates.count) \(noun) are shown. "))
+        }
+        if let details { note.append(.reference("Every metric by category", to: details)) }
         let table = Table(
             "main-categories", title: [.text(subject(leading, base: base))],
             columns: Table.texts("Category")
                 + Table.numbers(["Samples"] + all.map { title(of: $0, beside: changes) }),
             rows: rows + [row(nil)], groupStarts: [rows.count], note: note)
 
-        guard isOfOneModel else {
-            return [
-                .paragraph(finding?.spans ?? [.text(conclusion(leading, ordered: ordered))]), .table(table),
-            ]
-        }
-        let distinct = shown.filter { !$0.distinct.isEmpty }
-        guard !distinct.isEmpty else {
-            return [
-                .paragraph([.text("Even large gaps below may be chance: \(doubt)")]), .table(fitted(table)),
-            ]
-        }
-        let scopes = distinct.map { "\(testSet.name($0.metric)) in \(Phrase.list($0.distinct))" }
-        let verdict =
-            "Significantly different from the other categories: \(scopes.joined(separator: "; ")). Other gaps below may be chance."
-        return [.paragraph([.text(verdict)]), .list(distinct.map(extremes)), .table(fitted(table))]
+        let statement = finding.map { [Block.paragraph($0.spans)] } ?? []
+        return statement + [.table(isOfOneModel ? fitted(table) : table)]
     }
 
     /// Whether a table of one model with a column for each category, and one for all, fits the page.
@@ -414,47 +332,12 @@ extension CategoryResults {
             groupStarts: [1], note: table.note)
     }
 
-    /// Where one model is strongest and weakest in a metric.
-    private func extremes(in column: Column) -> [Span] {
-        let title = Span.strong(testSet.name(column.metric).withCapital + ":")
-        let ties = order(in: column).grouped { text(column.mean(in: $0), in: column) }
-        guard ties.count > 1 else {
-            return [title, .text(" \(text(column.mean(in: nil), in: column)) in every category.")]
-        }
-        func scope(_ tied: [String]) -> String {
-            let names =
-                tied.count > 4
-                ? "\(tied.count) categories alike" : Phrase.list(tied)
-            return "in \(names) (\(text(column.mean(in: tied[0]), in: column)))"
-        }
-
-        let top = scope(ties[ties.count - 1])
-        let bottom = scope(ties[0])
-        return [
-            title,
-            .text(
-                column.metric.measuresQuality
-                    ? " best \(top), worst \(bottom)." : " highest \(top), lowest \(bottom)."),
-        ]
-    }
-
-    /// Why the table has no mark.
-    private var doubt: String {
-        if columns.contains(where: { !$0.pValues.isEmpty }) {
-            return "no category differs significantly from the others."
-        }
-        if testSet.content.stopping != nil {
-            return "categories are not tested after stopping early."
-        }
-        return "the categories have too few samples for a test."
-    }
-
     private func title(of column: Column, beside changes: [PageTestSet.Change]) -> String {
         if isOfOneModel {
             return column.metric.title + column.metric.direction.arrow
         }
         return column.change.map { testSet.title(of: $0, beside: changes) }
-            ?? testSet.labels[column.variantID]
+            ?? testSet.name(of: column.variantID)
     }
 
     private func subject(_ leading: Column, base: Column?) -> String {
@@ -464,42 +347,8 @@ extension CategoryResults {
                 ? "Means by category, sorted by \(testSet.name(leading.metric))." : "\(name) by category."
         }
         guard let base else { return "Differences in \(testSet.name(leading.metric))." }
-        var others = "the differences from it"
-        if leading.change?.step?.component != nil, testSet.design.fullModelAmongRivals == nil {
-            others = "its change when one component is removed"
-        }
-        if testSet.reference == .previous {
-            others = "its change as the components are removed one after another"
-        }
-        return "\(name) of \(testSet.labels[base.variantID]), and \(others)."
-    }
-
-    private func conclusion(_ leading: Column, ordered: [String]) -> String {
-        guard !testSet.isEmptyAblation else { return doubt.withCapital }
-        let category = leading.isGain ? ordered[ordered.count - 1] : ordered[0]
-        let extreme =
-            testSet.largestChange(in: leading, startsSentence: true)
-            ?? "\(testSet.name(leading.metric).withCapital) is \(leading.metric.sign > 0 ? "lowest" : "highest")"
-        return "\(extreme) in the category \(category), but this may be chance: \(doubt)"
-    }
-}
-
-extension PageTestSet {
-    /// Whether the model does not depend on the components, so that no change may be called an effect.
-    var isEmptyAblation: Bool { content.variants.standInFacts.contains { $0.kind == .emptyAblation } }
-
-    /// `Removing S.Cond hurts most`; nil for a column of scores.
-    func largestChange(in column: CategoryResults.Column, startsSentence: Bool) -> String? {
-        guard let change = column.change else { return nil }
-        let isQuality = column.metric.measuresQuality
-        guard let component = change.step?.component else {
-            let side = isQuality ? (gain: "ahead of", loss: "behind") : (gain: "above", loss: "below")
-            return
-                "\(labels[change.variant]) is furthest \(column.isGain ? side.gain : side.loss) \(labels[change.baseline])"
-        }
-        let verb =
-            isQuality ? (gain: "helps", loss: "hurts") : (gain: "raises the value", loss: "lowers the value")
-        return
-            "\(startsSentence ? "Removing" : "removing") \(component) \(column.isGain ? verb.gain : verb.loss) most"
+        let isRemoval = testSet.labels.isAblation && leading.change?.step?.component != nil
+        let others = isRemoval ? "its change with each removal" : "the differences from it"
+        return "\(name) of \(testSet.name(of: base.variantID)), and \(others)."
     }
 }

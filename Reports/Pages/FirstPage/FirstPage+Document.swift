@@ -20,43 +20,23 @@ extension FirstPage {
 
     /// The largest first.
     private func effects(in testSet: PageTestSet) -> [Finding] {
-        let ownFindings = findings.filter {
-            $0.testSet == testSet.name && ($0.metric != nil || $0.kind == .saving)
-        }
-        return ownFindings.sorted { $0.size > $1.size }
+        findings.filter { $0.testSet == testSet.name && $0.kind == .effect }.sorted { $0.size > $1.size }
     }
 
     private func leadingColumn(of results: CategoryResults) -> CategoryResults.Column? {
-        let metrics = effects(in: results.testSet).compactMap(\.metric)
-        return results.leadingColumn(
-            preferring: metrics.first(where: results.testSet.context.videoMetrics.contains))
+        let videoMetrics = results.testSet.context.videoMetrics
+        let effects = effects(in: results.testSet)
+        let leads = effects.compactMap(\.largestLead) + effects.flatMap(\.leads)
+        return results.leadingColumn(preferring: leads.map(\.metric).first(where: videoMetrics.contains))
     }
 
     /// nil on the page of a single test set.
     var featuredTestSet: String? { (featured?.testSet ?? testSets.upToDate[0]).name }
 
-    var chart: Chart? {
-        guard let featured else { return nil }
-        if featured.testSet.competitorIDs.count == 1,
-            let byCategory = leadingColumn(of: featured).flatMap(featured.chart)
-        {
-            return Chart(byCategory, path: PageTestSet.chartPath)
-        }
-        return featured.testSet.chart(for: effects(in: featured.testSet))
-    }
+    var chart: Chart? { featured.flatMap { $0.testSet.chart(for: effects(in: $0.testSet)) } }
 
     package var sideBySide: SideBySide? {
-        guard let featured else { return nil }
-        let hasRivals = featured.testSet.design.fullModelAmongRivals != nil
-        let ownFindings = findings.filter {
-            $0.testSet == featured.testSet.name && (!hasRivals || $0.factor?.kind == .component)
-        }
-        // Other pages show a typical sample of each category.
-        let showsLoss =
-            featured.testSet.design.steps.contains { $0.component != nil }
-            || ownFindings.contains { $0.largeLosses != nil }
-        let ofFinding = showsLoss ? featured.columnWithLargestLoss(among: ownFindings) : nil
-        return featured.testSet.sideBySide(by: ofFinding ?? leadingColumn(of: featured))
+        featured.flatMap { $0.testSet.sideBySide(by: leadingColumn(of: $0)) }
     }
 }
 
@@ -72,9 +52,8 @@ extension FirstPage {
 
     func document(chart: Chart?, animation: Animation?, links: Links) -> Document {
         var blocks: [Block] = [.heading(1, title), .paragraph(Self.opening(testSets))]
-        let (opening, later) = aroundTable(
-            findings.filter { $0.part != .categories && !isBelowPaperTable($0) })
-        if !opening.isEmpty { blocks.append(.list(opening.map(\.spans))) }
+        let lines = findings.filter { $0.part != .categories && !isBelowPaperTable($0) }
+        if !lines.isEmpty { blocks.append(.list(lines.map(\.spans))) }
 
         if let reproduction {
             blocks += reproduction.blocks(links) { testSet in
@@ -82,15 +61,8 @@ extension FirstPage {
             }
         }
         blocks += tableBlocks(links)
-        if !later.isEmpty { blocks.append(.list(later.map(\.spans))) }
         blocks += testSets.flatMap(\.totals).map(Block.paragraph)
         blocks += mainEffects.flatMap(\.blocks)
-
-        let isByCategory = chart?.drawing is CategoryChart
-        if let chart, !isByCategory {
-            blocks.append(.figure(path: chart.path, alternative: chart.description, caption: []))
-        }
-        blocks += categoryBlocks(chart: isByCategory ? chart : nil, links)
 
         if let animation {
             let videos = animation.videos
@@ -99,34 +71,14 @@ extension FirstPage {
                 .figure(
                     path: animation.path,
                     alternative: "Videos side by side: " + videos.columns.joined(separator: "; "),
-                    caption: [.text(videos.caption)]))
+                    caption: videos.caption.isEmpty ? [] : [.text(videos.caption)]))
         }
+        if let chart { blocks.append(.figure(path: chart.path, alternative: chart.description, caption: [])) }
+        blocks += categoryBlocks(links)
+
         var setUp = SetUp(testSets, design: design, missing: missing, command: command)
         setUp.isOfPaper = tables.isEmpty
-        let onWeights = findings.filter { $0.claims.contains { $0.kind == .weights && $0.text != nil } }
-        setUp.metricsWithStatedWeights = Set(onWeights.flatMap(\.leads).map(\.metric.id))
         return Document(blocks + setUp.blocks(links))
-    }
-
-    /// A factorial design has so much to say that only its problems and a line for each component come before the table.
-    private func aroundTable(_ all: [Finding]) -> (before: [Finding], after: [Finding]) {
-        guard !mainEffects.isEmpty else { return (all, []) }
-        var before: [Finding] = []
-        var after: [Finding] = []
-        for var finding in all {
-            if finding.part == .remarks || [.interaction, .noInteraction].contains(finding.kind) {
-                after.append(finding)
-                continue
-            }
-            if finding.largeLosses != nil, let factor = finding.factor {
-                after.append(
-                    Finding(kind: finding.kind, title: factor.name + ":", text: finding.remark).placed(
-                        in: finding.testSet))
-                finding.remark = ""
-            }
-            before.append(finding)
-        }
-        return (before, after)
     }
 
     private func isBelowPaperTable(_ finding: Finding) -> Bool {
@@ -158,8 +110,7 @@ extension FirstPage {
         return blocks
     }
 
-    /// - Parameter chart: that of the featured test set, if it is by category.
-    private func categoryBlocks(chart: Chart?, _ links: Links) -> [Block] {
+    private func categoryBlocks(_ links: Links) -> [Block] {
         let divided = categories.filter {
             $0.testSet.content.testSet.categories.count > 1 && leadingColumn(of: $0) != nil
         }
@@ -180,20 +131,6 @@ extension FirstPage {
             let section = results.blocks(led: leading, details: links.isStandalone ? nil : details)
             guard !section.isEmpty else { continue }
             blocks += [Self.heading("By category", of: testSet.name)] + section
-
-            // An ablation has the chart of its effects, and the charts of the details leave no category out.
-            let wantsChart =
-                !testSet.labels.isAblation
-                && testSet.content.testSet.categories.count <= CategoryResults.mostRows
-                && testSet.variants.count == testSet.content.variants.count
-            if let chart, testSet.name == featuredTestSet {
-                blocks.append(.figure(path: chart.path, alternative: chart.description, caption: []))
-            } else if wantsChart, let ownChart = testSet.context.charts.categories[leading.metric.id] {
-                blocks.append(
-                    .figure(
-                        path: links.file(testSet.name, ownChart.path), alternative: ownChart.drawing.title,
-                        caption: []))
-            }
         }
         if !others.isEmpty, !links.isStandalone {
             blocks.append(

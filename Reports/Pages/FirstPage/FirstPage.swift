@@ -9,7 +9,7 @@ import Analysis
 /// - Several models or settings have a line for each factor, the table and a chart.
 /// - One model has the table.
 ///
-/// The categories, typical videos and the set-up follow.
+/// Typical videos come before the chart. The categories and the set-up follow.
 package struct FirstPage {
     /// Where the page's links lead.
     struct Links {
@@ -21,8 +21,6 @@ package struct FirstPage {
         var testSet: (String) -> String = { $0 }
         /// Links to further files.
         var files: [Span] = []
-        /// A file of a test set's report, by the name of the test set and the path in its folder.
-        var file: (String?, String) -> String = { $1 }
         /// A table with published values, by the names of its test set and of the table.
         var publishedTable: (String?, String) -> String = { "tables/\($1).md" }
         /// Whether `table-N.md` are in the page's folder.
@@ -112,15 +110,15 @@ package struct FirstPage {
                 && (!namesOfPaper.contains(testSet.name) || testSet.hasTests)
             lines += (hasAnswers ? testSet.findings : testSet.problems).map { $0.placed(in: testSet.name) }
         }
+        let motion = testSets.upToDate.motion(beside: lines)
         lines = Finding.merged(lines)
+        if let motion { lines.insert(motion, at: 0) }
         lines += categories.compactMap { $0.finding?.placed(in: $0.testSet.name) }
         let overall = [
             Self.status(of: testSets, names: names, missing: missing), reproduction?.finding,
         ]
         .compactMap(\.self)
-        findings = Finding.outline(
-            overall + lines + [testSets.upToDate.videosWithEvents].compactMap(\.self),
-            factors: design.factors)
+        findings = Finding.outline(overall + lines, factors: design.factors)
     }
 
     /// Of each factorial ablation.
@@ -133,7 +131,7 @@ package struct FirstPage {
         return caveat.invalidates || caveat.isAboutStandIn || caveat.repeatsEvents || caveat.kind == .noise
     }
 
-    /// Those of the findings, then those that only a mark shows.
+    /// Those of the findings, then those that only the tables and the set-up show.
     package var claims: [Claim] {
         var all: [Claim] = []
         for (number, finding) in zip(1..., findings) {
@@ -144,15 +142,17 @@ package struct FirstPage {
         }
         let stated = Set(findings.flatMap(\.claims))
         let marked = tables.flatMap(\.claims) + mainEffects.flatMap(\.claims) + categories.flatMap(\.claims)
-        return all + marked.uniqued().filter { !stated.contains($0) }
+        return all + marked.uniqued().filter { !stated.contains($0) } + testSets.flatMap(\.facts)
     }
 
     /// The main table on its own, as Markdown, with N and the label of the weights.
     package var tableText: String { MarkdownRenderer().render(tableDocument) }
 
     var tableDocument: Document {
+        var standalone = table.standalone
+        standalone.add(notes: table.motionNotes)
         var document = Document([
-            table.measures.isEmpty ? Self.noValues : .table(table.standalone),
+            table.measures.isEmpty ? Self.noValues : .table(standalone),
             .paragraph(Self.introduction(table.testSets)),
         ])
         document.source = Self.introduction(table.testSets)
@@ -195,7 +195,8 @@ package struct FirstPage {
 
     /// The first paragraph of the page: N, and what stands in for published models and networks.
     static func opening(_ testSets: [PageTestSet]) -> [Span] {
-        let caveats = testSets.caveats { !$0.isAboutStandIn }
+        // The warning about demo weights says all there is to say about the demo model.
+        let caveats = testSets.caveats { !$0.isAboutStandIn || $0.kind == .found(.standIn(.demo)) }
         return introduction(testSets)
             + (caveats.isEmpty ? [] : [" ", .strong(caveats.joined(separator: " "))])
     }
@@ -226,6 +227,25 @@ package struct FirstPage {
 
 extension PageTestSet {
     var status: TestSetStatus? { content.provenance.testSetStatus }
+
+    /// For programs: the metrics whose weights are not official, and those in which a still image beats every variant.
+    fileprivate var facts: [Claim] {
+        // A custom metric has no official weights to differ from.
+        let unofficial = metrics.filter { ($0.weights ?? .official) != .official && !$0.isExternal }
+        let control = content.variants.first { $0.isControl == true }
+        let wonByControl = metrics.filter { metric in
+            guard let control, let still = mean(control.id, metric), metric.measuresQuality,
+                !context.report.isNoise(metric),
+                context.aggregates.cuts(of: competitorIDs + [control.id], in: metric.id).count < 2
+            else { return false }
+            let means = competitorIDs.compactMap { mean($0, metric) }
+            return !means.isEmpty && means.allSatisfy { metric.sign * still > metric.sign * $0 }
+        }
+        let found: KeyValuePairs<Claim.Kind, [MetricInfo]> = [.weights: unofficial, .control: wonByControl]
+        return found.filter { !$1.isEmpty }.map {
+            Claim(kind: $0, metrics: $1.map(\.id), variants: competitorIDs)
+        }
+    }
 }
 
 extension [PageTestSet] {

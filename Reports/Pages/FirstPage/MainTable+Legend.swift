@@ -12,11 +12,23 @@ extension MainTable {
         ].compactMap(\.self)
 
         var sentences = arrows.isEmpty ? [] : [arrows.joined(separator: ", ") + "."]
-        if higher.contains(where: \.measuresMotion) {
-            sentences.append("For dynamic degree, ↑ only means more motion.")
-        }
+        sentences += meaningOfMotionArrow
         if let scaling = metrics.scaling { sentences.append(scaling.withCapital + ".") }
         return sentences
+    }
+
+    var meaningOfMotionArrow: [String] {
+        let hasArrow = measures.contains { $0.metric.direction == .higher && $0.metric.measuresMotion }
+        return hasArrow ? ["For dynamic degree, ↑ only means more motion."] : []
+    }
+
+    /// The caveat about motion, for a table without the page's findings.
+    var motionNotes: [String] {
+        CaveatText.merged(
+            markedTestSets.map { testSet in
+                let line = testSet.motionLine()?.text(isBrief: true).withCapital
+                return TestSetSentences(name: testSet.name, sentences: [line].compactMap(\.self))
+            })
     }
 
     /// `17 more metrics and 42 more variants are`; nil if the table has all.
@@ -50,12 +62,11 @@ extension MainTable {
     /// Those whose videos a finding counts.
     package var defectsInFindings: Set<ModelDefect> { Set(testSets.flatMap(\.defectsNamedInDoubts)) }
 
-    func boldLegend(of table: Table, except unranked: [Measure] = []) -> [String] {
+    func boldLegend(of table: Table) -> [String] {
         guard table.rows.joined().contains(where: { $0.emphasis == .best }) else { return [] }
         let meaning =
             testSets[0].context.report.bold == .ties ? "best, or not significantly worse" : "best value"
-        guard !unranked.isEmpty else { return ["Bold: \(meaning)."] }
-        return ["Bold: \(meaning) (not marked for \(Phrase.names(unranked.map(\.metric))))."]
+        return ["Bold: \(meaning)."]
     }
 
     /// - Parameters:
@@ -83,7 +94,7 @@ extension MainTable {
             let text =
                 switch alike[0].reference {
                 case .previous: isSelected ? "the variant with one more component" : previous
-                case .baseline(let id): alike[0].labels[id] + headingOfLevels(id)
+                case .baseline(let id): alike[0].name(of: id) + headingOfLevels(id)
                 case .withinBlock: "the unmarked \(unit) with the same samples"
                 case .best:
                     "the best value of each metric"
@@ -94,9 +105,7 @@ extension MainTable {
             let names = Phrase.list(alike.compactMap(\.name), atMost: 3, of: "test set")
             return alike.count == compared.count ? text : "\(text) (\(names))"
         }
-        let isChain = !isBrief && !isSelected && compared.contains { $0.reference == .previous }
-        var sentences =
-            isChain ? ["Each \(unit) removes one more component."] : []
+        var sentences: [String] = []
         if !explained.isEmpty {
             sentences.append(
                 "Against \(Phrase.list(references, last: "or")): \(explained.joined(separator: ", ")).")
@@ -158,8 +167,9 @@ extension MainTable {
                     let test = testSet.test(change, metric)
                 else { return nil }
                 let verdict = test.verdict.isDifference ? "significantly \(test.verdict.words)" : test.words
-                let values = testSet.values(change.contrast.reversed, metric, separator: " against ")
-                return "\(labels[variant.id]) is \(verdict) in \(testSet.name(metric)) (\(values))"
+                let values = [test.mean, test.baselineMean].map { NumberFormat.cell($0, of: metric) }
+                return "\(labels[variant.id]) is \(verdict) in \(testSet.name(metric)) "
+                    + "(\(values[0]) against \(values[1])\(testSet.sharedSamples(change.contrast, metric)))"
             }
         }
         return
@@ -194,11 +204,6 @@ extension PageTestSet {
         else { return false }
         if test.verdict == .equivalent || test.isIdentical == true { return abs(own - other) > test.margin }
         return (own - other) * test.difference <= 0
-    }
-
-    /// `±1 %`, or words if the metrics have different margins.
-    func margin(of metrics: [MetricInfo]) -> String {
-        sharedMargin(of: metrics) ?? "each metric's margin"
     }
 
     /// `±1 %`; nil if the metrics have different margins.

@@ -50,7 +50,7 @@ package struct MainTable {
 
     /// Pixels of a Markdown file on GitHub, by an estimate that is too high for most fonts.
     private static let width = 890.0
-    static let equivalence = "equivalent (shown to be too small to matter)"
+    static let equivalence = "no practical difference"
     private static let mostMeasures = 20
     private static let mostVariants = 16
     /// Shown if there are more than `mostSystems`.
@@ -58,7 +58,7 @@ package struct MainTable {
 
     private init(
         _ sources: [Source], _ measures: [Measure], _ variants: [Variant], _ labels: VariantLabels,
-        _ layout: Layout
+        _ layout: Layout, comparing isCompared: (Variant) -> Bool = { _ in true }
     ) {
         self.measures = measures
         self.variants = variants
@@ -70,12 +70,14 @@ package struct MainTable {
                 shownVariants: variants, labels: labels)
         }
         markedTestSets = testSets.map { testSet in
-            guard testSet.context.report.selection.variants != nil else { return testSet }
             let whole = testSet.context.withAllVariants
-            let all = whole.content.variants
+            let all = whole.content.variants.filter(isCompared)
+            guard whole !== testSet.context || all.count < whole.content.variants.count else {
+                return testSet
+            }
             return PageTestSet(
                 testSet.name, whole, metrics: testSet.metrics, shownVariants: all,
-                labels: VariantLabels(all, whole.design))
+                labels: VariantLabels(whole.content.variants, whole.design))
         }
         variantCount = Set(sources.flatMap { $0.context.content.variants.map(\.id) }).count
         hasOneVariant = variants.count(where: \.competes) == 1
@@ -86,16 +88,17 @@ package struct MainTable {
     /// With every metric and variant, however wide it gets.
     package init(whole report: Report) { self.init(whole: ReportContext(report)) }
 
-    init(whole context: ReportContext) {
-        self.init(whole: [Source(context: context)], design: context.design)
+    init(whole context: ReportContext, comparing isCompared: (Variant) -> Bool = { _ in true }) {
+        self.init(whole: [Source(context: context)], design: context.design, comparing: isCompared)
     }
 
-    init(whole sources: [Source], design: Design) {
+    /// - Parameter isCompared: whether the marks may refer to a variant.
+    init(whole sources: [Source], design: Design, comparing isCompared: (Variant) -> Bool = { _ in true }) {
         let variants = Self.variants(of: sources)
         let measures = sources.enumerated().flatMap { index, source in
             source.measures(source.context.content.metrics, at: index)
         }
-        self.init(sources, measures, variants, VariantLabels(variants, design), .named)
+        self.init(sources, measures, variants, VariantLabels(variants, design), .named, comparing: isCompared)
     }
 
     private static func variants(of sources: [Source]) -> [Variant] {
@@ -313,14 +316,17 @@ extension MainTable {
     private var grid: Table {
         var table = Table("main", title: [], columns: [], rows: [])
         let keys = labels.keys
+        let events = eventRows
         guard layout != .variantRows else {
             let needsNames = testSets[0].context.report.selection.needsNames
             let hasKeys = labels.keysIdentify(variants) && !labels.isAblation && !needsNames
             let titles = hasKeys ? keys.map(\.title) : [keys.isEmpty ? "Model" : "Variant"]
-            table.columns = titles.map { Table.Column($0) } + Table.numbers(measures.map(title))
+            table.columns =
+                titles.map { Table.Column($0) } + Table.numbers(measures.map(title) + events.map(\.title))
             table.rows = variants.map { variant in
                 (hasKeys ? levels(of: variant) : [labels[variant.id]]).map { Table.Cell($0) }
                     + measures.map { cell($0, variant) }
+                    + events.map { Table.Cell($0.counts[variant.id] ?? "") }
             }
             return table
         }
@@ -333,10 +339,16 @@ extension MainTable {
             ? levelRows[0]
             : ["Metric"] + (variants.map(\.id) == [Variant.unnamed] ? ["Value"] : variants.map(heading))
         table.columns = Table.texts(header[0]) + Table.numbers(Array(header.dropFirst()))
-        table.rows = levelRows.dropFirst(layout == .levels ? 1 : 0).map { $0.map { Table.Cell($0) } }
+        // The names of an ablation's variants say which components they lack.
+        if layout == .levels || !labels.isAblation {
+            table.rows = levelRows.dropFirst(layout == .levels ? 1 : 0).map { $0.map { Table.Cell($0) } }
+        }
         table.groupStarts = [table.rows.count]
         table.rows += measures.map { measure in
             [Table.Cell(title(of: measure))] + variants.map { cell(measure, $0) }
+        }
+        table.rows += events.map { row in
+            [Table.Cell(row.title)] + variants.map { Table.Cell(row.counts[$0.id] ?? "") }
         }
         return table
     }
@@ -350,7 +362,8 @@ extension MainTable {
             default: false
             }
         }
-        return table(legend: legend(hasVariantRows: layout == .variantRows), caveats: caveats, details: nil)
+        let legend = legend(hasVariantRows: layout == .variantRows)
+        return table(legend: legend, notes: directions + caveats, details: nil)
     }
 
     /// The page states the caveats of all its tables together.
@@ -361,15 +374,14 @@ extension MainTable {
         table.statedTexts = Set(findings.map { $0.text.withCapital })
         table.namesTestSets = testSets.count > 1
         return table.table(
-            legend: table.legend(hasVariantRows: layout == .variantRows), caveats: [], details: details)
+            legend: table.legend(hasVariantRows: layout == .variantRows), notes: meaningOfMotionArrow,
+            details: details)
     }
 
-    private func table(legend: [String], caveats: [String], details: String?) -> Table {
+    private func table(legend: [String], notes: [String], details: String?) -> Table {
         var table = grid.explained(nil)
-        let unranked = measures.filter { measure in !variants.contains { cell(measure, $0).emphasis == .best }
-        }
-        let bold = boldLegend(of: table, except: testSets.count == 1 ? unranked : [])
-        let sentences = legend + bold + directions + caveats
+        let bold = boldLegend(of: table)
+        let sentences = legend + bold + notes
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {
             table.note += [

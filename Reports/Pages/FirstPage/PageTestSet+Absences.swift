@@ -13,12 +13,13 @@ extension PageTestSet {
         guard let first = identical.first else { return nil }
 
         let ids = first.baselines + identical.filter { $0.baselines == first.baselines }.flatMap(\.variants)
-        let subject = Phrase.list(ids.map { labels[$0] }, atMost: 3, of: context.rowNoun)
+        let subject = Phrase.list(ids.map { name(of: $0) }, atMost: 3, of: context.rowNoun)
         var finding = Finding(
             kind: .identical, title: "\(subject) have identical videos,", text: "so nothing was compared.")
         finding.factor = factor
         if factor.kind != .model {
-            finding.title = "\(name(of: factor)) had no effect\(identical == all ? "" : " in some variants"):"
+            finding.title =
+                "\(self.subject(factor)) had no effect\(identical == all ? "" : " in some variants"):"
             finding.text = "\(subject) have identical videos."
         }
         finding.claims = identical.map {
@@ -46,20 +47,14 @@ extension PageTestSet {
         let compared = decidingContrasts(of: factor).filter { !isIdentical($0) }
         // The pairs that were left out may differ by more than these.
         let omitted: [Assessment?] = canPairAllLevels(of: factor) ? [] : [nil]
-        let ofMeans = context.videoMetrics
         return metrics.compactMap { metric in
             let printed = compared.filter(\.isPair).compactMap { pair in
                 context.report.comparisons.assessment(
                     of: pair.variants[0], against: pair.baselines[0], in: metric.id)
             }
-            var differences = OpenQuestion.Differences.sets
-            if ofMeans.contains(metric) {
-                let counts = largeLosses(along: factor, in: metric).map(\.losses.count)
-                differences = counts.max().map { .skewedMeans(losses: $0) } ?? .means
-            }
             return OpenQuestion(
                 compared.map { test($0, metric) } + omitted, printed: printed.compactMap(\.interval),
-                in: metric, of: differences)
+                in: metric)
         }
     }
 
@@ -91,7 +86,8 @@ extension PageTestSet {
     }
 
     private func subject(_ factor: Factor) -> String {
-        factor.kind == .model ? name(of: factor).withCapital : name(of: factor)
+        let isPhrase = factor.kind == .model || factor.name == VariantSetting.weights
+        return isPhrase ? name(of: factor).withCapital : name(of: factor)
     }
 
     private func notTested(_ factor: Factor) -> Finding {
@@ -124,25 +120,18 @@ extension PageTestSet {
         var claims = equivalent.map { metric in
             Claim(.equivalent, covered, in: metric, tests: contrasts.compactMap { test($0, metric) })
         }
-        // The samples that a variant lacks may be its worst.
-        let fewest = claims.compactMap(\.samples).min() ?? content.testSet.samples
-        let lacksSamples = content.stopping == nil && fewest < content.testSet.samples
-        let samples = lacksSamples ? " over \(CountText.text(fewest, "shared sample"))" : ""
-        let isOneRemoval = factor.kind == .component && contrasts.count == 1
-
         if questions.isEmpty, !equivalent.isEmpty {
-            var text = "(within \(margin(of: equivalent)) on average\(samples))."
-            if isOneRemoval, covered.isPair,
+            let scope =
+                equivalent == metrics && metrics.count > 1 ? "any metric of the table" : names(equivalent)
+            var condition = ""
+            if factor.kind == .component, covered.isPair,
                 let levels = otherLevels(of: covered.baselines[0], besides: factor)
             {
-                text += " It was removed with \(levels)."
+                condition = " (\(levels))"
             }
-            let others = metrics.filter { !equivalent.contains($0) }
-            if !others.isEmpty { text += " That is not shown for \(names(others))." }
             return Finding(
-                kind: .equivalent,
-                title: "\(subject(factor)) makes no practical difference to \(names(equivalent))", text: text,
-                claims: claims)
+                kind: .equivalent, title: "\(subject(factor)) makes no practical difference",
+                text: "to \(scope)\(condition).", claims: claims)
         }
 
         claims += questions.map { question in
@@ -151,50 +140,22 @@ extension PageTestSet {
                 baselines: covered.baselines.uniqued(), samples: question.samples, bound: question.bound,
                 samplesNeeded: question.samplesNeeded)
         }
-        var text = ""
-        // A blank model, say, has no test, so equivalence cannot be claimed for all.
-        if questions.isEmpty { text = "The tested pairs are equivalent, but not every pair could be tested." }
+        // A blank model, say, has no test, so nothing can be said about all.
+        let hasUntestedPairs = contrasts.contains { contrast in
+            !metrics.contains { test(contrast, $0)?.isTested == true }
+        }
+        var text = "No difference is significant\(hasUntestedPairs ? " in the pairs that were tested" : "")"
+        if questions.isEmpty {
+            text = "The tested pairs are equivalent, but not every pair was tested"
+        } else if equivalent.isEmpty {
+            text += ", but none is ruled out"
+        } else {
+            text += ", but one in \(names(questions.map(\.metric))) is not ruled out"
+        }
         let isChoiceOfModel = factor.kind == .model && !isBlock
-        var title =
+        let title =
             isChoiceOfModel
             ? "Which \(context.noun) is better is undecided." : "\(subject(factor)): undecided."
-        // Beside large losses, equivalence in other metrics is not the news.
-        if !equivalent.isEmpty, !questions.isEmpty, largeLosses(along: factor) == nil {
-            let open = questions.map(\.metric)
-            title =
-                "\(subject(factor)): no practical difference in \(namesOrCount(equivalent))\(samples); "
-                + "\(namesOrCount(open)) \(open.count == 1 ? "is" : "are") undecided."
-        }
-        return Finding(
-            kind: .undecided, title: title, text: text, remark: estimate(for: questions, along: factor),
-            claims: claims)
+        return Finding(kind: .undecided, title: title, text: text + ".", claims: claims)
     }
-
-    /// The samples that would decide the clearest difference, else the first metric with an estimate; empty if none has one.
-    private func estimate(for questions: [OpenQuestion], along factor: Factor) -> String {
-        // Beside large losses, only their metric matters.
-        let candidates = largeLosses(along: factor).map { [$0.metric] } ?? context.videoMetrics
-        // The amount of motion cannot say which is better.
-        let isOfQuality = questions.contains(where: \.metric.measuresQuality)
-        let ofVideos = questions.filter {
-            candidates.contains($0.metric) && $0.metric.measuresQuality == isOfQuality
-        }
-        let confirmable = ofVideos.compactMap { question in
-            question.samplesToConfirm.map { (samples: $0, metric: question.metric) }
-        }
-        if let soonest = confirmable.min(by: { $0.samples < $1.samples }) {
-            return
-                "About \(soonest.samples) samples would decide \(name(soonest.metric)), if its difference is real."
-        }
-        let estimated = ofVideos.filter { $0.samplesNeeded != nil }
-        guard let metric = estimated.map(\.metric).usualFirst.first,
-            let samples = estimated.first(where: { $0.metric == metric })?.samplesNeeded
-        else { return "" }
-        return "About \(samples) samples would decide\(questions.count > 1 ? " " + name(metric) : "")."
-    }
-
-    private func namesOrCount(_ metrics: [MetricInfo]) -> String {
-        metrics.count > 3 ? "\(metrics.count) metrics" : names(metrics)
-    }
-
 }

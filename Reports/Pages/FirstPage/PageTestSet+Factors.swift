@@ -67,64 +67,31 @@ extension PageTestSet {
         }
     }
 
-    /// One for each sample and pair of variants.
-    func pairedScores(_ contrast: VariantContrast, _ metric: MetricInfo) -> [PairedScores.Cluster] {
-        zip(contrast.variants, contrast.baselines).flatMap { variant, baseline in
-            PairedScores(
-                context.aggregates.all(variant, metric.id), context.aggregates.all(baseline, metric.id)
-            ).clusters
+    /// ` on 24 shared samples` if the test of a pair is about other samples than the table's means, or else nothing.
+    func sharedSamples(_ contrast: VariantContrast, _ metric: MetricInfo) -> String {
+        guard contrast.isPair, let test = test(contrast, metric), let samples = test.samples else {
+            return ""
         }
+        let tested = [test.mean, test.baselineMean].map { NumberFormat.cell($0, of: metric) }
+        let printed = (contrast.variants + contrast.baselines).map { value($0, metric) }
+        return tested == printed ? "" : " on \(CountText.text(samples, "shared sample"))"
     }
 
-    /// nil unless the variants are significantly better than the baselines, or higher.
-    func lead(of contrast: VariantContrast, in metric: MetricInfo) -> Lead? {
-        Lead(contrast, in: metric, test: test(contrast, metric)).flatMap {
-            $0.contrast == contrast ? $0 : nil
-        }
-    }
-
-    /// In all metrics of the run: those of the page first, each by size.
-    func leads(of contrast: VariantContrast) -> [Lead] {
-        let all = context.scoredMetrics.compactMap { lead(of: contrast, in: $0) }.sorted {
-            $0.size > $1.size
-        }
-        return (all.filter { metrics.contains($0.metric) } + all).uniqued(by: \.metric.id)
-    }
-
-    /// `95.9 → 87.3`: from the baselines to the variants, on the samples that were tested.
-    func values(_ contrast: VariantContrast, _ metric: MetricInfo, separator: String = " → ") -> String {
-        let test = test(contrast, metric)
-        let texts = [test?.baselineMean, test?.mean].map { NumberFormat.cell($0, of: metric) }
-        let quoted = texts.joined(separator: separator)
-        guard contrast.isPair, let samples = test?.samples,
-            texts != (contrast.baselines + contrast.variants).map({ value($0, metric) })
-        else { return quoted }
-        return "\(quoted) on \(CountText.text(samples, "shared sample"))"
-    }
+    func name(of id: String) -> String { labels.shortName(of: id, in: context.report) }
 
     /// `steps 10`, or the name of a model with its settings.
     func name(of id: String, along factor: Factor) -> String {
-        factor.kind == .model ? labels[id] : labels.level(level(of: id, in: factor) ?? "", of: factor)
+        factor.kind == .model ? name(of: id) : labels.level(level(of: id, in: factor) ?? "", of: factor)
     }
 
     func name(of factor: Factor) -> String {
+        if factor.name == VariantSetting.weights { return "the checkpoint" }
         guard factor.kind == .model else { return labels.name(of: factor) }
-        let names = Phrase.list(design.variants.map { labels[$0.id] }, atMost: 2, of: context.noun)
+        let names = Phrase.list(design.variants.map { name(of: $0.id) }, atMost: 2, of: context.noun)
         return isBlock ? "the choice between \(names)" : "the model"
     }
 
-    /// ` (with FrameInit already off)`, or nothing.
-    func context(of variant: String, besides factor: Factor) -> String {
-        otherLevels(of: variant, besides: factor).map { " (with \($0))" } ?? ""
-    }
-
-    /// The same for a comparison, which may be an average.
-    func context(of contrast: VariantContrast, along factor: Factor) -> String {
-        contrast.isPair
-            ? context(of: contrast.baselines[0], besides: factor) : " (averaged over all combinations)"
-    }
-
-    /// Components that are on go without saying.
+    /// `d0 0.5` or `FrameInit already off`; nil without other factors. Components that are on go without saying.
     func otherLevels(of variant: String, besides factor: Factor) -> String? {
         guard factor.kind != .model else { return nil }
         var parts: [String] = []

@@ -68,7 +68,7 @@ struct PageTestSet {
         let variantIndices = Dictionary(zip(competitorIDs, 0...)) { first, _ in first }
         self.variantIndices = variantIndices
         bestVariants = context.content.metrics.reduce(into: [:]) {
-            $0[$1.id] = context.bestFirst(in: $1).first
+            $0[$1.id] = context.bestFirst(in: $1).first { variantIndices[$0] != nil }
         }
         let removals = Set(
             context.design.steps.filter { $0.component != nil }.map { [$0.baseline, $0.variant] })
@@ -111,15 +111,6 @@ struct PageTestSet {
             return PageTestSet(
                 name, context, metrics: metrics, shownVariants: shownVariants, labels: labels, block: block)
         }
-    }
-
-    /// Ids of the variants that can be ranked, whether or not their order is significant.
-    func bestFirst(in metric: MetricInfo) -> [String] {
-        guard isBlock, metric.direction != .neither else { return context.bestFirst(in: metric) }
-        let ranked = design.variants.filter { !context.aggregates.isUnranked($0.id, in: metric) }
-        let groups = ranked.compactMap { context.aggregates.group(variantID: $0.id, metric: metric.id) }
-        return groups.sorted { metric.sign * $0.summary.mean > metric.sign * $1.summary.mean }.map(
-            \.variantID)
     }
 
     func haveSameBlock(_ variant: String, _ other: String) -> Bool {
@@ -188,46 +179,7 @@ struct PageTestSet {
     func changes(in metric: MetricInfo) -> [Change] {
         let removals = reference == .best ? design.steps.filter { $0.component != nil }.map(Change.init) : []
         let marked = competitorIDs.compactMap { change(to: $0, in: metric) }
-        // Among many combinations, those that differ from the best in one factor tell most.
-        let simple = marked.filter { change in
-            design.factors.count {
-                design.level(of: change.baseline, in: $0) != design.level(of: change.variant, in: $0)
-            } <= 1
-        }
-        let chosen = removals.filter(shows) + (reference == .best && !simple.isEmpty ? simple : marked)
-        let bestFirst = marked.sorted {
-            metric.sign * (mean($0.variant, metric) ?? .nan) > metric.sign
-                * (mean($1.variant, metric) ?? .nan)
-        }
-        return chosen + changes(addingModelsTo: chosen, among: bestFirst)
-    }
-
-    /// For each model that some changes lack, the first candidate that has it.
-    func changes(addingModelsTo shown: [Change], among candidates: [Change]) -> [Change] {
-        func models(_ change: Change) -> [String?] {
-            [model(of: change.baseline), model(of: change.variant)]
-        }
-        var known = Set(shown.flatMap(models))
-        var added: [Change] = []
-        for change in candidates where !known.isSuperset(of: models(change)) {
-            known.formUnion(models(change))
-            added.append(change)
-        }
-        return added
-    }
-
-    /// In a chart or a table of categories. Rivals get further room, because they would displace the components of an ablation.
-    var roomForChanges: Int { design.fullModelAmongRivals == nil ? 4 : 6 }
-
-    /// The changes that a chart or a table has room for, in their order. It shows every model, even if that takes more.
-    ///
-    /// - Parameter preferred: some of all changes, the most important first.
-    func selection(of all: [Change], preferring preferred: [Change]) -> [Change] {
-        let needed = changes(addingModelsTo: [], among: preferred + all)
-        // Against the full model, the later rows of a cumulative ablation are no planned steps.
-        let further = design.fullModelAmongRivals == nil ? [] : all
-        let chosen = (needed + preferred + further).uniqued().prefix(max(roomForChanges, needed.count))
-        return all.uniqued().filter(chosen.contains)
+        return removals.filter(shows) + marked
     }
 
     /// `Removing S.Cond`, or the name of the variant.
@@ -235,9 +187,9 @@ struct PageTestSet {
     /// - Parameter others: the changes beside it. Unless they share a baseline, the title names its own.
     func title(of change: Change, beside others: [Change]) -> String {
         if let component = change.step?.component {
-            return "Removing \(component)" + (labels.isAblation ? "" : " from \(labels[change.baseline])")
+            return "Removing \(component)" + (labels.isAblation ? "" : " from \(name(of: change.baseline))")
         }
         let sharesBaseline = others.allSatisfy { $0.baseline == change.baseline }
-        return labels[change.variant] + (sharesBaseline ? "" : " against \(labels[change.baseline])")
+        return name(of: change.variant) + (sharesBaseline ? "" : " against \(name(of: change.baseline))")
     }
 }

@@ -1,28 +1,22 @@
 import Analysis
 
-/// The end of the first page: what was varied, what failed, and how to repeat the run.
+/// The end of the first page: what was measured, what failed, and how to repeat the run.
 struct SetUp {
     let testSets: [PageTestSet]
     let design: Design
     let missing: [String]
     /// Whether the page compares all its test sets with the paper, and has named the settings and datasets that differ from it.
     var isOfPaper = false
-    /// The ids of the metrics whose custom weights a finding names.
-    var metricsWithStatedWeights: Set<String> = []
     private let command: String
 
     private static let mostEntries = 12
-    /// In characters. Longer ones, which list many folders, are only in the details.
-    private static let longestCommand = 400
 
     /// - Parameter command: those of the sweeps, a line for each; nil for that of the first test set.
     init(_ testSets: [PageTestSet], design: Design, missing: [String], command: String?) {
         self.testSets = testSets
         self.design = design
         self.missing = missing
-        let lines = (command ?? testSets[0].content.provenance.command).split(whereSeparator: \.isNewline)
-        let fits = lines.allSatisfy { $0.count <= Self.longestCommand }
-        self.command = fits ? lines.joined(separator: "\n") : ""
+        self.command = command ?? testSets[0].content.provenance.command
     }
 
     func blocks(_ links: FirstPage.Links) -> [Block] {
@@ -30,35 +24,87 @@ struct SetUp {
             isOfPaper
             ? SettingsSummary([], Design([]))
             : SettingsSummary(testSets.upToDate.flatMap(\.content.variants), design)
+        let provenances = testSets.map(\.content.provenance)
+        let failedWeightChecks = provenances.flatMap { $0.weightChecks ?? [] }.filter {
+            $0.verdict == .failed || $0.verdict == .warning
+        }
+        // A comparison without a difference was skipped by the user.
+        let failedDeviceChecks = provenances.flatMap { $0.deviceChecks ?? [] }.filter {
+            $0.exceedsRounding || $0.difference == nil
+        }
         let facts: KeyValuePairs = [
-            "Varied": listed(settings.varied), "Also different": listed(settings.differing),
-            "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
-            "Videos": videos, "Metrics": metrics, "Reference clips": referenceClips, "Cost": costs,
-            "Tests": tests,
-            "Weight checks": testSets.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
-            "Device checks": testSets.flatMap { $0.content.provenance.deviceChecks ?? [] }.summary,
+            // The table of an ablation says what was varied.
+            "Varied": design.variedSettings.isEmpty ? "" : listed(settings.varied),
+            "Also different": listed(settings.differing),
+            "Settings": listed(fixed(in: settings), separator: ", "),
+            "Videos": videos, "Left out": omissions, "Reference": reference, "Tests": tests,
+            "Weight checks": failedWeightChecks.summary, "Device checks": failedDeviceChecks.summary,
+            "Program": listed(provenances.map(\.codeVersion).filter { !$0.isEmpty }.uniqued()),
         ]
         let items = facts.filter { !$1.isEmpty }.map {
             [Span.strong($0 + ":"), .text(" \($1).".withSingleFullStops)]
         }
         let files =
-            [Span.reference("Intervals, tests, costs, notes and provenance", to: links.details)]
+            [Span.reference("Intervals, tests, notes and provenance", to: links.details)]
             + links.files.flatMap { [Span.text(" · "), $0] }
-        return [.heading(2, "Set-up"), .list([data(links)] + items)]
+        return [.heading(2, "Set-up"), .list([data(links)] + items)] + metricTable
             + (command.isEmpty ? [] : [.literal(command)])
             + (links.isStandalone ? [] : [.paragraph(files)])
     }
 
-    /// The usual settings of a sampler, and those that the user gave. The details have all.
-    private static func isWorthNaming(_ row: SettingsSummary.Row) -> Bool {
-        // The page begins with a warning about such weights.
-        if row.name == VariantSetting.weights,
-            (Provenance.warnings.map(\.rawValue) + [StandInModel.small.rawValue]).contains(row.values[0].text)
-        {
-            return false
+    /// FrameInit's two stop frequencies are called `d0` if they are equal.
+    private func fixed(in settings: SettingsSummary) -> [String] {
+        let texts = settings.fixed(where: matters)
+        guard let value = texts.first(where: { $0.hasPrefix("ds ") })?.dropFirst(2),
+            texts.contains("dt" + value)
+        else { return texts }
+        return texts.filter { $0 != "ds" + value && $0 != "dt" + value } + [
+            VariantSetting.stopFrequency + value
+        ]
+    }
+
+    /// The weights, the number of steps, the settings that the user gave, and FrameInit's if the experiment is about it. The
+    /// details have all.
+    private func matters(_ row: SettingsSummary.Row) -> Bool {
+        if row.name == VariantSetting.weights {
+            // The page begins with a warning about such weights.
+            let announced = Provenance.warnings.map(\.rawValue) + [StandInModel.small.rawValue]
+            return !announced.contains(row.values[0].text)
         }
-        return [VariantSetting.weights, "sampler", "steps", "text-guidance"].contains(row.name)
-            || row.values[0].origins.contains { $0 != .standard && $0 != .testSet }
+        let ofFrameInit = [
+            Ablation.Component.frameInit.rawValue, VariantSetting.noiseStep, VariantSetting.stopFrequency,
+            "ds", "dt",
+        ]
+        if ofFrameInit.dropFirst().contains(row.name),
+            design.factors.contains(where: { ofFrameInit.contains($0.name) })
+        {
+            return true
+        }
+        return row.name == "steps" || row.values[0].origins.contains { $0 != .standard && $0 != .testSet }
+    }
+
+    /// The network and the protocol behind each metric of the page.
+    private var metricTable: [Block] {
+        let rows = testSets.flatMap { testSet in
+            testSet.metrics.map { metric -> [Table.Cell] in
+                var networks = Phrase.list(testSet.content.networks[metric.id] ?? [])
+                if let weights = metric.weights, weights != .official, !metric.isExternal {
+                    networks +=
+                        networks.isEmpty ? "\(weights.rawValue) weights" : ", \(weights.rawValue) weights"
+                }
+                // The details have the citations.
+                let source = metric.source.replacing(#/ \(arXiv[^)]*\)/#, with: "")
+                return [
+                    Table.Cell(metric.title + metric.unitSuffix), Table.Cell([.code(metric.id)]),
+                    Table.Cell(networks.isEmpty ? NumberFormat.missing : networks), Table.Cell(source),
+                ]
+            }
+        }
+        guard !rows.isEmpty else { return [] }
+        let table = Table(
+            "main-metrics", title: [], columns: Table.texts("Metric", "Id", "Network", "Protocol"),
+            rows: rows.uniqued { $0.map(\.plain) })
+        return [.table(table)]
     }
 
     private func listed(_ texts: [String], separator: String = "; ") -> String {
@@ -85,25 +131,19 @@ struct SetUp {
 
     private func scope(_ testSet: PageTestSet) -> String { testSet.name.map { " in \($0)" } ?? "" }
 
-    /// Which metrics were left out, and which the command below does not give on every machine.
-    private var metrics: String {
-        let remarks = testSets.flatMap { testSet -> [String] in
-            let content = testSet.content
-            let custom = content.metrics.filter {
-                $0.hasCustomWeights && !metricsWithStatedWeights.contains($0.id)
-            }
-
-            var texts = content.omissions
-            if !custom.isEmpty {
-                texts.append("\(Phrase.names(custom)) with custom weights, not the official files")
-            }
-            return texts.map { $0 + scope(testSet) }
-        }
-        return listed(remarks)
+    /// Which of the default metrics were left out, and why.
+    private var omissions: String {
+        listed(testSets.flatMap { testSet in testSet.content.omissions.map { $0 + scope(testSet) } })
     }
 
-    private var referenceClips: String {
-        listed(testSets.flatMap { testSet in testSet.content.referenceCuts.map { $0 + scope(testSet) } })
+    private var reference: String {
+        let descriptions = testSets.flatMap { testSet in
+            let content = testSet.content
+            let texts =
+                content.referenceCuts.isEmpty ? [content.reference].compactMap(\.self) : content.referenceCuts
+            return texts.map { $0 + scope(testSet) }
+        }
+        return listed(descriptions)
     }
 
     private var videos: String {
@@ -133,18 +173,9 @@ struct SetUp {
             "no values for \(Phrase.names(metrics))"
                 + (metrics[0].unavailable == nil ? "" : " (weights missing)")
         }
-        let hasFailedSets = testSets.flatMap(\.content.setGaps).contains(where: \.isFailure)
         let forms = testSets.flatMap(\.content.videoForms).uniqued()
         let form = forms.isEmpty ? [] : [Phrase.list(forms, atMost: 3, of: "format")]
-        return listed(form + (gaps.isEmpty && !hasFailedSets ? ["no computation failed"] : gaps) + unscored)
-    }
-
-    /// Only where no finding has said it.
-    private var costs: String {
-        listed(
-            testSets.filter(\.saving.isEmpty).compactMap { testSet in
-                testSet.context.costTradeOff.map { $0.summary { testSet.labels[$0.id] } + scope(testSet) }
-            })
+        return listed(form + gaps + unscored)
     }
 
     private var tests: String {

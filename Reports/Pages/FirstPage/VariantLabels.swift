@@ -1,6 +1,6 @@
 import Analysis
 
-/// The names of variants, and the levels in which they differ. A variant has the same name on every page and in every table.
+/// The names of variants, and the levels in which they differ. A variant has the same name in every table.
 package struct VariantLabels {
     /// A row or column of the main table that shows the level of each variant in a factor.
     package struct Key {
@@ -53,8 +53,24 @@ package struct VariantLabels {
 
     func name(of factor: Factor) -> String { names.title(of: factor) }
 
-    /// `steps 10`, `S.Cond off`, or the name of a model.
+    /// A variant as a person would call it in a sentence: `tau 700, d0 0.5` or `checkpoint-2000`, with its model only beside others.
+    func shortName(of id: String, in report: Report) -> String {
+        let design = report.design
+        let levels = design.variedSettings.compactMap { factor in
+            design.level(of: id, in: factor).map { level($0, of: factor) }
+        }
+        guard let variant = design.variant(id), !levels.isEmpty, design.factors.components.isEmpty,
+            design.hiddenFactors.isEmpty, report.selection.names.variants[id] == nil
+        else { return self[id] }
+        let settings = levels.joined(separator: ", ")
+        let hasOneModel = design.variants.allSatisfy { $0.model == variant.model }
+        return hasOneModel ? settings : "\(variant.model) (\(settings))"
+    }
+
+    /// `steps 10` or `S.Cond off`. The name of a model or a checkpoint stands alone, unless it is only a number.
     func level(_ level: String, of factor: Factor) -> String {
-        (factor.kind == .model ? "" : name(of: factor) + " ") + level
+        let isName = factor.kind == .checkpoint || factor.name == VariantSetting.weights
+        if factor.kind == .model || isName && Double(level) == nil { return level }
+        return "\(factor.name == VariantSetting.weights ? "checkpoint" : name(of: factor)) \(level)"
     }
 }

@@ -243,9 +243,7 @@ package struct HTMLRenderer: DocumentRenderer {
             }
         }
         let header = zip(table.columns, sides).map { column, side in
-            let title = HTMLText.escaped(column.titleWithGroup)
-            let text = column.link.map { "<a href=\"\(target($0))\">\(title)</a>" } ?? title
-            return "<th\(side)>\(text)</th>"
+            "<th\(side)>\(HTMLText.escaped(column.titleWithGroup))</th>"
         }
         let rows = table.rows.enumerated().map { index, row in
             let start = table.groupStarts.contains(index) && index > 0 ? " class=\"group\"" : ""

@@ -1,6 +1,6 @@
 import Analysis
 
-/// Category × metric for each model, then category × model and a chart for each metric.
+/// The means by category. The details have them in one table, and `tables/` has them for each model and for each metric.
 struct CategorySection: ReportSection {
     let context: ReportContext
 
@@ -15,7 +15,23 @@ struct CategorySection: ReportSection {
     private var categories: [String?] { content.testSet.categories.map(\.name) + [nil] }
     private var isEmpty: Bool { videoMetrics.isEmpty || content.testSet.categories.count < 2 }
 
+    /// The categories of each metric below its title, with a column for each variant. The summary has the means over all.
     var blocks: [Block] {
+        guard !isEmpty else { return [] }
+        var whole = table("all-categories", series(of: videoMetrics[0]))
+        whole.rows = []
+        for metric in videoMetrics {
+            whole.groupStarts.append(whole.rows.count)
+            let empty = [Table.Cell](repeating: "", count: whole.columns.count - 1)
+            whole.rows.append([Table.Cell([.strong(metric.titleWithUnit)])] + empty)
+            whole.rows += table(whole.name, series(of: metric)).rows.dropLast()
+        }
+        whole.title = [.strong("Means by category.")]
+        whole.note = distributionMetricsNote
+        return [.heading(2, "By category"), .table(whole.explained(report.emphasisRule))]
+    }
+
+    var namedTables: [Block] {
         guard !isEmpty else { return [] }
         let variants = content.variants.filter { variant in
             videoMetrics.contains { context.grid[variant.id, $0] != nil }
@@ -25,11 +41,7 @@ struct CategorySection: ReportSection {
             if variant == variants.last { table.note = distributionMetricsNote }
             return .table(table)
         }
-        return [.heading(2, "By category")] + byVariant
-            + videoMetrics.flatMap { metric in
-                [.heading(3, metric.title), .table(categoryTable(of: metric))]
-                    + figure(charts.categories[metric.id])
-            }
+        return byVariant + videoMetrics.map { .table(categoryTable(of: $0)) }
     }
 
     private func categoryTable(of variant: Variant) -> Table {
@@ -42,10 +54,7 @@ struct CategorySection: ReportSection {
 
     private func categoryTable(of metric: MetricInfo) -> Table {
         var table = table("categories-\(metric.id)", series(of: metric))
-        table.title = [
-            metric.noteLink.map { .link(metric.titleWithUnit, to: $0) } ?? .strong(metric.titleWithUnit),
-            " by category.",
-        ]
+        table.title = [.strong(metric.titleWithUnit), " by category."]
         table.explanation = [.text(" “All” is the mean over videos. \(context.countPhrase).")]
         table.scope.metrics = [metric.id]
         return table.explained(report.emphasisRule)

@@ -35,56 +35,83 @@ struct SampleSection: ReportSection {
 struct DistributionSection: ReportSection {
     let context: ReportContext
 
-    var blocks: [Block] {
-        let metrics = content.metrics.filter { metric in content.setValues.contains { $0.metric == metric.id }
-        }
-        guard !metrics.isEmpty else { return [] }
-        let reference = content.reference.map { " Reference: \($0)." } ?? ""
-        return [
-            .heading(2, "Distribution metrics"),
-            .paragraph([
-                .text(
-                    "These metrics have one value for all videos of a \(noun), which depends on the number"
-                        + " of videos N: compare only values with the same N, protocol and weights. The "
-                        + "standard error is a jackknife over samples, and the confidence interval is for the "
-                        + "value that sets of this size have on average. Large sets also get a bias-corrected "
-                        + "value and the limit for infinitely many videos (a straight line over 1/N)."
-                        + reference)
-            ]),
-        ] + metrics.flatMap(distribution)
+    /// The value of a distribution metric for one variant.
+    private struct Entry {
+        var variant: Variant
+        var value: ReportContent.SetValue
     }
 
-    private func distribution(_ metric: MetricInfo) -> [Block] {
-        func text(_ value: Double?) -> String { NumberFormat.cell(value, of: metric) }
+    private static let estimateTitles = ["Standard error", "Bias-corrected", "N → ∞", "N", "Reference N"]
+
+    private var metrics: [MetricInfo] {
+        content.metrics.filter { metric in content.setValues.contains { $0.metric == metric.id } }
+    }
+
+    /// One table for all metrics. The summary has the values themselves.
+    var blocks: [Block] {
+        guard !metrics.isEmpty else { return [] }
+        var table = Table(
+            "all-distribution-metrics", "Errors and sizes.", "N: videos, with feature vectors in brackets.",
+            Table.texts("Metric") + [context.variantColumn] + Table.numbers(Self.estimateTitles), [])
+        for metric in metrics {
+            table.groupStarts.append(table.rows.count)
+            table.rows += entries(of: metric).map { entry in
+                [Table.Cell(metric.titleWithUnit), Table.Cell(entry.variant.title)]
+                    + estimates(of: entry, in: metric)
+            }
+        }
+        let all = metrics.flatMap(entries)
+        table.add(notes: reasonsForGaps(in: all))
+        table.scope.metrics = metrics.map(\.id)
+
+        let reference = content.reference.map { " Reference: \($0)." } ?? ""
+        let introduction =
+            "These metrics have one value for all videos of a \(noun), which depends on the number of videos N: compare "
+            + "only values with the same N, protocol and weights. The standard error is a jackknife over samples. Large "
+            + "sets also get a bias-corrected value and the limit for infinitely many videos."
+        return [
+            .heading(2, "Distribution metrics"), .paragraph([.text(introduction + reference)]), .table(table),
+        ]
+            + warnings(all.map { ($0.variant, $0.value.result.cautions) })
+    }
+
+    var namedTables: [Block] {
+        metrics.map { metric in
+            let entries = entries(of: metric)
+            var table = Table(
+                "distribution-metrics", title: [.strong(metric.titleWithUnit), .text(" per \(noun).")],
+                explanation: [" N: videos, with feature vectors in brackets."],
+                columns: [context.variantColumn] + Table.numbers(["Value"] + Self.estimateTitles),
+                rows: entries.map { entry in
+                    [Table.Cell(entry.variant.title), context.cellWithInterval(metric, entry.variant)]
+                        + estimates(of: entry, in: metric)
+                })
+            table.add(notes: reasonsForGaps(in: entries))
+            table.scope.metrics = [metric.id]
+            return .table(table.explained(report.emphasisRule))
+        }
+    }
+
+    private func entries(of metric: MetricInfo) -> [Entry] {
+        content.variants.compactMap { variant in
+            content.set(variant.id, metric.id).map { Entry(variant: variant, value: $0) }
+        }
+    }
+
+    private func estimates(of entry: Entry, in metric: MetricInfo) -> [Table.Cell] {
         func count(_ videos: Int?, _ vectors: Int?) -> Table.Cell {
             let parts = [videos.map(String.init), vectors.map { "(\($0))" }].compactMap(\.self)
             return Table.Cell(parts.isEmpty ? NumberFormat.missing : parts.joined(separator: " "))
         }
-        let found = content.variants.compactMap { variant in
-            content.set(variant.id, metric.id).map { (variant, $0) }
-        }
-        let reasons = found.flatMap { [$1.result.missingError, $1.result.missingCorrection] }
+        let result = entry.value.result
+        let estimates = [result.standardError, result.biasCorrected, result.limit]
+        return estimates.map { Table.Cell(NumberFormat.cell($0, of: metric)) }
+            + [count(result.videos, result.vectors), count(result.referenceVideos, result.referenceVectors)]
+    }
+
+    private func reasonsForGaps(in entries: [Entry]) -> [String] {
+        entries.flatMap { [$0.value.result.missingError, $0.value.result.missingCorrection] }
             .compactMap { $0?.explanation }.uniqued()
-        var table = Table(
-            "distribution-metrics",
-            title: [.strong(metric.titleWithUnit), .text(" per \(noun).")],
-            explanation: [" N: videos, with feature vectors in brackets."],
-            columns: [context.variantColumn]
-                + Table.numbers("Value", "Standard error", "Bias-corrected", "N → ∞", "N", "Reference N"),
-            rows: found.map { variant, value in
-                return [
-                    Table.Cell(variant.title), context.cellWithInterval(metric, variant),
-                    Table.Cell(text(value.standardError)),
-                    Table.Cell(text(value.biasCorrected)),
-                    Table.Cell(text(value.limit)),
-                    count(value.videos, value.vectors), count(value.referenceVideos, value.referenceVectors),
-                ]
-            })
-        table.add(notes: reasons)
-        table.scope.metrics = [metric.id]
-        return [.heading(3, metric.title), .table(table.explained(report.emphasisRule))]
-            + warnings(found.map { ($0, $1.result.cautions) })
-            + figure(charts.extrapolations[metric.id])
     }
 
     /// Every warning once, behind the sets that it is about.

@@ -4,11 +4,14 @@ import Analysis
 protocol ReportSection {
     var context: ReportContext { get }
     var blocks: [Block] { get }
+    /// The tables that `--table` and `tables/` have of it. They may repeat each other's numbers, unlike those of the details.
+    var namedTables: [Block] { get }
 
     init(context: ReportContext)
 }
 
 extension ReportSection {
+    var namedTables: [Block] { blocks }
     var report: Report { context.report }
     var content: ReportContent { context.content }
     var design: Design { context.design }
@@ -25,7 +28,7 @@ extension ReportSection {
     }
 }
 
-/// Everything about the run: all findings, the main tables, then folded sections.
+/// Everything about the run that the first page leaves out: the main tables, then folded sections. Each number stands once.
 struct DetailsPage {
     let context: ReportContext
 
@@ -33,31 +36,42 @@ struct DetailsPage {
         let content = context.content
         let settings = SettingsSummary(content.variants, context.design)
         let summary = SummarySection(context: context)
-        let people = content.people.map { PeopleSection($0, in: content).blocks } ?? []
         let drift = DriftSection(context: context)
         let isDriftMain = drift.hasLongVideos
 
-        let opening =
-            [.heading(1, context.title)] + summary.weightsNotice + Self.folded(allFindings)
-            + blocks(StoppingSection.self)
+        let opening = [.heading(1, context.title)] + summary.weightsNotice + blocks(StoppingSection.self)
         let factors = blocks(FactorSection.self)
         let overview =
-            blocks(SummarySection.self, TotalsSection.self, SubjectSection.self) + settings.paragraph
+            blocks(SummarySection.self, TotalsSection.self, SubjectSection.self)
             + blocks(WorstCaseSection.self) + people + blocks(SampleSection.self)
         let results = (isDriftMain ? drift.blocks : []) + blocks(PublishedSection.self)
-        let problems =
-            blocks(MissingSection.self, FailureSection.self)
-            + folded(ComparisonSection.self, UndecidedSection.self)
-        var details = Self.folded(means)
+        let problems = blocks(MissingSection.self, FailureSection.self) + folded(ComparisonSection.self)
+        var details = Self.folded(IntervalSection(context: context).meansOverFrames)
         details += folded(DistributionSection.self, CategorySection.self)
         if !isDriftMain { details += Self.folded(drift.blocks) }
-        details += folded(
-            CurveSection.self, VarianceSection.self, CorrelationSection.self, VideoSection.self,
-            RuntimeSection.self, MetricSection.self)
+        details += folded(CurveSection.self, VarianceSection.self, VideoSection.self, RuntimeSection.self)
         details += Self.folded(settings.section) + folded(ProvenanceSection.self)
+        return context.completed(Document(opening + overview + factors + results + problems + details))
+    }
 
-        let main = context.comparesVariants ? factors + overview : overview + factors
-        return context.completed(Document(opening + main + results + problems + details))
+    /// Every table that applies to the run, for `tables/`.
+    var namedTables: Document {
+        let sections: [any ReportSection.Type] = [
+            StoppingSection.self, FactorSection.self, CostSection.self, SummarySection.self,
+            TotalsSection.self,
+            WorstCaseSection.self, PublishedSection.self, MissingSection.self, FailureSection.self,
+            ComparisonSection.self, UndecidedSection.self, IntervalSection.self, DistributionSection.self,
+            CategorySection.self, DriftSection.self, VarianceSection.self, CorrelationSection.self,
+            VideoSection.self, RuntimeSection.self, ProvenanceSection.self,
+        ]
+        let settings = SettingsSummary(context.content.variants, context.design).section
+        let tables = sections.flatMap { $0.init(context: context).namedTables }
+        let further = people + IntervalSection(context: context).meansOverFrames + settings
+        return context.completed(Document(tables + further))
+    }
+
+    private var people: [Block] {
+        context.content.people.map { PeopleSection($0, in: context.content).blocks } ?? []
     }
 
     private func blocks(_ sections: any ReportSection.Type...) -> [Block] {
@@ -71,16 +85,5 @@ struct DetailsPage {
     private static func folded(_ blocks: [Block]) -> [Block] {
         guard case .heading(_, let title)? = blocks.first else { return blocks }
         return [.details(title, Array(blocks.dropFirst()))]
-    }
-
-    /// In all metrics and variants.
-    private var allFindings: [Block] {
-        let findings = PageTestSet(whole: context).outline.map(\.spans)
-        return findings.isEmpty ? [] : [.heading(2, "All findings"), .list(findings)]
-    }
-
-    private var means: [Block] {
-        let section = IntervalSection(context: context)
-        return section.blocks + section.termWeightedMeans
     }
 }

@@ -13,6 +13,11 @@ struct DriftSection: ReportSection {
     }
 
     var blocks: [Block] {
+        let tables = namedTables
+        return tables.isEmpty ? [] : [.heading(2, Self.title)] + tables + charts.drifts.flatMap(figure)
+    }
+
+    var namedTables: [Block] {
         let measures = (report.frameMeasures + [.motion]).filter { measure in
             let id = measure.metric.id
             return report.drifts.contains { $0.metric == id }
@@ -33,7 +38,7 @@ struct DriftSection: ReportSection {
                 row($0, measure.metric)
             }
         }
-        return [.heading(2, Self.title), .table(table.explained(nil))] + charts.drifts.flatMap(figure)
+        return [.table(table.explained(nil))]
     }
 
     private func row(_ drift: Drift, _ metric: MetricInfo) -> [Table.Cell] {

@@ -6,12 +6,14 @@ struct EventSection: ReportSection {
 
     static let tableName = "events"
 
+    /// Empty if all videos were inspected, and none has an event.
     var blocks: [Block] {
+        guard let events = report.events, !events.found.isEmpty || events.gap != nil else { return [] }
         let items = report.eventNotices.map { [Span.strong($0.title + ":"), .text(" \($0.videos).")] }
-        return counts + (items.isEmpty ? [] : [.list(items)])
+        return namedTables + (items.isEmpty ? [] : [.list(items)])
     }
 
-    var counts: [Block] {
+    var namedTables: [Block] {
         guard let events = report.events else { return [] }
         guard events.counts.contains(where: { $0.inspected > 0 }) else {
             return [.paragraph([.text(events.gap ?? "")])]

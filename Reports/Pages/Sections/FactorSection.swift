@@ -90,26 +90,31 @@ package struct LevelColumn {
     func cell(_ variant: Variant) -> Table.Cell { Table.Cell(texts[variant.id] ?? NumberFormat.missing) }
 }
 
-/// The variants with their levels and values, the verdicts of the planned comparisons, the charts, and the costs.
+/// The variants with their levels and values, the verdicts of the planned comparisons, and the charts.
 struct FactorSection: ReportSection {
     let context: ReportContext
 
-    var blocks: [Block] {
-        let costs = CostSection(context: context).blocks
-        guard context.comparesVariants else {
-            // Models that have the same components differ in something else; their cost is still worth a table.
-            return costs.isEmpty ? [] : [.heading(2, "Cost")] + costs
-        }
+    private var names: FactorNames {
         let whole = context.withAllVariants
-        let names = FactorNames(whole.content.variants, whole.design)
+        return FactorNames(whole.content.variants, whole.design)
+    }
+
+    /// The summary has the means, and the table of differences has the contrasts.
+    var blocks: [Block] {
+        guard context.comparesVariants else { return [] }
+        let tables = [bestTable(names), effectTable].compactMap(\.self).map(Block.table)
+        let blocks = charts.factors.flatMap(figure) + tables + comparisonWithPaper
+        return blocks.isEmpty ? [] : [.heading(2, names.heading)] + blocks
+    }
+
+    var namedTables: [Block] {
+        guard context.comparesVariants else { return [] }
         let steps = design.steps.filter { comparisons.hasTested($0.variant, $0.baseline) }
         let tables = [
-            bestTable(names), contrastTable(steps.filter { $0.component == nil }),
+            variantTable(names), bestTable(names), contrastTable(steps.filter { $0.component == nil }),
             contrastTable(steps.filter { $0.component != nil }), effectTable,
         ]
-        return [.heading(2, names.heading), .table(variantTable(names))]
-            + charts.factors.flatMap(figure)
-            + tables.compactMap(\.self).map(Block.table) + comparisonWithPaper + costs
+        return tables.compactMap(\.self).map(Block.table)
     }
 
     /// nil unless a setting or the training step varies.
@@ -137,7 +142,7 @@ struct FactorSection: ReportSection {
             $0.hasComponents || $0.isControl == true || design.variant($0.id)?.levels.isEmpty == false
         }
         let levels = LevelColumn.all(content.variants, design)
-        let tradeOffs = charts.tradeOffs
+        let tradeOffs = TradeOff.all(in: report)
         let motion =
             tradeOffs.isEmpty
             ? [] : Array(TradeOff.motionMetrics(among: scoredMetrics).reversed())
@@ -163,7 +168,11 @@ struct FactorSection: ReportSection {
 
     /// Gives the cells of the variants' table the marks of the first page.
     private func withMarks(_ plain: Table, _ variants: [Variant], _ metrics: [MetricInfo]) -> Table {
-        let main = MainTable(whole: context)
+        // An ablation compares its own rows, even if the baseline of the experiment is a rival.
+        let main = MainTable(whole: context) { variant in
+            plain.name != "ablation" || variants.contains { $0.id == variant.id }
+                || context.withAllVariants.design.isInAblation(variant.id)
+        }
         // The table's note names the others.
         let tested = main.measures.filter { !main.isUntested($0) }
         var table = plain
@@ -177,7 +186,7 @@ struct FactorSection: ReportSection {
         }
         let legend =
             main.markLegend(of: tested, unit: "variant", previous: "the variant before")
-            + main.boldLegend(of: table)
+            + main.boldLegend(of: table) + main.motionNotes
         table.explanation += legend.map { .text(" " + $0) }
         return table
     }
@@ -314,21 +323,12 @@ extension FactorSection {
     }
 }
 
-/// What generation costs, and which cheaper variants are no worse.
+/// What generation costs.
 struct CostSection: ReportSection {
     let context: ReportContext
 
     var blocks: [Block] {
-        let table = costTable(content.variants.filter { $0.paperRow != nil })
-        return (table.map { [Block.table($0)] } ?? []) + qualityAgainstCost
-    }
-
-    private var qualityAgainstCost: [Block] {
-        guard let tradeOff = context.costTradeOff else { return [] }
-        let text =
-            " \(tradeOff.summary { "“\($0.title)”" }.withCapital). A variant is no worse if a loss beyond the margin is ruled out "
-            + "in \(Phrase.names(tradeOff.metrics)), and it passes the regression gate."
-        return [.paragraph([.strong("Quality against cost."), .text(text)])] + charts.costs.flatMap(figure)
+        costTable(content.variants.filter { $0.paperRow != nil }).map { [.table($0)] } ?? []
     }
 
     private func costTable(_ variants: [Variant]) -> Table? {

@@ -80,37 +80,6 @@ struct ProvenanceSection: ReportSection {
     }
 }
 
-/// What every column means; the columns' titles lead here.
-struct MetricSection: ReportSection {
-    let context: ReportContext
-
-    var blocks: [Block] {
-        let notes = content.metrics.filter { $0.card != nil }.flatMap(note)
-        return notes.isEmpty ? [] : [.heading(2, "The metrics")] + notes
-    }
-
-    private func note(_ metric: MetricInfo) -> [Block] {
-        let ends = metric.range.map { range in
-            "\(range.lower.map(NumberFormat.short) ?? "-∞") … \(range.upper.map(NumberFormat.short) ?? "∞")"
-        }
-        let direction =
-            metric.direction == .neither
-            ? "neither direction is better" : "\(metric.direction.rawValue) is better"
-        let unit = metric.unit == "1" ? "" : " in \(metric.unit)"
-        let scale = metric.scale == 1 ? "" : "; printed" + metric.unitSuffix
-        return [
-            .heading(3, metric.noteTitle),
-            .paragraph([
-                .strong(metric.title), .text(": \(ends ?? "a number")\(unit), \(direction)\(scale). "),
-                .text(
-                    "Source: \(metric.source). Version \(metric.version). Formula, protocol and implementation notes: "
-                ),
-                .code("Metrics/\(metric.card ?? "")/README.md"), .text("."),
-            ]),
-        ]
-    }
-}
-
 /// Where the time went: stages of making videos, then of scoring them.
 struct RuntimeSection: ReportSection {
     let context: ReportContext
@@ -153,8 +122,9 @@ struct RuntimeSection: ReportSection {
                     }
                     return [found?.seconds] + (name == "denoise" ? [step] : [])
                 }
+                let operations = cost.stages.compactMap(\.operations)
                 let rest = [
-                    cost.operationsPerVideo.map { $0 / 1e12 },
+                    operations.isEmpty ? nil : operations.reduce(0, +) / 1e12,
                     stage("denoise")?.rate.map { $0 / 1e9 }, stage("decode")?.rate.map { $0 / 1e9 },
                 ]
                 let texts = (times + [cost.secondsPerVideo] + rest).map(NumberFormat.significant)

@@ -10,9 +10,13 @@ struct SummarySection: ReportSection {
         let heading = Block.heading(2, Self.title)
         let events = EventSection(context: context)
         guard let means else {
-            return [heading, .paragraph(["No metric has a value; see the reasons below."])] + events.counts
+            return [heading, .paragraph(["No metric has a value; see the reasons below."])] + events.blocks
         }
-        return [heading, .table(means)] + events.blocks + figure(charts.overview) + explanation
+        return [heading, .table(means)] + events.blocks + explanation
+    }
+
+    var namedTables: [Block] {
+        (means.map { [.table($0)] } ?? []) + EventSection(context: context).namedTables
     }
 
     /// The label of the weights and the table of means, for a run that goes on.
@@ -93,11 +97,8 @@ struct SubjectSection: ReportSection {
         let missing = content.metrics.count - scoredMetrics.count
         let absent = missing == 0 ? "" : " (\(missing) more could not be computed)"
         let failed = content.allFailures.count + content.setGaps.count(where: \.isFailure)
-        // A video with events has failed in the everyday sense.
-        let success = report.eventNotices.isEmpty ? "Nothing failed." : "No computation failed."
         let failures =
-            failed == 0
-            ? success : CountText.text(failed, "failure is", "failures are") + " listed below."
+            failed == 0 ? "" : " \(CountText.text(failed, "failure is", "failures are")) listed below."
         let files = (content.files ?? []).flatMap { files -> [[Span]] in
             let subject = files.subject.prefix(1).uppercased() + files.subject.dropFirst()
             return [[.strong("\(subject): "), .text(files.summary + ".")]]
@@ -109,7 +110,7 @@ struct SubjectSection: ReportSection {
                 .strong(content.testSet.title), .text(" ("), .code(content.testSet.id),
                 .text(
                     " \(content.testSet.version)), \(CountText.text(scoredMetrics.count, "metric"))\(absent). "
-                        + "\(context.countPhraseInFull). \(failures) Scores of single videos are in "),
+                        + "\(context.countPhraseInFull).\(failures) Scores of single videos are in "),
                 .code("scores.csv"), ", all data of this report in ", .code("report.json"),
                 ", and each table as a Markdown file in ", .code("tables/"), ".",
             ])
@@ -170,7 +171,7 @@ struct IntervalSection: ReportSection {
     }
 
     /// Means over frames where videos differ in length; VBench's own aggregate of some metrics.
-    var termWeightedMeans: [Block] {
+    var meansOverFrames: [Block] {
         let metrics = videoMetrics.filter { metric in
             content.variants.contains { context.group($0, metric)?.termWeightedMean != nil }
         }
@@ -189,7 +190,7 @@ struct IntervalSection: ReportSection {
                     + "every video has.")
         ]
         table.scope.metrics = metrics.map(\.id)
-        return [.table(table.explained(nil))]
+        return [.heading(2, "Means over frames"), .table(table.explained(nil))]
     }
 }
 
@@ -220,10 +221,9 @@ extension ReportSection {
             }
             for metric in groupMetrics {
                 let title = metric.titleWithArrow + (metric.unit == "1" ? "" : " (\(metric.unit))")
-                let name: Span = metric.noteLink.map { .reference(title, to: $0) } ?? .text(title)
                 let reason = unranked[metric.id].map { " (\($0))" } ?? ""
                 table.rows.append(
-                    [Table.Cell([name], suffix: reason)] + content.variants.map { cell(metric, $0) }
+                    [Table.Cell(title, suffix: reason)] + content.variants.map { cell(metric, $0) }
                         + (count.map { ["\($0(metric))"] } ?? []))
             }
         }

@@ -10,10 +10,9 @@ struct UndecidedSection: ReportSection {
         let table = Table(
             "undecided", "What is ruled out.",
             "The limits hold together, for all pairs that differ in the factor, or for its main effect in a factorial "
-                + "design. Samples needed: enough for any true difference. If real: enough to show the observed one, in about four of "
-                + "five experiments. A dash: an estimate would mislead.",
-            Table.texts("Factor", "Metric")
-                + Table.numbers("Ruled out above", "Samples", "Samples needed", "If real"),
+                + "design. If real: the samples that would decide the observed difference in about four of five experiments. A "
+                + "difference of less than two standard errors gets no estimate.",
+            Table.texts("Factor", "Metric") + Table.numbers("Ruled out above", "Samples", "If real"),
             rows)
         return [.heading(2, "Undecided comparisons"), .table(table)]
     }
@@ -23,7 +22,7 @@ struct UndecidedSection: ReportSection {
             testSet.openQuestions(along: factor).map { question in
                 let numbers = [
                     question.boundText, question.samples.map(String.init),
-                    question.samplesNeeded.map(String.init), question.samplesToConfirm.map(String.init),
+                    question.samplesNeeded.map(String.init),
                 ]
                 let texts = [testSet.name(of: factor), question.metric.titleWithUnit]
                 return (texts + numbers.map { $0 ?? NumberFormat.missing }).map { Table.Cell($0) }

@@ -31,7 +31,7 @@ struct WorstCaseSection: ReportSection {
         if content.storedVideos.values.joined().contains(where: { $0.path?.hasPrefix("videos/") == true }) {
             table.add(notes: ["The paths of generated videos start in the results folder."])
         }
-        return [.heading(2, Self.title), .table(table.explained(nil))] + cases.compactMap(figure(of:))
+        return [.heading(2, Self.title), .table(table.explained(nil))]
     }
 
     /// - Parameter added: cells that follow the file, because released CSV files end there.
@@ -154,18 +154,5 @@ struct WorstCaseSection: ReportSection {
             Table.Cell(content.title(of: loss.baseline)), Table.Cell(metric.titleWithUnit),
             Table.Cell(difference, weights: [metric.weights]),
         ]
-    }
-
-    private func figure(of worst: WorstCase) -> Block? {
-        guard let path = report.worstCasePictures[worst.video], let frame = worst.frame else { return nil }
-        let frames =
-            worst.earlierFrame.map { "Frames \($0) and \(frame)" } ?? "The input image and frame \(frame)"
-        let title =
-            (content.variants.count > 1 ? content.title(of: worst.video.variantID) + ", " : "")
-            + content.name(of: worst.video)
-        let finding = worst.events.isEmpty ? "worst frame \(frame)" : worst.events.text
-        return .figure(
-            path: path, alternative: "\(frames) of \(title), and their difference",
-            caption: [.strong(title + ":"), .text(" \(finding).")])
     }
 }

@@ -28,8 +28,6 @@ public struct Report: Sendable {
             selection.shows($0.video.variantID) && selection.shows($0.loss?.baseline ?? $0.video.variantID)
         }
     }
-    /// Their pictures, as paths below the report's folder.
-    package var worstCasePictures: [ReportContent.VideoKey: String] = [:]
     package var seedScatter: [SeedScatter] { selection.chosen(analysis.seedScatter, by: \.variantID) }
     package var correlations: [MetricCorrelation] { analysis.correlations.value }
     /// Ids of the variants whose videos are behind the correlations.
@@ -102,11 +100,13 @@ public struct Report: Sendable {
     /// Marks and rounding come from this report, so that they do not depend on the rows that are shown.
     package var withAllVariants: Report { showing(selection.withAllVariants) }
 
-    /// The report with a part of its content. Its means and tests remain those of the whole.
-    package func narrowed(to part: ReportContent) -> Report {
-        var report = self
-        report.content = part
-        return report
+    /// The metrics of motion that have values, whether or not a selection shows them. Flow magnitude comes first, because dynamic
+    /// degree only counts the videos above a threshold.
+    package var motionMetrics: [MetricInfo] {
+        let measured = wholeContent.metrics.filter { metric in
+            metric.measuresMotion && aggregates.all.contains { $0.metric == metric.id }
+        }
+        return measured.filter { $0.isRate != true } + measured.filter { $0.isRate == true }
     }
 
     /// The test that sentences and marks rest on; nil if the variants cannot be compared.

@@ -113,6 +113,7 @@ extension ReportContent {
         hasRecordedFactors = false
         mainMetrics = contents.flatMap(\.mainMetrics).uniqued()
         videoForms = contents.flatMap(\.videoForms).uniqued()
+        networks = Dictionary(contents.flatMap(\.networks).map { ($0.key, $0.value) }) { first, _ in first }
         provenance.testSetStatus = contents.compactMap(\.provenance.testSetStatus).first { $0 != .current }
         sequences = Self.sequences(of: contents)
         projectFolders = contents.flatMap(\.projectFolders).uniqued()

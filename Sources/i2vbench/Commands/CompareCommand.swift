@@ -118,7 +118,7 @@ struct CompareCommand: ExampleCommand {
         } else if markdown {
             print(MarkdownRenderer().render(result.summary), terminator: "")
         } else {
-            print(Self.text(result).withWrappedLines)
+            print(Self.text(result))
             for matching in united.compactMap(\.matching).uniqued() {
                 print("samples of the experiments were matched \(matching)")
             }
@@ -223,11 +223,11 @@ struct CompareCommand: ExampleCommand {
     private static func text(_ result: TestSetComparisons) -> String {
         let testSets = result.parts.map { part in
             let opening = ([part.testSet].compactMap(\.self) + part.introduction).map(
-                \.withoutControlCharacters)
+                \.withoutControlCharacters.withWrappedLines)
             return (opening + [part.gate.map(text) ?? text(part.comparison)]).joined(separator: "\n\n")
         }
         let overall = result.gaps.map { "not compared: \($0.text)" } + [result.conclusion].compactMap(\.self)
-        return (testSets + overall.map(\.withoutControlCharacters)).joined(separator: "\n\n")
+        return (testSets + overall.map(\.withoutControlCharacters.withWrappedLines)).joined(separator: "\n\n")
     }
 
     /// A table for every pair of models, then the conclusion.
@@ -249,13 +249,12 @@ struct CompareCommand: ExampleCommand {
                         check.outcome.rawValue,
                     ]
             }
-            return heading(of: checks[0].pair, in: gate.comparison, "new", "baseline") + "\n"
-                + table.text(repeatingLeading: 1, trailing: 2)
+            return heading(of: checks[0].pair, in: gate.comparison, "new", "baseline").withWrappedLines + "\n"
+                + table.text
                 + "\n"
         }
-        return
-            (tables + gate.comparison.notices + gate.comparison.caveats.map(\.withoutControlCharacters)
-            + (gate.remarks + [gate.conclusion]).map(\.withoutControlCharacters)).joined(separator: "\n")
+        let remarks = gate.comparison.notices + gate.comparison.caveats + gate.remarks + [gate.conclusion]
+        return (tables + remarks.map(\.withoutControlCharacters.withWrappedLines)).joined(separator: "\n")
     }
 
     private static func heading(
@@ -275,28 +274,34 @@ struct CompareCommand: ExampleCommand {
     /// The findings of one pair of models over all videos, a line for each metric.
     private static func table(of pair: RunComparison.Pair, in comparison: RunComparison) -> String? {
         var table = ConsoleTable(
-            ["metric"], numbers: ["first", "second", "difference", "interval", "d", "p", "pairs"], ["verdict"]
+            ["metric"], numbers: ["first", "second", "difference", "interval", "p"], ["verdict"]
         )
-        for finding in comparison.findings where finding.category == nil {
-            guard finding.variantID == pair.variantID, finding.baseline == pair.baseline,
-                let metric = comparison.run.content.metrics.first(where: { $0.id == finding.metric })
-            else { continue }
+        let findings = comparison.findings.filter {
+            $0.category == nil && $0.variantID == pair.variantID && $0.baseline == pair.baseline
+        }
+        for finding in findings {
+            guard let metric = comparison.run.content.metrics.first(where: { $0.id == finding.metric }) else {
+                continue
+            }
             let test = finding.assessment
             table.rows.append([
                 metric.id + metric.direction.arrow, NumberFormat.cell(finding.mean, of: metric),
                 NumberFormat.cell(finding.baselineMean, of: metric),
                 NumberFormat.cell(finding.difference, of: metric),
                 NumberFormat.interval(finding.interval, of: metric),
-                NumberFormat.fixed(finding.effect?.standardised, decimals: 2), test.pValueText,
-                finding.samples == nil ? NumberFormat.missing : "\(finding.pairs)", test.words,
+                test.pValueText, test.words,
             ])
         }
         guard !table.rows.isEmpty else { return nil }
         let extremes = comparison.extremes(of: pair).map {
-            "  \($0.metric.id): \($0.text)\n".withoutControlCharacters
+            "  \($0.metric.id): \($0.text)".withoutControlCharacters.withWrappedLines + "\n"
         }
-        return heading(of: pair, in: comparison, "first", "second") + "\n"
-            + table.text(repeatingLeading: 1, trailing: 1) + "\n"
+        let counts = findings.filter { $0.samples != nil }.map(\.pairs).uniqued().sorted()
+        let range = [counts.first, counts.last].compactMap(\.self).uniqued().map(String.init).joined(
+            separator: " to ")
+        let size = counts.isEmpty ? "" : "; \(range) \(counts == [1] ? "pair" : "pairs") of videos"
+        return (heading(of: pair, in: comparison, "first", "second") + size).withWrappedLines + "\n"
+            + table.text + "\n"
             + (extremes.isEmpty ? "" : "\nlargest differences:\n" + extremes.joined())
     }
 
@@ -306,13 +311,10 @@ struct CompareCommand: ExampleCommand {
         let nothing =
             comparison.findings.isEmpty && comparison.gaps.isEmpty
             ? [comparison.reasonForNoFindings] : []
-        return
-            (tables + comparison.legend + nothing
-            + (comparison.caveats + comparison.doubts + comparison.unpairedModels).map(
-                \.withoutControlCharacters)
-            + comparison.notices
-            + comparison.apart.map { "not compared: \($0.variantID) and \($0.baseline): \($0.reason)" }
-            + comparison.gaps.map { "not compared: \($0.metric): \($0.reason)" })
-            .joined(separator: "\n")
+        var remarks = comparison.legend + nothing + comparison.caveats + comparison.doubts
+        remarks += comparison.unpairedModels + comparison.notices
+        remarks += comparison.apart.map { "not compared: \($0.variantID) and \($0.baseline): \($0.reason)" }
+        remarks += comparison.gaps.map { "not compared: \($0.metric): \($0.reason)" }
+        return (tables + remarks.map(\.withoutControlCharacters.withWrappedLines)).joined(separator: "\n")
     }
 }

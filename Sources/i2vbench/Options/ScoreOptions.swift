@@ -151,8 +151,8 @@ struct WorkOptions: ParsableArguments {
             let plan = try PlanningProgress.$current.withValue(PlanningProgress(messages)) {
                 try DryRun(driver)
             }
-            try printsList
-                ? messages.show(plan.records, plan.text) : messages.show(plan.records[0], plan.text)
+            let text = plan.text(isVerbose: messages.verbose)
+            try printsList ? messages.show(plan.records, text) : messages.show(plan.records[0], text)
             return nil
         }
 

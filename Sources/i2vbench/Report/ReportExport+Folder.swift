@@ -91,8 +91,8 @@ extension ReportExport {
         var document = try document(of: testSets)
         document.isBesidePaperTables =
             folder.standardizedFileURL.path == only?.folder.standardizedFileURL.path
-        var groups: Set<ReportFolder.Group> = formats.contains(.markdown) ? [.markdown, .charts] : []
-        if formats.contains(.html) { groups.insert(.html) }
+        var groups = ReportFolder.Group.all(of: formats).intersection(SweepDocument.groups)
+        if formats.contains(.markdown) { groups.insert(.charts) }
         try ReportFolder.update(folder, replacing: groups, note: printToStandardError) { files in
             try document.write(to: files, formats: formats)
             if isBundle, let plan = only?.experiment?.plan {

@@ -51,8 +51,8 @@ struct DryRun {
         }
     }
 
-    var text: String {
-        let plans = previews.map { DryRunText($0, isNamed: previews.count > 1).text }
+    func text(isVerbose: Bool) -> String {
+        let plans = previews.map { DryRunText($0, isNamed: previews.count > 1, isVerbose: isVerbose).text }
         let warnings = shortages.map { "\n" + DryRunText.table([DryRunText.Fact("warning", [$0])]) }.joined()
         let seconds = previews.map { DryRunText($0).secondsOfNetworksOnCPU }.reduce(0, +)
         let smallModel = previews.lazy.compactMap { DryRunText($0).optionForSmallModel }.first
@@ -61,10 +61,11 @@ struct DryRun {
                 "\n" + DryRunText.table([.init("advice", [$0])])
             }
             ?? ""
-        return (plans + (previews.count > 1 ? [total] : [])).joined(separator: "\n\n") + advice + warnings
+        return (plans + (previews.count > 1 ? [total(isVerbose: isVerbose)] : [])).joined(separator: "\n\n")
+            + advice + warnings
     }
 
-    private var total: String {
+    private func total(isVerbose: Bool) -> String {
         let estimates = previews.map(\.estimate)
         func sum(_ count: (PlanEstimate) -> Int) -> Int { estimates.map(count).reduce(0, +) }
         let shared = previews.reduce(0) { $0 + $1.sharedVideos }
@@ -85,7 +86,7 @@ struct DryRun {
             .init("total", [CountText.text(previews.count, "test set")]),
             .init("videos", ["\(videos), \(whole.missingVideos) still to do"]),
             .init("download", [downloads.isEmpty ? "nothing" : downloads.summary]),
-            .init("licences", downloads.licences),
+            .init("licences", isVerbose ? downloads.licences : []),
             .init("time", [DryRunText(plan: previews[0].plan, estimate: whole).time]),
             .init("memory", ["about \(ByteText.text(estimates.map(\.memory).max() ?? 0))"]),
             .init("disk", ["about \(ByteText.text(sum(\.disk)))\(weights)"]),

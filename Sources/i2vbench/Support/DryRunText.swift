@@ -16,16 +16,19 @@ struct DryRunText {
     private var preview: DryRunSummary?
     /// Whether it is one of several test sets.
     private var isNamed = false
+    /// Whether it lists every setting, model and metric. The usual text fits one screen.
+    private var isVerbose = false
 
     init(plan: RunPlan, estimate: PlanEstimate) {
         self.plan = plan
         self.estimate = estimate
     }
 
-    init(_ preview: DryRunSummary, isNamed: Bool = false) {
+    init(_ preview: DryRunSummary, isNamed: Bool = false, isVerbose: Bool = false) {
         self.init(plan: preview.plan, estimate: preview.estimate)
         self.preview = preview
         self.isNamed = isNamed
+        self.isVerbose = isVerbose
     }
 
     private var planNotes: [String] { preview?.notes ?? plan.noteTexts(at: .note) }
@@ -71,31 +74,62 @@ struct DryRunText {
             Fact("categories", [categories]),
             Fact(
                 "found", [plan.files?.summary] + (plan.files?.notes ?? []).filter { !problems.contains($0) }),
-            Fact("first", preview?.firstRequests.map(Self.text) ?? []),
-            Fact("models", plan.variants.map { $0.id + label($0) }),
-            Fact("factors", settings.varied),
+            Fact("first", isVerbose ? preview?.firstRequests.map(Self.text) ?? [] : []),
+            Fact("models", entries(plan.variants.map { Entry(name: $0.id, label: label($0)) })),
+            Fact(
+                "factors",
+                isVerbose || settings.varied.isEmpty
+                    ? settings.varied : [settings.varied.joined(separator: "; ")]),
             Fact("note", planNotes),
             Fact("differing", settings.differing),
-            Fact("fixed", [settings.fixed.isEmpty ? nil : settings.fixed.joined(separator: ", ")]),
+            Fact(
+                "fixed", [settings.fixed.isEmpty || !isVerbose ? nil : settings.fixed.joined(separator: ", ")]
+            ),
             Fact("tests", comparisons),
             Fact("seeds", [isGenerating ? plannedSeeds : foundSeeds]),
             Fact("reference", [reference]),
-            Fact("encoding", [isGenerating ? plan.encoding : nil]),
+            Fact("encoding", [isGenerating && isVerbose ? plan.encoding : nil]),
             Fact("precision", [precision(isGenerating: isGenerating)]),
             Fact("size", [sizes]),
-            Fact("metrics", plan.metrics.map { $0.id + label($0) }),
-            Fact("download", [preview.flatMap { $0.downloads.isEmpty ? nil : $0.downloads.summary }]),
-            Fact("licences", isNamed ? [] : preview?.downloads.licences ?? []),
+            Fact("metrics", entries(plan.metrics.map { Entry(name: $0.id, label: label($0)) })),
+            Fact(
+                "download",
+                [preview.flatMap { $0.downloads.isEmpty ? nil : $0.downloads.summary + licenceHint }]),
+            Fact("licences", isNamed || !isVerbose ? [] : preview?.downloads.licences ?? []),
             Fact("videos", ["\(estimate.videos)\(Self.open(estimate.missingVideos))\(shared ?? "")"]),
             Fact("stops", [stopping]),
             Fact("scores", ["\(estimate.scores)\(Self.open(estimate.missingScores))"]),
             Fact("time", [time]),
             Fact("memory", ["about \(ByteText.text(estimate.memory))"]),
             Fact("disk", [disk]),
-            Fact("slowest", [slowest]),
+            Fact("slowest", [isVerbose ? slowest : nil]),
         ]
         return Secrets.maskingLinks(in: Self.table(facts + problems.map { Fact("warning", [$0]) }))
     }
+
+    /// A model or a metric, with what there is to say about it, such as ` (demo weights)`.
+    private struct Entry {
+        var name: String
+        var label: String
+    }
+
+    /// A line for each entry, or usually one for all that have the same label.
+    private func entries(_ all: [Entry]) -> [String] {
+        guard !isVerbose else { return all.map { $0.name + $0.label } }
+        // Names of variants may have commas.
+        let separator = all.contains { $0.name.contains(",") } ? "; " : ", "
+        return all.grouped(by: \.label).map { alike in
+            let names = alike.map(\.name)
+            let shown =
+                names.count > Self.shownEntries
+                ? names.prefix(3) + ["…", names[names.count - 1]] : names[...]
+            return shown.joined(separator: separator) + alike[0].label
+        }
+    }
+
+    private static let shownEntries = 20
+
+    private var licenceHint: String { isVerbose ? "" : " (--verbose lists their licences)" }
 
     private var disk: String {
         let results = "about \(ByteText.text(estimate.disk))"
@@ -166,7 +200,8 @@ struct DryRunText {
     }
 
     private var comparisons: [String] {
-        ComparisonFamily.all(of: plan).map { family in
+        ComparisonFamily.all(of: plan).filter { isVerbose || $0.samplesNeeded > estimate.samples }.map {
+            family in
             let subject = family.factors.isEmpty ? "models" : family.factors.joined(separator: ", ")
             let lack =
                 family.samplesNeeded > estimate.samples ? "; \(family.samplesNeeded) samples are needed" : ""

@@ -29,11 +29,9 @@ struct ResultScreen {
         let scores =
             perVideo ? zip(runs, tables).map { ($0.name.map { $0 + "\n\n" } ?? "") + $1.perVideo } : []
         let isDetailed = table != nil
-        // Unlike the brief finding, the caveat below the table names the models.
-        let areEventsSaid =
-            isDetailed || runs.contains { $0.report.grid.caveats().contains(where: \.repeatsEvents) }
-        let remarked = Self.remarked.union(areEventsSaid ? [.events] : [])
-        let briefs = page.findings.filter { !remarked.contains($0.kind) }.compactMap { $0.brief(after: said) }
+        let briefs = page.findings.filter { !Self.remarked.contains($0.kind) }.compactMap {
+            $0.brief(after: said)
+        }
         let findings = briefs.flatMap { brief in
             brief.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
                 ($0 == 0 ? "- " : "  ") + $1

@@ -69,7 +69,7 @@ struct SummaryTable {
 
     var text: String {
         let lines =
-            listing + (measures.isEmpty && !listed.isEmpty ? omitted : tableLines)
+            listing + (measures.isEmpty && !listed.isEmpty ? omitted : tableLines) + events
             + caveats.joined(separator: " ").wrapped() + weights.legend.flatMap { $0.wrapped() }
         return lines.filter { !$0.isEmpty }.joined(separator: "\n").replacing("\u{A0}", with: " ")
     }
@@ -85,8 +85,8 @@ struct SummaryTable {
             case .found(let kind): isPrintedAsNote(kind)
             case .defect(let defect) where inFindings.contains(defect): true
             case .defect(let defect) where defect.kind != .blank: defect.fact.map(isPrintedAsNote) ?? false
-            // These are left to the report.
-            case .ceiling, .smallSet, .inferenceOnly: !isDetailed
+            // This is left to the report.
+            case .inferenceOnly: !isDetailed
             case .noise:
                 !isDetailed && measures.contains { $0.metric.id == caveat.metric && main.isUntested($0) }
             default: false
@@ -101,7 +101,29 @@ struct SummaryTable {
             || announced.contains(.text(kind.text()))
     }
 
-    private var omitted: [String] { main.omitted.map { ["\($0) in `i2vbench show FOLDER`."] } ?? [] }
+    private var omitted: [String] {
+        guard let omitted = main.omitted, let measure = main.measures.first else { return [] }
+        let here = FileManager.default.currentDirectoryPath + "/"
+        let experiment = main.report(of: measure).content.provenance.reference?.trimmingPrefix(here)
+        // The reference of a run is its folder and its number.
+        guard let folder = experiment?.replacing(#/:[0-9]+$/#, with: "") else {
+            return ["\(omitted) in the report."]
+        }
+        return ["\(omitted) in `\(ShellWords(["i2vbench", "show", String(folder)]).text)`."]
+    }
+
+    /// The page's rows of events. The detailed screen names the videos above the table instead.
+    private var events: [String] {
+        guard !isDetailed else { return [] }
+        return main.eventRows.flatMap { row in
+            let counts = main.variants.compactMap { variant in
+                row.counts[variant.id].map {
+                    main.variants.count == 1 ? $0 : "\($0) (\(main.labels[variant.id]))"
+                }
+            }
+            return "\(row.title): \(counts.joined(separator: ", ")).".wrapped()
+        }
+    }
 
     private var tableLines: [String] {
         var layouts: [Layout] = categories.isEmpty ? [] : [.categoryColumns, .categoryRows]

@@ -59,7 +59,8 @@ private final class DrawnTexts: NSObject, XMLParserDelegate {
     private func charts() throws -> [Chart] {
         var content = SampleContent.demo
         for index in content.variants.indices { content.variants[index].title = longNames[index] }
-        return try Report(content).charts
+        let report = try Report(content)
+        return report.charts + report.chartsOnRequest.filter { $0.path.contains("categories") }
     }
 
     @Test func nothingOfALongNameIsLost() throws {
@@ -93,63 +94,7 @@ private final class DrawnTexts: NSObject, XMLParserDelegate {
         let content = SampleContent.make(
             categories: ["Food": 1, "Scenery of mountains, rivers and cities at night_time": 1],
             metrics: Array(SampleContent.metrics.prefix(1)))
-        let chart = try #require(try Report(content).charts.last)
+        let chart = try #require(try Report(content).chartsOnRequest.last)
         #expect(DrawnTexts(chart.svg).joined.contains(category.filter { $0 != " " }))
-    }
-}
-
-@Suite struct ExtrapolationChartTests {
-    private func chart(_ titles: [String]) -> ExtrapolationChart {
-        let counts = [2048, 1365, 1024, 819, 682, 585, 512]
-        return ExtrapolationChart(
-            title: "FVD against the number of videos",
-            subtitle: "I3D features, TATS protocol · synthetic weights",
-            axisTitle: "FVD (i3d-tats)",
-            series: titles.enumerated().map { place, title in
-                let (intercept, slope) = (212.4 + 31 * Double(place), 41_000 - 6000 * Double(place))
-                return .init(
-                    title: title, index: place,
-                    points: counts.enumerated().map { index, count in
-                        .init(
-                            count: count,
-                            value: intercept + slope / Double(count) + (index % 2 == 0 ? 0.9 : -0.9),
-                            spread: index == 0 ? nil : 1.5 + 0.5 * Double(index))
-                    }, intercept: intercept, slope: slope, interceptError: place == 1 ? nil : 1.1)
-            })
-    }
-
-    @Test func isTheGoldenText() throws {
-        let chart = chart(["ConsistI2V", "w/o FrameInit", "w/o FrameInit, T.Cond., S.Cond."])
-        try Golden.expect(chart.svg, equals: "extrapolation.svg")
-        #expect(
-            chart.description.contains(
-                "ConsistI2V: 293.38 at N = 512, 233.32 at N = 2048, 212.40 ± 1.10 for N → ∞"))
-    }
-
-    @Test func isReadableInLightAndDark() throws {
-        let svg = chart(["a <b> & \"c\"", "d"]).svg
-        let drawn = DrawnTexts(svg)
-        #expect(svg.contains("prefers-color-scheme: dark") && svg.contains("<title id=\"title\">"))
-        #expect(drawn.items.contains { $0.text == "∞" } && drawn.items.contains { $0.text == "2048" })
-        #expect(drawn.joined.contains("243.40atN→∞"))
-        // Numbers of videos do not run into each other.
-        let infinity = try #require(drawn.items.first { $0.text == "∞" })
-        let ticks = drawn.items.filter { $0.y == infinity.y }.sorted { $0.x < $1.x }
-        #expect(ticks.count > 5)
-        for (left, right) in zip(ticks, ticks.dropFirst()) { #expect(right.x - left.x >= 20) }
-    }
-
-    @Test func survivesSparseSeries() {
-        let empty = ExtrapolationChart(
-            title: "t", subtitle: "s", axisTitle: "a",
-            series: [.init(title: "flat", index: 0, points: [], intercept: 0, slope: 0)])
-        #expect(!empty.svg.contains("NaN") && !empty.svg.contains("–\""))
-        let single = ExtrapolationChart(
-            title: "t", subtitle: "s", axisTitle: "a",
-            series: [
-                .init(
-                    title: "one", index: 9, points: [.init(count: 3, value: 5)], intercept: -4, slope: 27)
-            ])
-        #expect(XMLParser(data: Data(single.svg.utf8)).parse())
     }
 }

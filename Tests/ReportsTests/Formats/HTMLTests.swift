@@ -97,17 +97,17 @@ import Testing
             page.contains("<title>&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;&quot;&#39;&amp;</title>"))
     }
 
-    @Test func tablesKeepEmphasisLinksAndGroups() throws {
+    @Test func tablesKeepEmphasisAndGroups() throws {
         let table = Table(
             "t", title: ["c"],
-            columns: [.init("A", link: "#a"), .init("B", .trailing)],
+            columns: [.init("A"), .init("B", .trailing)],
             rows: [
                 ["x", Table.Cell("1", emphasis: .best, suffix: "†")],
                 ["y", Table.Cell("2", emphasis: .second)],
             ],
             groupStarts: [1])
         let text = try HTMLRenderer(title: "t").render(Document([.table(table)]))
-        #expect(text.contains("<th><a href=\"#a\">A</a></th><th class=\"r\">B</th>"))
+        #expect(text.contains("<th>A</th><th class=\"r\">B</th>"))
         #expect(text.contains("<tr><td>x</td><td class=\"r\"><strong>1</strong><small>†</small></td></tr>"))
         #expect(text.contains("<tr class=\"group\"><td>y</td><td class=\"r\"><em>2</em></td></tr>"))
     }

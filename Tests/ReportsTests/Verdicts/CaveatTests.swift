@@ -29,8 +29,6 @@ struct CaveatTests {
         case sharedSamples = "samples that all ranked"
         case stoppedEarly = "early stopping"
         case noise = "biased at this n"
-        case smallSet = "less diversity"
-        case ceiling = "cannot exceed 2"
         case notInSubset = "only for the whole test set"
         case inferenceOnly = "switched off at inference"
         case condition = "transparency was ignored"
@@ -73,15 +71,13 @@ struct CaveatTests {
                 case .sharedSamples: .sharedSamples
                 case .stoppedEarly: .stoppedEarly
                 case .noise: .noise
-                case .smallSet: .smallSet
-                case .ceiling: .ceiling
                 case .notInSubset: .notInSubset
                 case .inferenceOnly: .inferenceOnly
                 }
         }
 
         var isOfSets: Bool {
-            [.copy, .unequalSets, .partialSet, .noise, .smallSet, .ceiling, .notInSubset].contains(self)
+            [.copy, .unequalSets, .partialSet, .noise, .notInSubset].contains(self)
         }
     }
 
@@ -93,7 +89,7 @@ struct CaveatTests {
         metrics: [String] = [flicker, "isim_first"]
     ) -> ReportContent {
         let faulty = variants[1].id
-        let samples = fault == .smallSet ? 56 : 12
+        let samples = 12
         var content = PlantedScores.content(
             variants, metrics: metrics, samples: samples, categories: 3
         ) { variant, _, sample in
@@ -167,13 +163,7 @@ struct CaveatTests {
         case .stoppedEarly:
             content.stopping = StoppingRule(
                 metrics: [flicker], variants: variants, seed: 0, order: (0..<samples).map { "s\($0)" })
-        case .ceiling:
-            content.metrics[metrics.count].id = "inception_score"
-            content.metrics[metrics.count] = content.metrics[metrics.count].withRegisteredTraits
-            content.setValues = variants.map {
-                .init(variantID: $0.id, metric: "inception_score", .init(value: 1.5, videos: 12, vectors: 12))
-            }
-        case .copy, .notRanked, .separateSamples, .sharedSamples, .noise, .smallSet, .inferenceOnly,
+        case .copy, .notRanked, .separateSamples, .sharedSamples, .noise, .inferenceOnly,
             .notInSubset:
             break
         }
@@ -314,9 +304,10 @@ struct CaveatTests {
     }
 
     @Test func theDetailsStateItOnceAndEachFileAgain() throws {
-        let details = try PlantedScores.report(Self.content(with: .cropped)).document
-        #expect(MarkdownRenderer().render(details).ranges(of: Fault.cropped.rawValue).count == 1)
-        let files = LaTeXRenderer().tableFiles(details) + MarkdownRenderer().tableFiles(details)
+        let report = try PlantedScores.report(Self.content(with: .cropped))
+        #expect(MarkdownRenderer().render(report.document).ranges(of: Fault.cropped.rawValue).count == 1)
+        let files =
+            LaTeXRenderer().tableFiles(report.namedTables) + MarkdownRenderer().tableFiles(report.namedTables)
         for name in ["summary.tex", "summary.md", "categories.md"] {
             let file = try #require(files.first { $0.path == "tables/\(name)" })
             #expect(file.text.ranges(of: Fault.cropped.rawValue).count == 1, "\(name)")
@@ -380,21 +371,6 @@ struct CaveatTests {
         let grid = try PlantedScores.report(content).grid
         #expect(grid.caveats(in: .init(variants: [ids[0], ids[1]])).contains { Fault($0.kind) == fault })
         #expect(!grid.caveats(in: .init(variants: [ids[0], ids[2]])).contains { Fault($0.kind) == fault })
-    }
-
-    @Test func theLeaderIsComparedWithTheBestSoundModelThatItBeats() throws {
-        let shifts = ["first": 10.0, "close": 10, "blank": 5, "next": 0, "last": -10]
-        var content = PlantedScores.content(
-            shifts.keys.sorted().map { Variant(id: $0) }, metrics: ["clipsim"]
-        ) { variant, _, _ in
-            shifts[variant.id]
-        }
-        content.timelines = content.scores.map(\.video).uniqued().map { video in
-            let events = video.variantID == "blank" ? [VideoEvent(.blank, frames: 1...15, strength: 2)] : []
-            return .init(video: video, frames: 16, framesPerSecond: 8, events: events, series: [:])
-        }
-        let lead = try PlantedScores.page(content).claims.first { $0.kind == .better }
-        #expect(lead?.baselines == ["next"])
     }
 
     @Test func aDefectInOneMetricIsNotWhyNothingWasTested() throws {

@@ -16,22 +16,7 @@ import Testing
         #expect(few[0].claims.filter { $0.kind == .equivalent }.map(\.metrics) == [["imaging_quality"]])
         let most = try findings(["imaging_quality", "aesthetic_quality", "motion_smoothness"])
         #expect(most.flatMap(\.claims).map(\.kind) == [.equivalent, .equivalent, .undecided])
-        #expect(most[0].plain.contains("MOTION_SMOOTHNESS is undecided."))
-    }
-
-    @Test(arguments: [-1.7, 0.5]) func aWinnerThatLosesInMostCategoriesIsQualified(elsewhere: Double) throws {
-        var content = PlantedScores.content(samples: 88) { variant, _, sample in
-            guard variant.id == "new" else { return 0 }
-            return sample < 64 ? 1.7 : elsewhere
-        }
-        for index in content.scores.indices {
-            let sample = try #require(Int(content.scores[index].video.sample.dropFirst()))
-            content.scores[index].video.category = "c\(max(7, sample / 8))"
-        }
-        content.testSet.categories = (7...10).map { .init(name: "c\($0)", samples: $0 == 7 ? 64 : 8) }
-        let finding = try #require(try PlantedScores.page(content).findings.first { $0.kind == .effect })
-        #expect(finding.claims.map(\.kind) == (elsewhere < 0 ? [.better, .fewCategories] : [.better]))
-        #expect(finding.plain.contains(#/3 of 4 categories.* c7 \(73 %/#) == (elsewhere < 0))
+        #expect(most[0].plain.contains("MOTION_SMOOTHNESS"))
     }
 
     /// `new` has failed on the nine hardest samples, which raises its mean by two points.
@@ -43,24 +28,14 @@ import Testing
         let page = try PlantedScores.page(content)
         #expect(page.marks() == [nil, gain > 0 ? .better : .otherSamples])
         #expect(page.tableText.contains("on 39 shared samples") == (gain <= 0))
-        #expect(page.findings.contains { $0.plain.contains("39 shared samples") })
+        #expect(page.findings.contains { $0.plain.contains("39 shared samples") } == (gain != 0))
     }
 
-    @Test(arguments: [56, 400]) func smallSetsNameTheirLimits(samples: Int) throws {
+    @Test(arguments: [56, 400]) func onlyAClearLeadOfASmallSetIsBold(samples: Int) throws {
         var content = PlantedScores.content(samples: samples)
         VerdictContent.addDistance(to: &content) { $0.id == "new" ? 1 : 1.02 }
-        let id = "inception_score@c3d-ucf101"
-        content.metrics.append(
-            MetricInfo(id: id, version: 1, title: "IS", direction: .higher, source: "here")
-                .withRegisteredTraits)
-        content.setValues += content.variants.map {
-            ReportContent.SetValue(
-                variantID: $0.id, metric: id, .init(value: 3, videos: samples, vectors: samples))
-        }
         let page = try PlantedScores.page(content)
         let isSmall = samples < 400
-        #expect(page.tableText.contains("IS cannot exceed 6 here") == isSmall)
-        #expect(page.tableText.contains("FID can favour") == isSmall)
         #expect(page.marks(inRow: 1) == [nil, .undecided])
         #expect(
             page.table.cell(page.table.measures[1], content.variants[1]).emphasis == (isSmall ? .none : .best)

@@ -73,19 +73,9 @@ import Testing
         #expect(found >= 9)
     }
 
-    @Test func onlyATestedDifferenceOfEffectsMattersMost() throws {
-        func largest(_ content: ReportContent) throws -> [String] {
-            try page(content).claims.filter { $0.kind == .largestEffect }.flatMap(\.variants)
-        }
-        #expect(try largest(ablation([3, 0, 6])) == [Self.chain[3].id])
-        #expect(try largest(ablation([3, 0, 3])) == [])
-        #expect(try largest(ablation([-3, 0, 3])) == [])
-        #expect(try largest(ablation([0, 0, 6], [3, 0, 0])) == [])
-    }
-
     @Test func harmIsHeadedAsHarmAndNamesWhatWasOff() throws {
         let first = try page(ablation([0, -2, 0])).findings[1]
-        #expect(first.plain.hasPrefix("T.Cond does harm. Without it (with FrameInit already off),"))
+        #expect(first.plain.hasPrefix("T.Cond does harm. Without it (FrameInit already off):"))
         #expect(first.claims.map(\.variants) == [[Self.chain[2].id]])
     }
 
@@ -96,7 +86,8 @@ import Testing
         let models = planted(Self.pair, metrics: ["a", "b"]) { variant, metric, _ in
             variant.id == "new" ? [4, -3][metric] : 0
         }
-        #expect(try page(models).findings.map { $0.claims.flatMap(\.variants) } == [["new", "old"]])
+        #expect(try page(models).findings.map { Set($0.claims.flatMap(\.variants)) } == [["new", "old"]])
+        #expect(try page(models).findings.map(\.outcome) == [.mixed])
     }
 
     @Test(arguments: [nil, "clipsim=2", "1%"]) func theMarginIsTheMetricsOwnUnlessOneIsChosen(margin: String?)
@@ -121,7 +112,7 @@ import Testing
                 metrics: [Self.subject], variants: variants, seed: 0, order: (0..<320).map { "s\($0)" })
         }
         let claims = try page(content).claims
-        #expect(claims.filter { $0.finding != nil }.map(\.kind) == [.better])
+        #expect(Set(claims.filter { $0.finding != nil }.map(\.kind)) == [.better])
         #expect(claims.contains { $0.kind == .equivalent })
     }
 
@@ -133,7 +124,7 @@ import Testing
         let finding = try #require(try page(content).findings.first { $0.kind == .effect })
         #expect(finding.claims[0].samples == 24)
         #expect(
-            finding.plain.contains(#/^old .* \(80\.0+ against 78\.50* on 24 shared samples\)/#),
+            finding.plain.contains(#/^old .* \(\+1\.50* on 24 shared samples\)/#),
             "\(finding.plain)")
     }
 
@@ -146,19 +137,15 @@ import Testing
         #expect(page.files.keys.filter { $0.hasSuffix(".svg") } == [])
     }
 
-    @Test func whatUnderminesALeadIsInItsFinding() throws {
+    @Test func programsGetTheFactsAboutControlsAndWeights() throws {
         var control = Variant(id: "still")
         control.isControl = true
-        var content = planted(Self.pair + [control], samples: 12, noise: 0.01) { variant, _, sample in
-            ["old": 0, "new": sample == 3 ? 18 : 1, "still": 19][variant.id]
+        var content = planted(Self.pair + [control], samples: 12, noise: 0.01) { variant, _, _ in
+            ["old": 0, "new": 1, "still": 19][variant.id]
         }
         content.metrics[0].weights = .custom
-        let finding = try page(content).findings[0]
-        #expect(
-            finding.claims.map(\.kind) == [.better, .control, .oneSample, .weights])
-        for fact in ["(s3)", "custom weights"] {
-            #expect(finding.plain.contains(fact))
-        }
+        #expect(try page(content).claims.map(\.kind) == [.better, .weights, .control])
+        #expect(try WrittenPage(content).lines.count { $0.contains("custom weights") } == 1)
     }
 
     @Test(arguments: [2, 12]) func identicalVideosAreNoMeasurement(samples: Int) throws {
@@ -170,7 +157,7 @@ import Testing
         let page = try page(content)
         #expect(
             page.findings.map(\.plain) == [
-                "guidance had no effect: Model (guidance 0.5, steps 1) and Model (guidance 1, steps 1) have identical videos."
+                "guidance had no effect: guidance 0.5 and guidance 1 have identical videos."
             ])
         #expect(page.claims.map(\.kind) == [.identical])
         #expect(page.tableText.contains("≡"))
@@ -185,7 +172,7 @@ import Testing
         #expect(try page(content).claims.map(\.kind) == [.undecided])
     }
 
-    @Test func testSetsShareTheErrorRateAndTheFindingsThatTheyAgreeOn() throws {
+    @Test func testSetsShareTheErrorRateAndManyShareTheirFindings() throws {
         func content(gain: Double, testSetCount: Int) -> ReportContent {
             var content = planted(Self.pair, metrics: ["a"], samples: 10) { variant, _, _ in
                 variant.id == "new" ? gain : 0
@@ -202,8 +189,13 @@ import Testing
             SweepDocument.TestSet($0, ReportPages(try report(content(gain: $1, testSetCount: 3))))
         }
         let findings = try #require(SweepDocument(title: "Sweep", testSets).page).findings
-        #expect(findings.map { $0.claims.flatMap(\.variants) } == [["new", "new"], ["old"]])
-        #expect(findings[0].plain.hasSuffix("Likewise in B."))
+        #expect(findings.map { $0.claims.flatMap(\.variants) } == [["new"], ["new"], ["old"]])
+
+        let many = try ["A", "B", "C", "D"].map {
+            SweepDocument.TestSet($0, ReportPages(try report(content(gain: 5, testSetCount: 4))))
+        }
+        let merged = try #require(SweepDocument(title: "Sweep", many).page).findings
+        #expect(merged.map(\.claims.count) == [4])
     }
 
     @Test func distributionMetricsHaveAShareOfTheErrorRate() throws {
@@ -234,19 +226,5 @@ import Testing
         let cells = page.tables[0].dropFirst().compactMap(\.last)
         #expect(cells.count { $0.hasSuffix("▼") } == 3)
         #expect(pasted.dropFirst().compactMap(\.last) == cells)
-    }
-
-    @Test func customWeightsAreNamedWithTheirMetricBesideOfficialOnes() throws {
-        var metrics = [VerdictContent.metric("alpha"), VerdictContent.metric("beta")]
-        metrics[0].weights = .official
-        metrics[1].weights = .custom
-        let content = VerdictContent.make(
-            [Variant(id: "old"), Variant(id: "new")], metrics: metrics, samples: 16
-        ) {
-            variant, _, sample in
-            variant.id == "new" ? 0.9 + 0.002 * sin(Double(sample)) : 0.8
-        }
-        #expect(try Report(content).findingsText.contains("BETA: scored with custom weights."))
-        #expect(try WrittenPage(content).lines.count { $0.contains("custom weights") } == 1)
     }
 }

@@ -135,23 +135,19 @@ import Testing
             return copy
         }
         content.variants.indices.forEach { content.variants[$0].toggles = nil }
-        let text = MarkdownRenderer().render(try Report(content).document)
-        #expect(
-            text.contains(
-                "**w/o FrameInit is significantly better than ConsistI2V** in subject consistency ("))
-        #expect(text.contains("over third is small or may be chance."))
+        let text = try Report(content).findingsText
+        #expect(text.contains("w/o FrameInit is better than ConsistI2V."))
+        #expect(text.contains("Against third: "))
     }
 
     @Test func theFirstSentenceNeverDeniesASignificantDifference() throws {
         let small = try Report(content((0..<8).map { _ in [0.001] })).findingsText
         #expect(
-            small.hasSuffix("makes no practical difference to subject consistency (within ±0.5 on average)."))
+            small.hasSuffix("makes no practical difference to subject consistency."))
         var several = content((0..<8).map { _ in [-0.1] })
         several.variants[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
-        #expect(
-            try Report(several).findingsText.hasPrefix(
-                "\(several.variants[0].title) is significantly better than \(several.variants[1].title) in subject"
-            ))
+        let lead = try FirstPage(Report(several)).findings.first { $0.kind == .effect }
+        #expect(lead?.claims.first?.variants == [several.variants[0].id])
     }
 
     /// Titles of the variants with bold numbers in the summary table.

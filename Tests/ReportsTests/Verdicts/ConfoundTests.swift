@@ -97,8 +97,8 @@ struct ConfoundTests {
     }
 
     /// The size costs motion its verdict, but not consistency.
-    @Test(arguments: [(-40.0, true), (0, false), (15, false)])
-    func aLeadWithUntestedLessMotionSaysSo(motion: Double, isDoubted: Bool) throws {
+    @Test(arguments: [-40.0, 0])
+    func aLeadWithUntestedMotionSaysSo(motion: Double) throws {
         let scores = PlantedScores.content(
             metrics: ["subject_consistency", "dynamic_degree@flow"], samples: 12
         ) {
@@ -106,7 +106,7 @@ struct ConfoundTests {
         }
         let findings = try PlantedScores.page(planting(.size, in: scores)).findings
         #expect(findings.contains { $0.kind == .effect })
-        #expect(findings.contains { $0.kind == .uncheckedLead } == isDoubted)
+        #expect(findings.contains { $0.kind == .motion })
     }
 
     @Test func aLeadInSpiteOfMostVariantsFormatIsBold() throws {

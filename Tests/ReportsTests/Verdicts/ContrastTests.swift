@@ -35,8 +35,8 @@ import Testing
         #expect(paragraphs[0].hasPrefix("FrameInit: undecided."))
         #expect(
             paragraphs.suffix(2) == [
-                "T.Cond makes no practical difference to QUALITY (within ±1 % on average). It was removed with FrameInit already off.",
-                "S.Cond matters most. Without it, QUALITY (88 → 65) is significantly worse.",
+                "T.Cond makes no practical difference to QUALITY (FrameInit already off).",
+                "S.Cond helps. Without it: worse in QUALITY (-23).",
             ])
     }
 
@@ -178,7 +178,7 @@ import Testing
         }
         let verdicts = report.comparisons.effects.prefix(6).map(\.assessment.verdict)
         #expect(verdicts == [.better, .worse, .better, .higher, .higher, .equivalent])
-        #expect(report.findingsText.contains("S.Cond helps QUALITY only when FrameInit is on"))
+        #expect(report.findingsText.contains("FrameInit and S.Cond interact"))
     }
 
     @Test func effectsAndContrastsAreInTheJSONFile() throws {

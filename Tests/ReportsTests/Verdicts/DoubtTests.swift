@@ -136,6 +136,6 @@ struct DoubtTests {
         let own = VerdictContent.variants(Ablation.paperRows)
         let rivals = (1...4).map { Variant(id: "rival \($0)") }
         let page = try WrittenPage(PlantedScores.content(own + rivals, samples: 16))
-        #expect(try #require(page.files["assets/first-page.svg"]).contains("6 of 7"))
+        #expect(try #require(page.files["assets/first-page.svg"]).contains("6 of 7 comparisons"))
     }
 }

@@ -56,7 +56,7 @@ import Testing
         #expect(cells.map(\.emphasis) == [.none, .best, .none])
         #expect(cells[2].suffix.contains("(n=20)"))
         #expect(report.allFindings[0].hasPrefix("C lacks many samples"))
-        #expect(report.allFindings[1].hasPrefix("B is significantly better than A in CLIPSIM (88"))
+        #expect(report.allFindings[1].contains("Against A: better in CLIPSIM (+30"))
         let text = MarkdownRenderer().render(report.document)
         #expect(text.contains("Not ranked with the others: “C” (20 of 100 samples)."))
         #expect(text.contains("Differences are over the samples that both models have"))
@@ -97,7 +97,7 @@ import Testing
         #expect(tests.comparison("steady", with: "first", in: "clipsim")?.isSignificant == true)
         #expect(tests.comparison("scattered", with: "first", in: "clipsim")?.isSignificant == false)
         #expect(try cells(report).map(\.emphasis) == [.best, .none, .second])
-        #expect(!report.findingsText.contains("significantly best"))
+        #expect(!FirstPage(report).statedKinds.contains(.best))
     }
 
     @Test func tiesAreUnderlinedOrBold() throws {
@@ -163,7 +163,7 @@ import Testing
             }
         }
         let sentence = report.findingsText
-        for name in names where sentence.contains("\(name) is significantly best") {
+        for name in names where sentence.contains("\(name) is best") {
             #expect(ranked.subtracting([name]).allSatisfy { lead(name, $0) > 0 }, "\(sentence)")
         }
     }
@@ -220,52 +220,5 @@ import Testing
             return score
         }
         #expect(apart.rankedVariants.apart.map(\.reason) == ["other samples"])
-    }
-
-    @Test func anAblationSaysWhatElseCouldExplainALoss() throws {
-        let values = (0..<10).map { 0.9 + 0.001 * Double($0 % 5) }
-        var ablation = content(
-            ["Ours": values, "Ours w/o S.Cond.": values.map { $0 - 0.1 }], metric: "subject_consistency")
-        ablation.variants[0].toggles = Ablation()
-        ablation.variants[1].toggles = Ablation(spatialConditioning: false)
-        #expect(
-            try Report(ablation).allFindings.last
-                == "CLIPSIM can favour static videos. Add dynamic_degree@flow to --metrics."
-        )
-        var failed = ablation
-        failed.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))
-        #expect(try !Report(failed).findingsText.contains("--metrics"))
-        // A metric that lack of motion does not improve needs no others.
-        ablation.metrics[0].id = "clipsim"
-        ablation.metrics[0] = ablation.metrics[0].withRegisteredTraits
-        ablation.metrics[0].family = .text
-        for place in ablation.scores.indices { ablation.scores[place].metric = "clipsim" }
-        #expect(try Report(ablation).allFindings.count == 1)
-    }
-
-    @Test func blurAndStillnessWinNothingAlone() throws {
-        let values = (0..<12).map { 0.5 + 0.01 * Double($0 % 5) }
-        var still = content(["A": values, "B": values.map { $0 + 0.1 }], metric: "i2v_subject")
-        let unchecked = try Report(still).findingsText
-        #expect(unchecked.hasPrefix("B is significantly better than A in CLIPSIM ("))
-        #expect(
-            unchecked.hasSuffix("CLIPSIM can favour static videos. Add dynamic_degree@flow to --metrics."))
-        func add(motion: (one: Double, other: Double)) throws -> String {
-            var content = still
-            content.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))
-            content.scores += still.scores.map { score in
-                var score = score
-                score.metric = "dynamic_degree"
-                score.value = score.video.variantID == "A" ? motion.one : motion.other
-                return score
-            }
-            return try Report(content).findingsText
-        }
-        #expect(try add(motion: (0.5, 0.5)).hasPrefix("B is significantly better than A in CLIPSIM ("))
-        #expect(try add(motion: (0.9, 0.1)).contains("“B” moves less than “A” (motion 10"))
-        still.metrics[0].id = "clipsim"
-        still.metrics[0] = still.metrics[0].withRegisteredTraits
-        for place in still.scores.indices { still.scores[place].metric = "clipsim" }
-        #expect(try Report(still).findingsText.hasPrefix("B is significantly better than A in CLIPSIM ("))
     }
 }

@@ -14,7 +14,7 @@ import Testing
         }
         let report = try PlantedScores.report(content)
         let page = FirstPage(report)
-        #expect(page.findings.map(\.kind) == [.motion])
+        #expect(page.findings.map(\.outcome) == [.moreMotion])
         #expect(Set(page.claims.map(\.kind)) == [.higher])
         #expect(page.marks() == (models == 2 ? [nil, .movesMore] : [.movesLess, nil, .movesLess]))
         #expect(page.table.cell(page.table.measures[0], variants[1]).emphasis == .none)
@@ -33,31 +33,41 @@ import Testing
             guard variant == variants[1] else { return 0 }
             return metric == Self.motion ? 18 : -loss
         }
-        let finding = try PlantedScores.page(content).findings[0]
-        #expect(finding.claims.map(\.kind) == (loss > 0 ? [.better, .higher, .lessMotion] : [.higher]))
-        #expect(
-            finding.plain.hasPrefix(
-                loss > 0 ? "S.Cond reduces motion. " : "S.Cond changes the amount of motion. "))
-        #expect(finding.plain.contains("move significantly more"))
+        let page = try PlantedScores.page(content)
+        #expect(page.findings[0].outcome == .lessMotion)
+        #expect(Set(page.statedKinds) == (loss > 0 ? [.better, .higher, .lessMotion] : [.higher]))
     }
 
-    @Test func eachWinnerThatMovesLessHasItsCaveat() throws {
+    @Test func oneLineHasEveryWinnerThatMovesLess() throws {
         let shifts = [
             "ours": ["subject_consistency": 4.0, Self.flicker: 6, Self.motion: -40],
-            "rival": ["subject_consistency": 4, Self.flicker: 3, Self.motion: -20],
-            "weak": ["subject_consistency": -20, Self.flicker: 6, Self.motion: 0],
+            "rival": ["subject_consistency": 6, Self.flicker: 3, Self.motion: -20],
+            "weak": ["subject_consistency": -20, Self.flicker: 0, Self.motion: 0],
         ]
         let content = PlantedScores.content(
             shifts.keys.sorted().map { Variant(id: $0) },
             metrics: ["subject_consistency", Self.flicker, Self.motion]
         ) { variant, metric, _ in shifts[variant.id]?[metric] }
-        let findings = try PlantedScores.page(content).findings
-        #expect(findings.flatMap(\.claims).contains { $0.kind == .lessMotion })
-        for finding in findings {
-            let winners = finding.claims.filter { $0.kind == .better }.flatMap(\.variants)
-            let cautioned = finding.claims.filter { $0.kind == .lessMotion }.flatMap(\.variants)
-            #expect(Set(cautioned) == Set(winners).subtracting(["weak"]), "\(finding.plain)")
-            if finding.plain.contains("reduces motion") { #expect(finding.plain.contains("; ")) }
+        let lines = try PlantedScores.page(content).findings.filter { $0.kind == .motion }
+        #expect(lines.map { Set($0.claims.flatMap(\.variants)) } == [["ours", "rival"]])
+    }
+
+    /// The winner's flow is a twentieth of the loser's on two samples, which is too skewed for a verdict.
+    @Test(arguments: [true, false]) func anUndecidedLossOfMotionGetsItsValues(isMeasured: Bool) throws {
+        let metrics = [Self.flicker] + (isMeasured ? ["dynamic_degree@flow"] : [])
+        let content = PlantedScores.content(metrics: metrics, samples: 8, noise: 0.01) {
+            variant, metric, sample in
+            guard metric == Self.flicker else { return variant.id == "old" && sample < 2 ? 1520 : 0 }
+            return variant.id == "new" ? 3 : 0
+        }
+        let report = try PlantedScores.report(content)
+        let line = try #require(FirstPage(report).findings.first { $0.kind == .motion }).plain
+        let notes = try [TableStyle.full, .plainWithoutMarks].map {
+            try SelectedResults(report, style: $0).printed("main").note
+        }
+        for text in [line] + notes {
+            #expect(text.contains("less motion"))
+            #expect(text.contains(#/new 80\.0[0-9]*, old 460\.0/#) == isMeasured, "\(text)")
         }
     }
 
@@ -71,31 +81,20 @@ import Testing
         let report = try PlantedScores.report(content)
         let comparison = try RunComparison(
             report, with: report, pairs: [.init(variantID: "old", baseline: "new")])
-        #expect(comparison.caveats.count { $0.hasPrefix("“new”") } == caveats)
+        #expect(comparison.caveats.count { $0.contains(": new ") } == caveats)
     }
 
-    @Test func aFewLargeChangesInMotionGiveNoUpperEstimate() throws {
-        let content = PlantedScores.content(metrics: ["dynamic_degree@flow"], samples: 12, noise: 0) {
-            variant, _, sample in
-            guard variant.id == "new" else { return 0 }
-            return sample < 3 ? 2000 : 0.1 * Double(sample % 3 - 1)
-        }
-        let table = try SelectedResults(PlantedScores.report(content)).printed("undecided")
-        #expect(table.column(4).map(\.text) == [NumberFormat.missing])
-    }
-
-    /// Half the flow explains 6 dB at most.
-    @Test(arguments: [(2.0, Finding.Kind.motion), (20, .effect)]) func lessMotionExplainsASmallGainInPSNR(
-        decibels: Double, kind: Finding.Kind
+    @Test(arguments: [(0.0, Outcome.helps), (80, .lessMotion)]) func aGainInPSNRWithLessMotionIsNoHelp(
+        flow: Double, outcome: Outcome
     ) throws {
         let variants = VerdictContent.variants([Ablation(), Ablation(spatialConditioning: false)])
         let content = PlantedScores.content(variants, metrics: ["psnr", "dynamic_degree@flow"]) {
             variant, metric, _ in
             let isFull = variant == variants[0]
-            if metric == "psnr" { return isFull ? 100 * decibels : 0 }
-            return isFull ? 0 : 80
+            if metric == "psnr" { return isFull ? 200 : 0 }
+            return isFull ? 0 : flow
         }
-        #expect(try PlantedScores.page(content).findings[0].kind == kind)
+        #expect(try PlantedScores.page(content).findings[0].outcome == outcome)
     }
 
     /// `new` is better in a metric that favours static videos, and its pixels change a quarter as much.
@@ -117,12 +116,10 @@ import Testing
                 series: [FrameSeries.motionMetric: change])
         }
         let page = try PlantedScores.page(content)
-        let expected: [Double?: [Claim.Kind]] = [
-            nil: [.better], 0: [.better],
-            -40: [.better, .lessMotion],
-        ]
-        #expect(page.statedKinds == expected[motion])
-        #expect(page.findings[0].kind == (motion == -40 ? .motion : .effect))
+        #expect(page.statedKinds.contains(.lessMotion) == (motion == -40))
+        #expect(page.findings[0].outcome == (motion == -40 ? .lessMotion : .helps))
+        // Only motion that was shown to be equivalent needs no line.
+        #expect(page.findings.contains { $0.kind == .motion } == (motion != 0))
     }
 
     @Test func aGainBeyondStillnessIsAnEffect() throws {
@@ -131,6 +128,6 @@ import Testing
             variant, metric, _ in
             variant == variants[0] ? 0 : metric == Self.motion ? 18 : -6
         }
-        #expect(try PlantedScores.page(content).findings[0].kind == .effect)
+        #expect(try PlantedScores.page(content).findings[0].outcome == .helps)
     }
 }

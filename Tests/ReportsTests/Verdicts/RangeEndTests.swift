@@ -71,15 +71,15 @@ import Testing
     }
 
     @Test func addressesKeepTheirScheme() {
-        func header(_ link: String) -> String {
+        func row(_ link: String) -> String {
             let table = Table(
-                "t", title: ["c"], columns: [.init("h", link: link)], rows: [])
-            return MarkdownRenderer().render(Document([.table(table)])).components(separatedBy: "\n")[2]
+                "t", title: ["c"], columns: [.init("h")], rows: [[Table.Cell([.reference("h", to: link)])]])
+            return MarkdownRenderer().render(Document([.table(table)])).components(separatedBy: "\n")[4]
         }
         #expect(
-            header("https://example.org/a b/FVD.md?x=1#formula")
+            row("https://example.org/a b/FVD.md?x=1#formula")
                 == "| [h](https://example.org/a%20b/FVD.md?x=1#formula) |")
-        #expect(header("javascript:alert(1)") == "| [h](javascript%3Aalert%281%29) |")
-        #expect(header("a|b)](c") == "| [h](a%7Cb%29%5D%28c) |")
+        #expect(row("javascript:alert(1)") == "| [h](javascript%3Aalert%281%29) |")
+        #expect(row("a|b)](c") == "| [h](a%7Cb%29%5D%28c) |")
     }
 }

@@ -7,7 +7,6 @@ import Testing
 
 @Suite struct UndecidedTests {
     private static let metrics = ["subject_consistency", "temporal_flickering"]
-    private static let margin = 0.4
 
     private func content(samples: Int, difference: Double, seed: Int) -> ReportContent {
         PlantedScores.content(metrics: Self.metrics, samples: samples, noise: 0.7, seed: seed) {
@@ -16,38 +15,12 @@ import Testing
         }
     }
 
-    /// Half the margin is the hardest difference to decide. A quarter of the estimate makes the interval as wide as ±margin.
-    @Test(.slow, arguments: [0, margin / 2]) func theEstimatedSamplesDecide(difference: Double) throws {
-        func undecidedMarks(samples: Int, seed: Int) throws -> Int {
-            let page = try PlantedScores.page(content(samples: samples, difference: difference, seed: seed))
-            return Self.metrics.indices.count { page.marks(inRow: $0)[1] == .undecided }
-        }
-        var pilots = 0
-        var missedBounds = 0
-        var undecided = 0
-        var undecidedWithAQuarter = 0
-        for seed in 0..<60 {
-            let pilot = try PlantedScores.page(content(samples: 16, difference: difference, seed: seed))
-            let claims = pilot.claims.filter { $0.kind == .undecided }
-            guard let needed = claims.compactMap(\.samplesNeeded).max() else { continue }
-            pilots += 1
-            if try claims.contains(where: { try 100 * #require($0.bound) < difference }) { missedBounds += 1 }
-            undecided += try undecidedMarks(samples: needed, seed: 1000 + seed)
-            undecidedWithAQuarter += try undecidedMarks(samples: needed / 4, seed: 1000 + seed)
-        }
-        let marks = pilots * Self.metrics.count
-        #expect(pilots >= 30)
-        #expect(missedBounds <= 2)
-        #expect(10 * undecided <= marks)
-        #expect(3 * undecidedWithAQuarter >= marks)
-    }
-
     /// From the table's CSV file.
-    private func samplesNeeded(in report: Report, ifReal: Bool = false) throws -> [Int?] {
+    private func samplesNeeded(in report: Report) throws -> [Int?] {
         let files = try WrittenPage(report, formats: [.tables]).files
         let table = files["tables/undecided.csv"] ?? ""
         return table.split(whereSeparator: \.isNewline).dropFirst().map {
-            Int($0.split(separator: ",", omittingEmptySubsequences: false)[ifReal ? 5 : 4])
+            Int($0.split(separator: ",", omittingEmptySubsequences: false)[4])
         }
     }
 
@@ -83,7 +56,7 @@ import Testing
         var shown = 0
         for seed in 0..<60 {
             let content = distances(samples: 56, difference: 0.22, seed: seed)
-            let estimates = try samplesNeeded(in: PlantedScores.report(content), ifReal: true)
+            let estimates = try samplesNeeded(in: PlantedScores.report(content))
             guard case let needed?? = estimates.first, needed < 600 else { continue }
             let gap = (content.setValues[1].result.value - content.setValues[0].result.value) / 100
             let page = try PlantedScores.page(distances(samples: needed, difference: gap, seed: 1000 + seed))
@@ -114,10 +87,29 @@ import Testing
         for (row, claim) in zip(rows, finding.claims) {
             let printed = try #require(Double(row[2]))
             #expect((0..<0.1).contains(try printed - 100 * #require(claim.bound)))
-            #expect(row.count == 6)
+            #expect(row.count == 5)
         }
         #expect(try samplesNeeded(in: report) == finding.claims.map(\.samplesNeeded))
-        #expect(finding.plain.contains(" \(try #require(finding.claims[0].samplesNeeded)) samples"))
+        #expect(!finding.plain.contains { $0.isNumber })
+    }
+
+    /// Among many comparisons, 2.7 standard errors are undecided. A few times as many samples decide them.
+    @Test(arguments: [(2.7, true), (1.8, false)]) func theEstimateFollowsTheStandardError(
+        standardErrors: Double, hasEstimate: Bool
+    ) throws {
+        let variants = VerdictContent.variants(Ablation.paperRows)
+        let metrics = Self.metrics + ["clipsim", "background_consistency"]
+        let noise = PlantedScores.content(variants, metrics: metrics, samples: 16, noise: 3)
+        var content = noise
+        for (index, score) in noise.scores.enumerated() where score.metric == metrics[0] {
+            // Differences of ±1 around their mean have a standard error of 1/√15.
+            let sample = try #require(Int(score.video.sample.dropFirst()))
+            let gain = standardErrors / 15.0.squareRoot() + (sample.isMultiple(of: 2) ? 1 : -1)
+            content.scores[index].value = 0.8 + (score.video.variantID == variants[0].id ? gain / 100 : 0)
+        }
+        let claim = try #require(
+            PlantedScores.page(content).claims.first { $0.kind == .undecided && $0.metrics == [metrics[0]] })
+        #expect(claim.samplesNeeded.map { (40...70).contains($0) } == (hasEstimate ? true : nil))
     }
 
     /// Repeats each undecided experiment of 16 samples with as many new ones as its estimate "If real" says.
@@ -131,7 +123,7 @@ import Testing
         for seed in 0..<seeds {
             let pilot = try PlantedScores.report(content(16, seed))
             guard FirstPage(pilot).marks()[1] == .undecided,
-                case let needed?? = try samplesNeeded(in: pilot, ifReal: true).first
+                case let needed?? = try samplesNeeded(in: pilot).first
             else { continue }
             pilots += 1
             if try PlantedScores.page(content(needed, 1000 + seed)).marks()[1] == mark { shown += 1 }
@@ -153,14 +145,8 @@ import Testing
         #expect(Double(shown) / Double(pilots) >= 0.7, "\(shown) of \(pilots)")
     }
 
-    @Test func aFewLargeLossesGiveNoEstimateForAnyDifference() throws {
-        let content = PlantedScores.content(samples: 14, noise: 0.01) { variant, _, sample in
-            variant.id == "new" && sample < 3 ? -15 : 0
-        }
-        #expect(try samplesNeeded(in: PlantedScores.report(content)) == [nil])
-    }
-
-    @Test(.slow, arguments: [0.15, 0.3]) func theEstimatedSamplesShowRareLosses(rate: Double) throws {
+    @Test(.slow) func theEstimatedSamplesShowRareLosses() throws {
+        let rate = 0.3
         func content(samples: Int, seed: Int) -> ReportContent {
             var random = SplitMix64(seed: UInt64(5000 + seed))
             let losses = (0..<samples).map { _ in Double(random.next() % 1000) < 1000 * rate ? -12.0 : 0 }

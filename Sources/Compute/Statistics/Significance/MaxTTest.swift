@@ -50,8 +50,8 @@ package struct MaxTTest: Sendable {
         package var pValue = 1.0
         /// Of the difference; it holds together with those of all other contrasts. nil if the clusters are too few.
         package var interval: Interval?
-        /// A cluster whose difference is larger than those of all others together.
-        package var dominantCluster: Int?
+        /// The size of the difference in multiples of its standard error; nil if the clusters do not vary.
+        package var standardErrors: Double?
     }
 
     /// The size of the family.
@@ -208,7 +208,9 @@ extension MaxTTest {
         let total = sums.reduce(0) { $0 + abs($1) }
         guard total > 0 else { return outcome }
         outcome.pValue = pValue(of: abs(sums.reduce(0, +)) / Self.norm(sums))
-        if outcome.clusters > 2 { outcome.dominantCluster = sums.firstIndex { 2 * abs($0) > total } }
+        if let mean = ClusteredMean(differences), mean.standardError > 0 {
+            outcome.standardErrors = abs(mean.value) / mean.standardError
+        }
         return outcome
     }
 

@@ -156,11 +156,6 @@ public struct Aggregates: Sendable {
         }
     }
 
-    /// Whether most videos of a variant are blank, frozen or copied. Beating it is no news.
-    package func isDefective(_ variantID: String) -> Bool {
-        defects.contains { $0.isSevere && $0.variant == variantID }
-    }
-
     /// Whether a mean is that of a trial: it comes from a run over half of the videos or fewer.
     func isTrial(_ variantID: String, _ metric: String) -> Bool {
         unscored[Key(variantID: variantID, metric: metric)].map { $0 >= all(variantID, metric).count }

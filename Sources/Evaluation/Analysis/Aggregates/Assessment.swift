@@ -45,8 +45,8 @@ package struct Assessment: Sendable, Codable, Equatable {
 
     /// Corrected over the whole report. Where there is one, it decides about equivalence.
     private(set) var jointInterval: Interval?
-    /// A sample that makes most of the difference.
-    package var dominantSample: String?
+    /// The size of the tested difference in multiples of its standard error; nil unless the report's joint test has it.
+    private(set) var standardErrors: Double?
     /// True if both sides have the same videos, so that nothing was measured.
     package var isIdentical: Bool?
     /// Result files repeat the verdict and the margin under these names, which the manual teaches.
@@ -56,7 +56,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     private enum CodingKeys: String, CodingKey {
         case mean, baselineMean, difference, interval, count, samples, method, pValue, adjustedPValue, tests,
             direction, margin, notTested, verdict, isDecided, kernel, differences, jointInterval,
-            dominantSample, isIdentical, pageVerdict, pageMargin
+            standardErrors, isIdentical, pageVerdict, pageMargin
     }
 
     package var isTested: Bool { notTested == nil && adjustedPValue != nil }
@@ -127,7 +127,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     }
 
     /// The baseline against the model, with the same margin.
-    var reversed: Assessment {
+    package var reversed: Assessment {
         var other = self
         other.mean = baselineMean
         other.baselineMean = mean
@@ -350,6 +350,7 @@ extension Assessment {
         difference = mean - baselineMean
         direction = method.direction
         jointInterval = outcome.interval
+        standardErrors = outcome.standardErrors
         count = outcome.rows.count
         self.samples = samples
         self.method = .maxT
@@ -376,7 +377,7 @@ extension Assessment {
         result.samples = scored.samples
         result.pValue = nil
         result.adjustedPValue = kernel?.pValue
-        result.dominantSample = scored.dominantSample
+        result.standardErrors = scored.standardErrors
         if notTested?.reason != .smallSet { result.notTested = scored.notTested }
         if hasGroups {
             result.interval = nil

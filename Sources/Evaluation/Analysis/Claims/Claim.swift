@@ -7,22 +7,16 @@ package struct Claim: Sendable, Codable, Hashable {
         case better, higher
         /// The variant is better than each of the baselines.
         case best
-        /// The difference between variants and baselines is larger than the effect of any other component.
-        case largestEffect = "largest_effect"
         case interaction, category
         /// The variants and baselines that differ in one factor are all within the margin of each other.
         case equivalent
-        /// The variants are not worse than the baselines by more than the margin.
-        case noWorse = "no_worse"
         /// Neither a difference nor equivalence was shown for the variants and baselines that differ in one factor.
         case undecided
 
         // Facts, which need no test.
         case identical, control, weights
+        /// The variants lead in a metric that rewards stillness, and move significantly less than the baselines.
         case lessMotion = "less_motion"
-        case oneSample = "one_sample"
-        /// The difference has the other sign in most categories, or in the mean of the categories.
-        case fewCategories = "few_categories"
     }
 
     package struct Test: Sendable, Codable, Hashable {
@@ -55,7 +49,8 @@ package struct Claim: Sendable, Codable, Hashable {
     package var samples: Int?
     /// If the claim needs several tests, the closest one.
     package var test: Test?
-    /// If it is undecided: the largest difference that is not ruled out, unscaled, and about how many samples would decide.
+    /// If it is undecided: the largest difference that is not ruled out, unscaled, and about how many samples would decide
+    /// it if it is real.
     package var bound: Double?
     package var samplesNeeded: Int?
     /// A fact in words.
@@ -86,7 +81,7 @@ package struct Claim: Sendable, Codable, Hashable {
     }
 
     /// Whether it would be false if all variants were equally good in all categories.
-    package var assertsDifference: Bool { test != nil && kind != .equivalent && kind != .noWorse }
+    package var assertsDifference: Bool { test != nil && kind != .equivalent }
 }
 
 extension Claim {

@@ -213,10 +213,9 @@ package final class Evidence: Sendable {
             of: MaxTTest.Contrast(contrast, positions), inTable: table, without: rows.rows(of: omitted))
         guard let outcome else { return nil }
         method.share = shares[.scores, default: 1]
-        var test = Assessment(
+        let test = Assessment(
             outcome, samples: rows.samples(in: outcome.rows), needed: samplesNeeded, tests: maxT.count, method
         )
-        test.dominantSample = outcome.dominantCluster.map { rows.clusterNames[$0] }
         guard let statistic = aggregates.set(ids[0], metric.id)?.sampleScores?.statistic else { return test }
 
         let kernel = KernelTest(outcome, of: statistic, samples: test.samples ?? 0, share: method.share)
@@ -301,8 +300,6 @@ package final class Evidence: Sendable {
 /// A row for each sample and seed of a report. The rows of a sample, or of a group of samples, are one cluster.
 private struct VideoRows {
     private(set) var clusters: [Int] = []
-    /// The first sample of each cluster.
-    private(set) var clusterNames: [String] = []
     private var sampleOfRow: [Int] = []
     /// By sample and seed.
     private var rows: [String: [UInt64?: Int]] = [:]
@@ -312,16 +309,15 @@ private struct VideoRows {
         for column in columns {
             for score in column { seeds[score.video.sample, default: []].insert(score.video.seed) }
         }
-        for samples in seeds.keys.sorted().grouped(by: { groups[$0] ?? $0 }) {
+        for (cluster, samples) in seeds.keys.sorted().grouped(by: { groups[$0] ?? $0 }).enumerated() {
             for sample in samples {
                 let known: [UInt64?] = seeds[sample, default: []].compactMap(\.self).sorted()
                 for seed in known.isEmpty ? [nil] : known {
                     rows[sample, default: [:]][seed] = clusters.count
-                    clusters.append(clusterNames.count)
+                    clusters.append(cluster)
                     sampleOfRow.append(rows.count)
                 }
             }
-            clusterNames.append(samples[0] + (samples.count > 1 ? " and its group" : ""))
         }
     }
 

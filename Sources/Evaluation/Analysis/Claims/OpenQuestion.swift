@@ -3,65 +3,30 @@ import Statistics
 
 /// What the comparisons of one metric have shown although some are undecided, and what would decide them.
 package struct OpenQuestion {
-    package enum Differences: Equatable {
-        /// Of a distribution metric, whose value and margin change with the number of samples.
-        case sets
-        case means
-        /// Of means in which a few samples lose far more than the others change. They widen the interval so much that the samples
-        /// for any difference would be far too many.
-        case skewedMeans(losses: Int)
-    }
-
     package let metric: MetricInfo
     /// Unscaled. No comparison has a larger difference in either direction; nil if some have no interval.
     package private(set) var bound: Double?
     /// The fewest samples behind an undecided comparison.
     package let samples: Int?
-    /// An upper limit, which holds for any true difference. nil if it cannot be estimated, or if no test set could be that large.
-    package private(set) var samplesNeeded: Int?
-    /// The samples that would show the clearest of the undecided differences, if it is real. nil if none is clear enough to tell.
-    package private(set) var samplesToConfirm: Int?
+    /// The samples that would decide the clearest of the undecided differences, if it is real; nil if none is clear enough to tell.
+    package let samplesNeeded: Int?
 
     /// - Parameters:
     ///   - tests: nil for a comparison that was not made.
     ///   - printed: the intervals of the same comparisons in the details. They are not corrected, but follow a long tail further.
     /// - Returns: nil if none is undecided.
-    package init?(
-        _ tests: [Assessment?], printed: [Interval], in metric: MetricInfo, of differences: Differences
-    ) {
+    package init?(_ tests: [Assessment?], printed: [Interval], in metric: MetricInfo) {
         let tested = tests.compactMap(\.self).filter(\.isTested)
         let undecided = tested.filter { $0.verdict == .notEnoughData }
         guard !undecided.isEmpty else { return nil }
         self.metric = metric
         samples = undecided.compactMap(\.samples).min()
+        samplesNeeded = undecided.compactMap(\.samplesToConfirm).min()
 
         let intervals = tested.compactMap(\.correctedInterval)
         if intervals.count == tests.count {
             bound = (intervals + printed).map { max(-$0.lower, $0.upper) }.max()
         }
-        switch differences {
-        case .sets:
-            samplesToConfirm = undecided.compactMap(\.samplesToConfirmSets).min()
-        case .skewedMeans(let losses):
-            samplesToConfirm = samples.flatMap { Self.samples(toRepeat: losses, among: $0) }
-        case .means:
-            // The spread of one sample says nothing about that of others.
-            guard undecided.allSatisfy({ $0.dominantSample == nil }) else { return }
-            let estimates = undecided.compactMap(\.samplesForAnyVerdict)
-            if estimates.count == undecided.count { samplesNeeded = estimates.max() }
-            samplesToConfirm = undecided.compactMap(\.samplesToConfirmMeans).filter {
-                $0 < samplesNeeded ?? .max
-            }
-            .min()
-        }
-    }
-
-    /// The test changes signs, so it takes about eleven large losses, whatever their size. An experiment that expects 15 has that many
-    /// in over four of five cases. nil for fewer than three, whose rate is too uncertain.
-    private static func samples(toRepeat losses: Int, among samples: Int) -> Int? {
-        guard losses >= 3 else { return nil }
-        let expectedLosses = 15.0
-        return samples.multiplied(forAnotherExperimentBy: expectedLosses / Double(losses))
     }
 
     /// In the units of the tables. Rounding down would rule out more than the interval does.
@@ -76,51 +41,43 @@ extension Assessment {
     /// The interval that holds together with all others of the report.
     package var correctedInterval: Interval? { method == .confidenceSequence ? interval : jointInterval }
 
-    /// The number of samples at which the interval is as wide as the margin. It then excludes zero or lies within ±margin, so
-    /// there is a verdict whatever the true difference is. nil for a sequential test.
-    fileprivate var samplesForAnyVerdict: Int? { samples(toNarrow: jointInterval, toHalfWidth: margin / 2) }
-
-    /// The number of samples that would show this difference in a distribution metric in about four of five experiments, if it is the
-    /// true one. nil if it is within the margin, or if the tested statistic leans the other way.
-    var samplesToConfirmSets: Int? {
-        guard let kernel, method == .maxT, abs(difference) > margin, kernel.difference * difference > 0 else {
-            return nil
+    /// The corrected interval, which contains zero unless the difference is significant.
+    ///
+    /// The permutation test decides that. The interval only approximates the test, so near zero its end follows the test.
+    package var intervalOfVerdict: Interval? {
+        guard let interval = correctedInterval else { return nil }
+        var lower = interval.lower
+        var upper = interval.upper
+        if verdict == .notEnoughData {
+            lower = min(lower, 0)
+            upper = max(upper, 0)
+        } else if verdict.isDifference, difference > 0 {
+            lower = max(lower, 0)
+        } else if verdict.isDifference {
+            upper = min(upper, 0)
         }
-        return samples(toNarrow: kernel.interval, toHalfWidth: abs(kernel.difference) / Self.clarityForPower)
+        return Interval(lower: lower, upper: upper, level: interval.level)
     }
 
-    /// The same for means. An observed difference that looks promising is too large on average, so half its standard error is taken
-    /// off. nil below two standard errors, where the estimate would be a matter of luck.
-    fileprivate var samplesToConfirmMeans: Int? {
-        guard let interval = jointInterval, let samples, samples > 1 else { return nil }
+    /// The number of samples with which about four of five experiments would show this difference, if it is real.
+    ///
+    /// It is nil below two standard errors, where the estimate would be a matter of luck, and if the tested statistic of a
+    /// distribution metric leans the other way than the metric.
+    fileprivate var samplesToConfirm: Int? {
+        guard let standardErrors, standardErrors >= 2, let samples,
+            let level = (kernel?.interval ?? jointInterval)?.level,
+            (kernel?.difference ?? difference) * difference > 0
+        else { return nil }
+
+        // A difference that looks promising is too large on average.
+        let likelySize = standardErrors - 0.5
+        // Four of five experiments pass a critical value that lies 0.84 standard errors below the truth.
         let critical = StudentT.quantile(
-            tail: (1 - interval.level) / 2, degreesOfFreedom: Double(samples - 1))
-        let error = (interval.upper - interval.lower) / 2 / critical
-        let likely = abs(difference) - error / 2
-        guard abs(difference) >= 2 * error, likely > margin else { return nil }
-        return self.samples(toNarrow: interval, toHalfWidth: likely / Self.clarityForPower)
-    }
+            tail: (1 - level) / 2 / Double(tests), degreesOfFreedom: Double(max(30, samples)))
+        let growth = pow((critical + 0.84) / likelySize, 2)
 
-    /// Four of five take 0.84 standard errors more than the critical value, which is about 2.4: (2.4 + 0.84) / 2.4.
-    private static let clarityForPower = 1.35
-
-    private func samples(toNarrow interval: Interval?, toHalfWidth wanted: Double) -> Int? {
-        guard isTested, let interval, let samples, samples > 1, wanted > 0 else { return nil }
-        // Besides shrinking with 1/√N, the interval loses the allowance of Student's t for few samples.
-        let tail = (1 - interval.level) / 2
-        let allowance =
-            StudentT.quantile(tail: tail, degreesOfFreedom: Double(samples - 1))
-            / StudentT.quantile(tail: tail, degreesOfFreedom: 1000)
-        let ratio = (interval.upper - interval.lower) / 2 / allowance / wanted
-        return samples.multiplied(forAnotherExperimentBy: ratio * ratio)
-    }
-}
-
-extension Int {
-    /// A larger number of samples, rounded up; nil if no experiment may have that many.
-    fileprivate func multiplied(forAnotherExperimentBy factor: Double) -> Int? {
         // Hardly more samples than were undecided are not worth another experiment.
-        let needed = Double(self) * Swift.max(factor, 1.5)
+        let needed = Double(samples) * max(growth, 1.5)
         return needed < Double(Limits.videos) ? Int(needed.roundedUpToTwoDigits.rounded(.up)) : nil
     }
 }

@@ -24,6 +24,13 @@ extension MetricInfo {
     /// Such a metric names no winner by itself.
     package var favoursStaticVideos: Bool { direction != .neither && traits.rewards.contains(.staticVideos) }
 
+    /// Whether a video can gain in it just by moving less. That includes PSNR, SSIM and LPIPS, to which any motion that the
+    /// reference video lacks is an error.
+    package var rewardsStillness: Bool {
+        favoursStaticVideos
+            || [.peakSignalToNoise, .structuralSimilarity, .perceptualDistance].contains(traits.quantity)
+    }
+
     var readsOnlyFirstFrame: Bool { traits.reads == .firstFrame }
 
     package var isFrechetDistance: Bool { traits.quantity == .frechetDistance }

@@ -66,6 +66,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var hasTimesOfWholeSet = false
     /// The lengths and sizes of the stored videos, such as `16 frames of 256×256`; empty if none was generated.
     package var videoForms: [String] = []
+    /// By the id of a metric: the names of the networks that compute it, such as `DINO ViT-B/16`.
+    package var networks: [String: [String]] = [:]
     /// How the samples' own videos were cut to reference clips; empty for other references.
     package var referenceCuts: [String] = []
     /// What those notes affect that change numbers, also among the notes of `files`. `add(_:)` fills this and `notes`.

@@ -144,6 +144,13 @@ package struct Design: Sendable {
         return id != full.id && variant(id)?.model == full.model
     }
 
+    /// Whether a variant belongs to a model with varied components. If no model has any, all variants count.
+    package func isInAblation(_ id: String) -> Bool {
+        let components = factors.components
+        let ablatedModels = variants.filter { components.contains(where: $0.lacks) }.map(\.model)
+        return ablatedModels.isEmpty || ablatedModels.contains { $0 == variant(id)?.model }
+    }
+
     /// The settings and training steps that have several levels.
     package var variedSettings: [Factor] {
         factors.filter { [.setting, .checkpoint].contains($0.kind) && $0.levels.count > 1 }

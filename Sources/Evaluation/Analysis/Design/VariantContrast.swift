@@ -1,5 +1,5 @@
-/// The mean of some variants minus the mean of as many baselines. A pair, an average effect, an interaction and a difference
-/// of two effects all have this form.
+/// The mean of some variants minus the mean of as many baselines. A pair, an average effect and an interaction all have
+/// this form.
 package struct VariantContrast: Hashable, Sendable {
     /// Ids of variants.
     package var variants: [String]
@@ -17,17 +17,6 @@ package struct VariantContrast: Hashable, Sendable {
     func minus(_ other: VariantContrast) -> VariantContrast {
         VariantContrast(variants: variants + other.baselines, baselines: baselines + other.variants)
     }
-
-    /// The contrasts that all have the sign of this one exactly if it is the larger effect, whatever the sign of the other.
-    package func excesses(over other: VariantContrast) -> [VariantContrast] {
-        // Effects that average over different numbers of pairs are compared on their first ones.
-        let count = min(variants.count, other.variants.count)
-        return [other, other.reversed].map { prefix(count).minus($0.prefix(count)) }
-    }
-
-    private func prefix(_ count: Int) -> VariantContrast {
-        VariantContrast(variants: Array(variants.prefix(count)), baselines: Array(baselines.prefix(count)))
-    }
 }
 
 extension VariantContrast {
@@ -40,20 +29,14 @@ extension VariantContrast {
     }
 }
 
-/// The effect of one factor at two levels of another. Each factor is taken at its first and its last level, and the effect is
+/// How much the effect of one factor depends on another. Each factor is taken at its first and its last level, and the effect is
 /// averaged over the remaining factors.
 package struct Interaction {
-    package var factor: Factor
-    package var condition: Factor
-    /// At the first and at the last level of the condition.
-    package var effects: [VariantContrast]
-
-    package var contrast: VariantContrast { effects[1].minus(effects[0]) }
+    package var factors: [Factor]
+    package var contrast: VariantContrast
 
     /// nil unless some four variants differ only in the two factors.
     fileprivate init?(of factor: Factor, with condition: Factor, in design: Design) {
-        self.factor = factor
-        self.condition = condition
         let corners = condition.ends.flatMap { level in factor.ends.map { [$0, level] } }
         let squares = design.slices(along: [factor, condition]).map { group in
             corners.compactMap { corner in
@@ -61,9 +44,11 @@ package struct Interaction {
             }
         }.filter { $0.count == corners.count }
         guard !squares.isEmpty else { return nil }
-        effects = [0, 2].map { start in
+        let effects = [0, 2].map { start in
             VariantContrast(variants: squares.map { $0[start + 1] }, baselines: squares.map { $0[start] })
         }
+        factors = [factor, condition]
+        contrast = effects[1].minus(effects[0])
     }
 }
 
@@ -76,11 +61,11 @@ extension Design {
         return variantIDs.grouped { id in others.map { level(of: id, in: $0) } }
     }
 
-    /// For each pair of factors, read in both directions.
-    package var interactions: [[Interaction]] {
-        factors.filter { $0.levels.count > 1 }.allPairs.map { pair in
-            [pair, pair.reversed()].compactMap { Interaction(of: $0[0], with: $0[1], in: self) }
-        }.filter { !$0.isEmpty }
+    /// One for each pair of factors.
+    package var interactions: [Interaction] {
+        factors.filter { $0.levels.count > 1 }.allPairs.compactMap {
+            Interaction(of: $0[0], with: $0[1], in: self)
+        }
     }
 
     /// For each component, the average effect of removing it.
@@ -90,9 +75,7 @@ extension Design {
 
     /// All that a report may test besides pairs of variants.
     var compoundContrasts: [VariantContrast] {
-        let removals = removals
-        var all = removals + removals.allPairs.flatMap { $0[0].excesses(over: $0[1]) }
-        all += interactions.flatMap { [$0[0].contrast] + $0.flatMap(\.effects) }
+        var all = removals + interactions.map(\.contrast)
         all += factorials.flatMap { $0.combinations.map($0.contrast) }
         return all.filter { !$0.isPair }.uniqued { Set([$0.variants.sorted(), $0.baselines.sorted()]) }
     }

@@ -21,10 +21,6 @@ package struct Caveat: Sendable, Hashable {
         case sharedSamples
         case stoppedEarly
         case noise
-        /// The bias of a Fréchet distance can put the variants in the wrong order.
-        case smallSet
-        /// The Inception Score of so few videos cannot exceed this.
-        case ceiling(Int)
         /// Components were switched off in weights that were trained with them.
         case inferenceOnly
         /// A distribution metric has no value for a subset of the categories.
@@ -68,7 +64,7 @@ package struct Caveat: Sendable, Hashable {
     /// Whether it only says how numbers were made, and changes the meaning of none.
     package var isProtocol: Bool {
         switch kind {
-        case .smallSet, .ceiling, .cropped: true
+        case .cropped: true
         case .found(.assumedCut), .found(.assumedStride), .found(.assumedRate), .found(.pairedByTime),
             .found(.pairedByIndex),
             .found(.croppedReferences), .found(.separateReferences), .found(.unusedReferences),
@@ -244,29 +240,14 @@ struct CaveatSearch {
         if !reduced.isEmpty {
             found.append(Caveat(kind: .partialSet(videos: largest.videos), variants: reduced))
         }
-
-        if content.isNoise(metric, ranking) {
-            found.append(Caveat(kind: .noise))
-        } else if metric.isFrechetDistance, content.hasFewSamples(for: metric) {
-            found.append(Caveat(kind: .smallSet))
-        }
-
-        guard metric.traits.quantity == .inceptionScore, content.hasFewSamples(for: metric) else {
-            return found
-        }
-        // The score of a split cannot exceed its size. Only a set that was too small to be split has this part.
-        let splits = largest.parts?["ten_splits"] == nil ? 10 : 1
-        let ceiling = (largest.vectors + splits - 1) / splits
-        if Double(ceiling) < metric.range?.upper ?? .infinity {
-            found.append(Caveat(kind: .ceiling(ceiling)))
-        }
+        if content.isNoise(metric, ranking) { found.append(Caveat(kind: .noise)) }
         return found
     }
 }
 
 extension ReportContent {
     /// Below this, the bias of FVD and FID can put models in the wrong order.
-    package static let samplesForStableDistances = 400
+    private static let samplesForStableDistances = 400
 
     /// False for a metric of single videos.
     package func hasFewSamples(for metric: MetricInfo) -> Bool {

@@ -49,7 +49,6 @@ package struct NameCatalog {
 
             let generated = plan.variants.filter { $0.kind == .generated }
             planned.hasVideos = true
-            planned.generatesSeveralVariants = generated.count(where: \.competes) > 1
             planned.mayStopEarly = plan.hashed.stopping != nil
             planned.mayShowPublishedTables = plan.hashed.stopping == nil
             if plan.hashed.stopping == nil {

@@ -110,7 +110,8 @@ package final class ResultFiles {
         }
         guard hasSubfolders else { return }
         try remove(
-            Set(Group.allCases).subtracting([.markdown, .html, .charts, .paperTables, .plan]), from: home)
+            Set(Group.allCases).subtracting(SweepDocument.groups).subtracting([.paperTables, .plan]),
+            from: home)
     }
 
     private func remove(_ groups: Set<Group>, from url: URL) throws {
@@ -235,7 +236,7 @@ package final class ResultFiles {
         let subject = try self.subject(of: results)
         if writesReports {
             try ReportFolder.update(
-                home, replacing: [.markdown, .html, .charts], subject: subject, note: note
+                home, replacing: SweepDocument.groups, subject: subject, note: note
             ) {
                 try document.write(to: $0)
             }

@@ -79,11 +79,6 @@ package struct ReportWriter {
 
             var report = try Report(shortPaths.map(content.shortening) ?? content)
             report.bold = bold
-            if hasPages {
-                report.worstCasePictures = try WorstCasePictures(source: pictures).write(
-                    report.worstVideos, note: note)
-                for path in report.worstCasePictures.values { folder.keep(path, in: .worstFrames) }
-            }
 
             let pages = ReportPages(report)
             pages.isBesidePaperTables = subject != nil
@@ -102,8 +97,6 @@ package struct ReportWriter {
             return pages
         }
     }
-
-    private var hasPages: Bool { !formats.isDisjoint(with: [.markdown, .html, .latex]) }
 
     private var replacedGroups: Set<ReportFolder.Group> {
         if subject != nil {

@@ -1,5 +1,6 @@
 import Analysis
 import Benchmarks
+import Checkpoints
 import Foundation
 import Hashing
 import Metrics
@@ -108,6 +109,16 @@ extension StoredRun {
         return files.uniqued { [$0.frames, $0.width, $0.height] }.map {
             "\(CountText.text($0.frames, "frame")) of \($0.width)×\($0.height)"
         }
+    }
+
+    /// By the id of a metric.
+    var networkTitles: [String: [String]] {
+        var titles: [String: [String]] = [:]
+        for metric in plan.metrics {
+            let networks = (metric.components ?? []).map(\.extractor).uniqued()
+            titles[metric.id] = networks.map { NetworkOutline.outline(of: $0)?.title ?? $0 }
+        }
+        return titles
     }
 
     /// Over the names and categories of the samples.

@@ -260,6 +260,7 @@ package struct StoredRun {
         content.referenceCuts = [referenceClips?.summary].compactMap(\.self)
         content.hasOtherReferences = plan.reference?.paths != nil && plan.hashed.cuts == nil
         content.videoForms = videoForms
+        content.networks = networkTitles
         content.storedVideos = storedVideos
         content.projectFolders = plan.projectFolders(in: store)
         content.crops = automaticCrops

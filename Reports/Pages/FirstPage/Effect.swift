@@ -1,0 +1,94 @@
+import Analysis
+import Statistics
+
+/// What one change does: the metrics in which some variants differ significantly from their baselines.
+///
+/// Its text is the one template for all results, such as
+/// `worse in subject consistency (-0.41) and FVD (+1.72); more motion (flow magnitude +0.12)`.
+struct Effect {
+    /// A significant difference, seen from the variants of the contrast.
+    struct Difference {
+        var lead: Lead
+        var verdict: Verdict
+        /// The signed value, with the number of samples if the table's means are over others.
+        var text: String
+
+        var metric: MetricInfo { lead.metric }
+    }
+
+    let contrast: VariantContrast
+    /// Those in metrics of single videos come first, in the order of the table.
+    let differences: [Difference]
+
+    init(_ contrast: VariantContrast, in testSet: PageTestSet) {
+        self.contrast = contrast
+        let found = testSet.context.scoredMetrics.compactMap { metric -> Difference? in
+            guard let test = testSet.test(contrast, metric), let lead = Lead(contrast, in: metric, test: test)
+            else { return nil }
+            let text =
+                NumberFormat.signed(test.difference, of: metric) + testSet.sharedSamples(contrast, metric)
+            return Difference(lead: lead, verdict: test.verdict, text: text)
+        }
+        let videoMetrics = testSet.context.videoMetrics
+        differences =
+            found.filter { videoMetrics.contains($0.metric) }
+            + found.filter { !videoMetrics.contains($0.metric) }
+    }
+
+    var leads: [Lead] { differences.map(\.lead) }
+
+    func metrics(_ verdict: Verdict) -> [MetricInfo] {
+        differences.filter { $0.verdict == verdict }.map(\.metric)
+    }
+
+    /// Whether it has a gain that less motion cannot explain.
+    var helps: Bool { counts(.better, unlessMotionIs: .lower) }
+
+    /// Whether it has a loss that more motion cannot explain.
+    var harms: Bool { counts(.worse, unlessMotionIs: .higher) }
+
+    private func counts(_ verdict: Verdict, unlessMotionIs motion: Verdict) -> Bool {
+        let hasMotionChanged = metrics(motion).contains(where: \.measuresMotion)
+        return metrics(verdict).contains { !hasMotionChanged || !$0.rewardsStillness }
+    }
+
+    var text: String {
+        var clauses: [String] = []
+        for verdict in [Verdict.better, .worse, .higher, .lower] {
+            let entries = differences.filter { $0.verdict == verdict && !$0.metric.measuresMotion }
+            guard !entries.isEmpty else { continue }
+            let named = entries.map { "\(Phrase.name($0.metric)) (\($0.text))" }
+            clauses.append("\(verdict.words) in \(Phrase.list(named))")
+        }
+        for verdict in [Verdict.higher, .lower] {
+            let entries = differences.filter { $0.verdict == verdict && $0.metric.measuresMotion }
+            guard !entries.isEmpty else { continue }
+            let named = entries.map { "\(Phrase.name($0.metric)) \($0.text)" }
+            clauses.append(
+                "\(verdict == .higher ? "more" : "less") motion (\(named.joined(separator: ", ")))")
+        }
+        return clauses.joined(separator: "; ")
+    }
+}
+
+/// What some effects of one component or variant come to. It chooses the bold words of a finding.
+package enum Outcome {
+    case helps, harms, mixed, moreMotion, lessMotion
+    /// Only metrics differ that measure neither quality nor motion.
+    case differs
+
+    init(_ effects: [Effect]) {
+        let helps = effects.contains(where: \.helps)
+        let harms = effects.contains(where: \.harms)
+        let motion = effects.flatMap(\.differences).filter(\.metric.measuresMotion).map(\.verdict).uniqued()
+        if helps {
+            self = harms ? .mixed : .helps
+        } else if harms {
+            self = .harms
+        } else if motion.count == 1 {
+            self = motion[0] == .higher ? .moreMotion : .lessMotion
+        } else {
+            self = .differs
+        }
+    }
+}
