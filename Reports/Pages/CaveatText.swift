@@ -9,18 +9,12 @@ struct CaveatText {
     init(_ context: ReportContext) { self.context = context }
 
     func sentences(_ caveats: [Caveat]) -> [String] {
-        let defects = caveats.compactMap(\.defect).uniqued()
-        // A doubt about a defect shares its sentence.
-        let groups = caveats.grouped { caveat in
-            defects.first { $0.explains(caveat) }.map { [$0.subject] } ?? Self.topic(of: caveat)
-        }
-        return groups.map { sentence($0).withSingleFullStops }
+        caveats.grouped(by: Self.topic).map { sentence($0).withSingleFullStops }
     }
 
     /// Caveats with the same topic share a sentence.
     private static func topic(of caveat: Caveat) -> [AnyHashable] {
         switch caveat.kind {
-        case .defect(let defect): [defect.subject]
         case .doubt: ["doubts"]
         case .failed: [caveat.kind, caveat.variants]
         case .unequalSets: ["sets"]
@@ -35,7 +29,6 @@ struct CaveatText {
         let metrics = Phrase.names(metrics(of: alike))
         switch kinds[0] {
         case .status(let status): return "\(status.caution?.withCapital ?? status.label)."
-        case .defect(let defect): return defects(alike, like: defect)
         case .failed:
             let variants = alike[0].variants
             let owners =
@@ -50,7 +43,7 @@ struct CaveatText {
             let text = fact.text(owners: namesVariants ? " of \(list(variants.map(name)))" : "")
             return alike[0].metric == nil ? "\(text.withCapital)." : "\(metrics.withCapital): \(text)."
         case .doubt:
-            return Doubt.entries(of: alike, in: context.content).notes(withAdvice: false).texts.joined(
+            return Doubt.entries(of: alike, in: context.content).notes(for: .reader).texts.joined(
                 separator: " ")
         case .unequalSets:
             var sizes: Set<Int> = []
@@ -84,18 +77,6 @@ struct CaveatText {
         return
             "\(Phrase.list(components)) \(components.count == 1 ? "was" : "were") switched off at inference\(scope), "
             + "without retraining."
-    }
-
-    private func defects(_ alike: [Caveat], like first: ModelDefect) -> String {
-        let defects = alike.compactMap(\.defect).uniqued()
-        let owners = defects.map { defect in
-            "\(name(defect.variant)) (\(defect.isLowerBound ? "at least " : "")\(defect.affected) of \(defect.inspected))"
-        }
-        let doubts = alike.filter { $0.doubt != nil }
-        let doubted = doubts.flatMap(\.variants).uniqued()
-        let subject = doubted.count < defects.count ? list(doubted.map(name)) + " " : ""
-        let outcome = doubts.isEmpty ? "" : "; \(subject)not ranked in \(Phrase.names(metrics(of: doubts)))"
-        return "\(first.subject): \(list(owners))\(outcome)."
     }
 
     private func unranked(_ alike: [Caveat]) -> String {

@@ -16,7 +16,12 @@ struct RankMarks {
         let order = report.aggregates.bestFirst(in: metric, category: category).map(\.variantID)
         let shown = order.filter(report.selection.shows)
         let values = shown.compactMap(printed).uniqued()
-        guard values.count > 1 else { return }
+        func isDisputed(_ variantID: String) -> Bool {
+            report.aggregates.isDisputed(variantID, in: metric, category: category)
+        }
+        guard values.count > 1, !shown.contains(where: { printed($0) == values[0] && isDisputed($0) }) else {
+            return
+        }
 
         if report.style.isPlain {
             guard !report.isNoise(metric) else { return }
@@ -25,7 +30,9 @@ struct RankMarks {
         if report.emphasisRule == .ranks {
             // The last place is no second best.
             guard values.count > 2 else { return }
-            for variantID in shown where printed(variantID) == values[1] { emphases[variantID] = .runnerUp }
+            for variantID in shown where printed(variantID) == values[1] && !isDisputed(variantID) {
+                emphases[variantID] = .runnerUp
+            }
             return
         }
 

@@ -92,9 +92,8 @@ struct I2VBench: AsyncParsableCommand {
         let arguments = Array(CommandLine.arguments.dropFirst())
         let check = OptionCheck(arguments)
         try check.requireRanges()
-        for warning in check.repeatedLists { printToStandardError(warning) }
         do {
-            return try parseAsRoot()
+            return try parseAsRoot(OptionCheck.joiningRepeatedLists(arguments))
         } catch  where exitCode(for: error) == .validationFailure {
             try check.requireOwnNames()
             try check.requireCommas()

@@ -67,7 +67,7 @@ struct ColumnPairTests {
         #expect(try gate(new, run("old")).outcome == .passed)
         let joined = try Report(#require(try ReportContent.joined([new, old])))
         let differences = joined.grid.caveats().compactMap { caveat -> ConditionDifference.Kind? in
-            if case .doubt(let doubt) = caveat.kind { doubt.difference.kind } else { nil }
+            if case .doubt(let doubt) = caveat.kind { doubt.kind } else { nil }
         }
         #expect(differences == [kind])
     }

@@ -27,7 +27,7 @@ struct FindingWordsTests {
     }
 
     /// - Parameter change: of the pixels from frame to frame.
-    @Test(arguments: [(0.0, "Frozen", "zoom"), (2.5, "zoom", "Frozen")])
+    @Test(arguments: [(0.0, "frozen", "zoom"), (2.5, "zoom", "frozen")])
     func aSteadyZoomIsNoFreeze(change: Double, said: String, unsaid: String) throws {
         var content = PlantedScores.content([Variant(id: "model")], samples: 8)
         let motion = FrameSeries(
@@ -44,7 +44,6 @@ struct FindingWordsTests {
         let page = try WrittenPage(report)
         #expect(page.text.contains(said))
         #expect(!page.text.contains(unsaid))
-        #expect(page.text.lowercased().contains("at least 3 of 4") == (said == "zoom"))
         #expect(report.events?.found.map(\.kind) == [.freeze, .freeze, .freeze])
     }
 
@@ -57,8 +56,8 @@ struct FindingWordsTests {
             .init(video: $0.video, frames: 16, framesPerSecond: 8, events: events, series: [:])
         }
         let page = try WrittenPage(content).text
-        #expect(page.contains("Copies of the reference") == !areBlank)
-        #expect(page.contains("Blank frames that the reference videos have too") == areBlank)
+        #expect(page.contains("copies of the reference") == !areBlank)
+        #expect(page.contains("blank reference videos") == areBlank)
     }
 
     @Test(arguments: [3, 12]) func equalCategoriesGetNoSentenceAndANarrowTable(categories: Int) throws {

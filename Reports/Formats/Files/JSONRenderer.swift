@@ -42,11 +42,13 @@ package struct JSONRenderer: Sendable {
         package var effects: [FactorialEffect]?
         /// What the first page asserts; nil in files of earlier versions.
         package var claims: [Claim]?
+        /// Omitted if no video has one.
+        package var defects: [FoundDefect]?
 
         private enum CodingKeys: String, CodingKey {
             case format, formatVersion, content, earlyStopping, aggregates, comparisons, meanCurves,
                 correlations, seedScatter, events, worstCases, drift, bootstrap, ranking, vbenchTotals,
-                vbenchScores, factors, plannedComparisons, contrasts, effects, claims
+                vbenchScores, factors, plannedComparisons, contrasts, effects, claims, defects
         }
     }
 
@@ -67,6 +69,7 @@ package struct JSONRenderer: Sendable {
         let planned = report.comparisons.contrasts
         let removals = planned.filter { $0.step.component != nil }
         let effects = report.comparisons.effects
+        let defects = report.aggregates.defects.found
         var short = report.content
         (short.scores, short.curves) = ([], [])
         short.timelines = []
@@ -85,7 +88,7 @@ package struct JSONRenderer: Sendable {
             factors: report.design.factors.isEmpty ? nil : report.design.records,
             plannedComparisons: planned.isEmpty ? nil : planned, contrasts: removals.isEmpty ? nil : removals,
             effects: effects.isEmpty ? nil : effects,
-            claims: (page ?? FirstPage(report)).claims)
+            claims: (page ?? FirstPage(report)).claims, defects: defects.isEmpty ? nil : defects)
     }
 
     package func render(_ report: Report, page: FirstPage? = nil) throws -> String {

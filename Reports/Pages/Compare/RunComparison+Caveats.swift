@@ -15,7 +15,7 @@ extension RunComparison {
             return ReportContext(report).caveatSentences(ResultScope(variants: variants, metrics: metrics)) {
                 caveat in
                 // The comparison has its own tests, and its own words for differences between its sides.
-                if case .found = caveat.kind { false } else { true }
+                if case .found = caveat.kind { false } else { caveat.doubt?.isOfPair != false }
             }
         }
         return

@@ -7,10 +7,10 @@ package struct Finding {
         case unfinished
         /// How far a run with a stopping rule has gone.
         case stopping
-        /// A model's videos are blank, frozen or copies of the reference.
+        /// Videos may be scored beside other inputs or references than their own.
         case defect
-        /// The models were not scored in the same way.
-        case unlike
+        /// Videos have a defect, or the models were not scored in the same way.
+        case doubt
         /// Videos failed or are missing.
         case failures
         /// Whether the paper's numbers were reproduced.
@@ -55,8 +55,6 @@ package struct Finding {
     /// The comparisons that an effect states, seen from its subject, and what they come to.
     var effects: [Effect] = []
     package var outcome: Outcome?
-    /// The parts of its text, if a command may have printed some of them before.
-    var notes: [Note] = []
 
     var leads: [Lead] { effects.flatMap(\.leads) }
 
@@ -78,16 +76,6 @@ package struct Finding {
 
     package var plain: String { spans.map(\.plain).joined() }
 
-    /// For the terminal, without the notes that a command has printed before.
-    ///
-    /// - Returns: nil if all of it has been said.
-    package func brief(after said: Set<Note.Topic>) -> String? {
-        guard !notes.isEmpty else { return plain }
-        var rest = self
-        rest.text = notes.filter { !said.contains($0.topic) }.texts.joined(separator: " ")
-        return rest.text.isEmpty ? nil : rest.plain
-    }
-
     func placed(in testSet: String?) -> Finding {
         var finding = self
         finding.testSet = testSet
@@ -96,7 +84,7 @@ package struct Finding {
 
     var part: Part {
         switch kind {
-        case .unfinished, .stopping, .unlike, .failures, .defect: .problems
+        case .unfinished, .stopping, .doubt, .failures, .defect: .problems
         case .reproduction: .reproduction
         case .effect, .identical, .equivalent, .undecided: .answers
         case .interaction: .interactions

@@ -61,6 +61,9 @@ extension FirstPage {
             }
         }
         blocks += tableBlocks(links)
+        // Test sets with the same formats share the table of the first.
+        let formats = testSets.upToDate.compactMap(FormatTable.init).map(\.table)
+        blocks += formats.uniqued { $0.rows.map { $0.map(\.plain) } }.map(Block.table)
         blocks += testSets.flatMap(\.totals).map(Block.paragraph)
         blocks += mainEffects.flatMap(\.blocks)
 

@@ -128,7 +128,7 @@ package struct FirstPage {
     static func isStatedElsewhere(_ caveat: Caveat) -> Bool {
         // The number of samples leads the page.
         if case .found(.subset) = caveat.kind { return true }
-        return caveat.invalidates || caveat.isAboutStandIn || caveat.repeatsEvents || caveat.kind == .noise
+        return caveat.invalidates || caveat.isAboutStandIn || caveat.kind == .noise
     }
 
     /// Those of the findings, then those that only the tables and the set-up show.

@@ -59,9 +59,6 @@ extension MainTable {
         testSets.caveats(except: isStated)
     }
 
-    /// Those whose videos a finding counts.
-    package var defectsInFindings: Set<ModelDefect> { Set(testSets.flatMap(\.defectsNamedInDoubts)) }
-
     func boldLegend(of table: Table) -> [String] {
         guard table.rows.joined().contains(where: { $0.emphasis == .best }) else { return [] }
         let meaning =
@@ -126,8 +123,9 @@ extension MainTable {
             let areConfounded = untested.allSatisfy {
                 !markedTestSets[$0.source].confounds(in: $0.metric).isEmpty
             }
+            // Every table comes with the caveats that name its confounds.
             let isStated =
-                areConfounded && isBesideDoubts
+                areConfounded
                 || reasons.allSatisfy { statedTexts.contains($0.withCapital + ".") }
             sentences.append(
                 "°\u{A0}Not tested" + (isStated ? "." : ": \(reasons.joined(separator: ". Also, "))."))
@@ -215,7 +213,7 @@ extension PageTestSet {
     /// The titles of the confounds that have cost its variants a verdict in a metric.
     func confounds(in metric: MetricInfo) -> [String] {
         let caveats = context.grid.caveats(in: ResultScope(variants: competitorIDs, metrics: [metric.id]))
-        return caveats.compactMap(\.doubt).filter { $0.outcome == .withheld }.map(\.title).uniqued()
+        return caveats.compactMap(\.doubt).filter { $0.outcome == .withheld }.map(\.kind.title).uniqued()
     }
 
     func reasonForNoTest(in metric: MetricInfo) -> String {
@@ -224,7 +222,7 @@ extension PageTestSet {
         }
         let confounds = confounds(in: metric)
         guard confounds.isEmpty else {
-            return "a difference in \(Phrase.list(confounds)) can explain the result"
+            return "\(Phrase.list(confounds)) can explain the result"
         }
         let shortfalls = competitorIDs.compactMap { change(to: $0, in: metric) }.compactMap {
             test($0, metric)?.notTested

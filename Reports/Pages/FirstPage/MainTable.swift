@@ -43,8 +43,6 @@ package struct MainTable {
     private var untestedMeasures: Set<Measure> = []
     /// Sentences that stand above it, and that its legend does not repeat.
     var statedTexts: Set<String> = []
-    /// Whether a finding or a caveat near it says which confounds have cost verdicts.
-    package var isBesideDoubts = true
     /// False below a heading that names its only test set.
     private var namesTestSets = true
 
@@ -301,7 +299,7 @@ extension MainTable {
         guard !main.isEmpty, main != measures else { return self }
         var table = MainTable(
             testSets.map { Source(name: $0.name, context: $0.context) }, main, variants, labels, layout)
-        table.isBesideDoubts = isBesideDoubts
+        table.statedTexts = statedTexts
         return table
     }
 
@@ -366,12 +364,18 @@ extension MainTable {
         return table(legend: legend, notes: directions + caveats, details: nil)
     }
 
+    /// The same with a legend that does not repeat why nothing was tested.
+    package func beside(_ findings: [Finding]) -> MainTable {
+        var table = self
+        table.statedTexts = Set(findings.map { $0.text.withCapital })
+        return table
+    }
+
     /// The page states the caveats of all its tables together.
     ///
     /// - Parameter details: the address of the page that has the other metrics and variants.
     func onPage(details: String, below findings: [Finding]) -> Table {
-        var table = self
-        table.statedTexts = Set(findings.map { $0.text.withCapital })
+        var table = beside(findings)
         table.namesTestSets = testSets.count > 1
         return table.table(
             legend: table.legend(hasVariantRows: layout == .variantRows), notes: meaningOfMotionArrow,

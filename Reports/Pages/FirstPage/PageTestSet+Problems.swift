@@ -4,7 +4,8 @@ import Statistics
 // Findings that qualify the numbers: what failed, and what was not scored alike.
 extension PageTestSet {
     var problems: [Finding] {
-        [unfinished, stoppingFinding, defects, unlike, failures, shortage].compactMap(\.self)
+        [unfinished, stoppingFinding, misleadingInputs].compactMap(\.self) + doubts
+            + [failures, shortage].compactMap(\.self)
     }
 
     /// The number of videos that the run should have.
@@ -79,34 +80,18 @@ extension PageTestSet {
         sentences.isEmpty ? nil : Finding(kind: kind, title: title, text: sentences.joined(separator: " "))
     }
 
-    private var defects: Finding? {
-        let sentences = warnings { kind in
-            switch kind {
-            case .defect, .found: true
-            default: false
-            }
-        }
-        return problem(.defect, "Some scores mislead.", sentences)
+    private var misleadingInputs: Finding? {
+        problem(.defect, "Some scores mislead.", warnings { if case .found = $0 { true } else { false } })
     }
 
-    /// The doubts that a finding states.
-    private var statedDoubts: [Caveat] {
-        invalidating.filter { $0.doubt != nil && isCompared($0.variants + $0.others) }
-    }
-
-    /// Those whose videos only the finding about doubts has to count. A severe one has a finding of its own.
-    var defectsNamedInDoubts: Set<ModelDefect> {
-        let doubts = statedDoubts
-        return Set(context.aggregates.defects.filter { !$0.isSevere && doubts.contains(where: $0.explains) })
-    }
-
-    private var unlike: Finding? {
-        let doubts = Doubt.entries(of: statedDoubts, in: content, after: invalidating.compactMap(\.defect))
+    /// A line for the formats, and one for each defect or other difference between the variants.
+    private var doubts: [Finding] {
+        let caveats = invalidating.filter { $0.doubt != nil && isCompared($0.variants + $0.others) }
+        let entries = Doubt.entries(of: caveats, in: content)
+        let title = entries.contains(where: \.doubt.isOfPair) ? "Not like for like." : "Some scores mislead."
         let ofSets = warnings { if case .unequalSets = $0 { true } else { false } }
-        let notes = doubts.notes(withAdvice: true) + ofSets.map(Note.warning)
-        var finding = problem(.unlike, "Not like for like.", notes.texts)
-        finding?.notes = notes
-        return finding
+        return entries.notes(for: .user).texts.map { Finding(kind: .doubt, title: title, text: $0) }
+            + ofSets.map { Finding(kind: .doubt, title: "Not like for like.", text: $0) }
     }
 
     private var failures: Finding? {

@@ -127,7 +127,9 @@ struct FactorSection: ReportSection {
             let close = Set(zip(order.dropFirst(), tests).filter { $1?.verdict != .worse }.map(\.0))
             let others = content.variants.filter { close.contains($0.id) }.map(\.title)
             let tied = others.isEmpty ? "none" : SettingsSummary.list(others)
-            return [metric.titleWithArrow, content.title(of: order[0]), isTested ? tied : "not tested"].map {
+            let isDisputed = context.aggregates.isDisputed(order[0], in: metric)
+            let best = isDisputed ? NumberFormat.missing : content.title(of: order[0])
+            return [metric.titleWithArrow, best, isTested ? tied : "not tested"].map {
                 Table.Cell($0)
             }
         }

@@ -158,9 +158,9 @@ public struct Report: Sendable {
         content.variant(called: title)?.shown(title) ?? title
     }
 
-    /// Says which verdicts are withheld, why, and what would give them.
-    package var doubts: [String] {
-        Doubt.entries(of: grid.caveats(), in: shown).notes(withAdvice: true).texts
+    /// Says which videos have defects, which verdicts are withheld, and what would give them.
+    package func doubts(where isIncluded: (Doubt) -> Bool = { _ in true }) -> [String] {
+        Doubt.entries(of: grid.caveats(), in: shown).filter { isIncluded($0.doubt) }.notes(for: .user).texts
     }
 }
 

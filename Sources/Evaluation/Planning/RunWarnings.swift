@@ -27,7 +27,7 @@ package struct RunWarnings {
             notes += resolved.questionWarnings + cutWarnings.map(Note.warning) + resolved.clipWarnings
             notes += Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
             notes += fewSamples.map(Note.warning) + Self.sentences(smallSets)
-            return notes + (unusedMargins + metricAdvice + ignoredGroups).map(Note.warning)
+            return notes + (unusedMargins + metricAdvice).map(Note.warning)
         }
     }
 
@@ -37,16 +37,6 @@ package struct RunWarnings {
         let areUnread = !readers.isEmpty && readers.allSatisfy(lacksWeights)
         let areScored = plan.variants.contains { $0.kind == .reference }
         return areUnread && !areScored ? [] : resolved.cutWarnings
-    }
-
-    private var ignoredGroups: [String] {
-        guard plan.hashed.stopping != nil else { return [] }
-        let grouping = resolved.grouping
-        guard !grouping.groups.isEmpty else { return [] }
-        return [
-            "\(grouping.groups.count) samples are related to others, but \(SampleGrouping.stoppingNote); "
-                + "without --until-decided, the tests use the groups"
-        ]
     }
 
     /// What happens to one metric, such as "will be skipped: no prompt".

@@ -24,9 +24,6 @@ package struct SampleGrouping {
     /// What was decided.
     package var notes: [Note] = []
 
-    package static let stoppingNote =
-        "early stopping ignores the groups, so its verdicts hold for this test set only"
-
     /// - Parameter declared: returns the group that a sample has from its manifest, or from the names of its videos.
     package init(_ samples: [SampleRecord], declared: (String) -> String?) {
         let needed = PairedPermutationTest.minimumClusters()

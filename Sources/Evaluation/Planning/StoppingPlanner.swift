@@ -66,6 +66,14 @@ struct StoppingPlanner {
                 "a metric that the samples can be scored with", found: metric.id,
                 "It would be skipped: \(lack).")
         }
+        guard resolved.grouping.groups.isEmpty else {
+            throw Self.rejection(
+                "independent samples",
+                found:
+                    "\(resolved.samples.count) samples in \(CountText.text(resolved.independentGroups, "group"))",
+                "Samples that share an image, a video or a group would make chance look significant. Without this option, "
+                    + "the groups are tested.")
+        }
         let variants = zip(plan.variants, resolved.sources).map { variant, source in
             var row = variant
             row.protocols = variant.comparisonProtocols(source.videoForm)

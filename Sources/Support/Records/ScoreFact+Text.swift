@@ -23,11 +23,6 @@ extension ScoreFact.Kind {
                 "\(videos) of \(CountText.text(total, "real video")) \(videos == 1 ? "is" : "are") too short for the reference clips\(owners)"
         case .wrongStart: return "some videos\(owners) do not start from their input images"
         case .assumedRate(let rate): return "\(number(rate)) fps is assumed for videos\(owners)"
-        case .repeatedFrames:
-            return "frames are repeated in videos\(owners), which raises flickering and consistency scores"
-        case .blankFrames: return "some videos\(owners) are mostly blank"
-        case .bars: return "videos\(owners) are scored with their letterbox bars"
-        case .panels: return "videos\(owners) seem to have several panels, which are scored together"
         case .unseenFrames(let count):
             return "only the first \(count) frames of much longer videos\(owners) are read"
         case .assumedStride(let stride):

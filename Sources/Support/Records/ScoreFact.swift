@@ -20,7 +20,6 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         // The videos.
         case wrongStart
         case assumedRate(Double)
-        case repeatedFrames, blankFrames, bars, panels
         /// The metric reads only so many frames of much longer videos.
         case unseenFrames(after: Int)
 
@@ -45,7 +44,7 @@ package struct ScoreFact: Sendable, Hashable, Codable {
 
         private enum CodingKeys: String, CodingKey {
             case alteredDataset, subset, condition, toyNetworks, standIn, emptyAblation, wrongStart,
-                assumedRate, repeatedFrames, blankFrames, bars, panels, unseenFrames, assumedStride,
+                assumedRate, unseenFrames, assumedStride,
                 assumedCut, shortReferences, otherStride, otherWindow, otherInputFrame, pairedByTime,
                 pairedByIndex, croppedReferences, separateReferences, unusedReferences, otherReferenceSize,
                 otherReferenceLength, otherReferenceRate

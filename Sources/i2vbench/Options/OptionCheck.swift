@@ -46,15 +46,32 @@ struct OptionCheck {
         }
     }
 
-    /// The parser keeps only the last value, where people expect a second `--metrics` to add to the first.
-    var repeatedLists: [Note] {
-        ["--metrics", "--model"].compactMap { option in
-            let lists = options.filter { $0.option == option }.compactMap(\.value).uniqued()
-            guard lists.count > 1 else { return nil }
-            return .warning(
-                "only the last \(option) counts; for all of them, write \(option) \(lists.joined(separator: ","))"
-            )
+    /// The arguments with one `--metrics` and one `--model` that list the values of all. The parser would keep only the last.
+    static func joiningRepeatedLists(_ arguments: [String]) -> [String] {
+        ["--metrics", "--model"].reduce(arguments) { joining($1, in: $0) }
+    }
+
+    private static func joining(_ option: String, in arguments: [String]) -> [String] {
+        var others: [String] = []
+        var values: [String] = []
+        var position: Int?
+        var rest = arguments[...]
+        while let word = rest.first, word != "--" {
+            rest.removeFirst()
+            if word.hasPrefix(option + "=") {
+                values.append(String(word.dropFirst(option.count + 1)))
+            } else if word == option, let value = rest.first, !value.hasPrefix("--") {
+                values.append(value)
+                rest.removeFirst()
+            } else {
+                others.append(word)
+                continue
+            }
+            position = position ?? others.count
         }
+        guard let position, values.count > 1 else { return arguments }
+        others.insert(contentsOf: [option, values.uniqued().joined(separator: ",")], at: position)
+        return others + rest
     }
 
     /// For a rejected command line with `--metrics fvd fid`.

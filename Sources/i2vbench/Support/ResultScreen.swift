@@ -29,18 +29,13 @@ struct ResultScreen {
         let scores =
             perVideo ? zip(runs, tables).map { ($0.name.map { $0 + "\n\n" } ?? "") + $1.perVideo } : []
         let isDetailed = table != nil
-        let briefs = page.findings.filter { !Self.remarked.contains($0.kind) }.compactMap {
-            $0.brief(after: said)
-        }
-        let findings = briefs.flatMap { brief in
-            brief.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
+        let lines = page.findings.filter { !Self.remarked.contains($0.kind) }.map(\.plain)
+        let findings = lines.flatMap { line in
+            line.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
                 ($0 == 0 ? "- " : "  ") + $1
             }
         }
-        var main = table ?? page.table
-        main.isBesideDoubts = page.findings.contains {
-            $0.kind == .unlike && $0.brief(after: said) == $0.plain
-        }
+        let main = (table ?? page.table).beside(page.findings)
         let results =
             [SummaryTable(main, isDetailed: isDetailed, announced: announced).text]
             + once(tables.map(\.totals))
@@ -48,12 +43,6 @@ struct ResultScreen {
         let paragraphs = [remarks, results, page.mainEffects.map(Self.text(of:)), findings]
         let parts = scores + paragraphs.map { $0.joined(separator: "\n") }
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n").withoutControlCharacters
-    }
-
-    /// Before the videos, or in a note above the table.
-    private var said: Set<Note.Topic> {
-        let noted = runs.flatMap(\.report.content.facts).filter { $0.note != nil }
-        return announced.union(noted.map { .text($0.kind.text()) })
     }
 
     private static func text(of effects: MainEffects) -> String {

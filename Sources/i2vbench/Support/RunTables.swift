@@ -105,7 +105,7 @@ struct RunTables {
                 || content.omissions.contains(note.text)
         }
         var notes = shown.texts.map(Note.routine)
-        notes += unavailable + skips
+        notes += report.doubts { $0.outcome == .minor }.map(Note.routine) + unavailable + skips
         if let pending { notes.append(Note(pending)) }
         return notes + failures.map { Note($0) }
     }

@@ -75,16 +75,14 @@ struct SummaryTable {
     }
 
     private var caveats: [String] {
-        let inFindings = main.defectsInFindings
-        return main.caveats { caveat in
+        main.caveats { caveat in
             switch caveat.kind {
             // Commands print these above the table.
             case .status, .failed: true
-            // A finding below the table has these, with their remedies.
+            // A finding below the table or a note above it has these, with their remedies.
             case .doubt, .unequalSets: true
+            case .found(.standIn(.demo)): !weights.legend.isEmpty
             case .found(let kind): isPrintedAsNote(kind)
-            case .defect(let defect) where inFindings.contains(defect): true
-            case .defect(let defect) where defect.kind != .blank: defect.fact.map(isPrintedAsNote) ?? false
             // This is left to the report.
             case .inferenceOnly: !isDetailed
             case .noise:

@@ -109,7 +109,7 @@ struct ClipCaveatTests {
         let sweep = "sweep plan.yaml --metrics flicker --weights demo --limit 1"
         func isWithheld(after command: String) throws -> Bool {
             try caveats(after: command).contains { caveat in
-                if case .doubt(let doubt) = caveat { doubt.difference.kind == .compression } else { false }
+                if case .doubt(let doubt) = caveat { doubt.kind == .compression } else { false }
             }
         }
         let preview = try model.project.run("\(sweep) --dry-run".components(separatedBy: " "))
@@ -127,7 +127,9 @@ struct ClipCaveatTests {
                 "sweep real --generator model.py --reference-stride 1 --reference-offset 0 --metrics flicker,psnr"
         )
         #expect(
-            found.contains { if case .defect(let defect) = $0 { defect.kind == .repeats } else { false } })
+            found.contains {
+                if case .doubt(let doubt) = $0 { doubt.kind.rawValue == "repeats" } else { false }
+            })
         #expect(found.contains(.found(.otherStride(3))))
         #expect(found.contains(.found(.otherWindow(videos: 3, checked: 3))))
     }

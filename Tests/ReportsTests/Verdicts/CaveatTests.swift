@@ -10,13 +10,13 @@ struct CaveatTests {
     /// One way to get each kind of caveat, with words that have to be printed for it.
     enum Fault: String, CaseIterable {
         case outdated = "earlier version of the plan"
-        case blank = "blank videos"
-        case frozen = "frozen videos"
+        case blank = "have blank frames"
+        case frozen = "have frozen frames"
         case copy = "copies of the reference"
         case failed = "failed for all videos"
         case wrongStart = "do not start from their input images"
-        case size = "frame size, with 32×32 against 64×64"
-        case length = "video length, with 8 against 16 frames"
+        case size = "frame size (32×32 and 64×64)"
+        case length = "video length (8 and 16 frames)"
         case prompts = "in prompts"
         case unequalSets = "unequal n"
         case partialSet = "n = 7 videos"
@@ -44,13 +44,6 @@ struct CaveatTests {
             self =
                 switch kind {
                 case .status: .outdated
-                case .defect(let defect):
-                    switch defect.kind {
-                    case .blank: .blank
-                    case .frozen: .frozen
-                    case .copy: .copy
-                    case .bars, .panels, .repeats: .panels
-                    }
                 case .failed: .failed
                 case .found(.wrongStart): .wrongStart
                 case .found(.subset): .subset
@@ -61,7 +54,7 @@ struct CaveatTests {
                 case .found(.standIn(.demo)): .demoModel
                 case .found(.standIn(.random)): .randomModel
                 case .found(.emptyAblation): .emptyAblation
-                case .doubt(let doubt): [.size: .size, .length: .length][doubt.difference.kind] ?? .prompts
+                case .doubt(let doubt): Self.ofDoubts[doubt.kind] ?? .prompts
                 case .unequalSets: .unequalSets
                 case .partialSet: .partialSet
                 case .cropped: .cropped
@@ -75,6 +68,11 @@ struct CaveatTests {
                 case .inferenceOnly: .inferenceOnly
                 }
         }
+
+        private static let ofDoubts: [ConditionDifference.Kind: Fault] = [
+            .size: .size, .length: .length, .blank: .blank, .frozen: .frozen, .copies: .copy,
+            .panels: .panels,
+        ]
 
         var isOfSets: Bool {
             [.copy, .unequalSets, .partialSet, .noise, .notInSubset].contains(self)
@@ -138,7 +136,7 @@ struct CaveatTests {
         case .panels:
             content.storedVideos[faulty] = (0..<samples).map { sample in
                 var video = ReportContent.StoredVideo(sample: "s\(sample)", contents: "")
-                video.flaws = [.panels]
+                video.panel = "32x32+0+0"
                 return video
             }
         case .size, .length:
@@ -187,10 +185,10 @@ struct CaveatTests {
                 fault != .toyNetworks
             else { return true }
             if table == "distribution-metrics" {
-                return fault.isOfSets || [.blank, .frozen, .panels].contains(fault)
+                return fault.isOfSets
             }
             if table == "categories-isim-first" {
-                return [.blank, .panels, .prompts, .sharedSamples].contains(fault)
+                return [.prompts, .sharedSamples].contains(fault)
             }
             return !fault.isOfSets
                 || !table.hasPrefix("categories") && !ExcerptRegistry.showsOnlyVideoScores(table)
@@ -317,7 +315,7 @@ struct CaveatTests {
     @Test(arguments: [Fault.blank, .frozen]) func aDefectWinsNothing(fault: Fault) throws {
         let report = try PlantedScores.report(Self.content(with: fault))
         let table = try SelectedResults(report).printed("main")
-        #expect(table.column(3).map(\.emphasis) == ["bold", nil, "underlined", nil])
+        #expect(table.column(3).map(\.emphasis) == [nil, nil, nil, nil])
         #expect(table.column(4).map(\.emphasis) == ["underlined", "bold", nil, nil])
 
         let contrasts = try #require(report.table(titled: "Effect of removing"))
@@ -345,7 +343,7 @@ struct CaveatTests {
             .init(video: $0.video, frames: 2, framesPerSecond: 8, events: [], series: series)
         }
         let table = try SelectedResults(try PlantedScores.report(content)).printed("main")
-        #expect(table.column(1).firstIndex { $0.emphasis == "bold" } == (isCopy ? 1 : 0))
+        #expect(table.column(1).firstIndex { $0.emphasis == "bold" } == (isCopy ? nil : 0))
     }
 
     @Test func aMetricThatFailedEverywhereLeavesANote() throws {

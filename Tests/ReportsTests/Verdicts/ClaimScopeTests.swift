@@ -52,14 +52,14 @@ import Testing
             return try PlantedScores.report(content)
         }
         let both = try report(["temporal_flickering", "isim_first"])
-        #expect(FirstPage(both).findings[0].kind == .unlike)
+        #expect(FirstPage(both).findings[0].kind == .doubt)
         #expect(both.comparisons.all.map { $0.differences?.count } == [1, nil])
         #expect(FirstPage(both).tableText.contains("fps"))
 
         let unaffected = try report(["isim_first", "clipsim"])
-        #expect(unaffected.doubts == [])
+        #expect(unaffected.doubts() == [])
         #expect(!FirstPage(unaffected).tableText.contains("fps"))
-        #expect(!FirstPage(unaffected).findings.contains { $0.kind == .unlike })
+        #expect(!FirstPage(unaffected).findings.contains { $0.kind == .doubt })
     }
 
     @Test(arguments: ["isim_first", "isim_average", "overall_consistency"])

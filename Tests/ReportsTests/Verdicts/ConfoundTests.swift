@@ -48,7 +48,10 @@ struct ConfoundTests {
 
             var stored = ReportContent.StoredVideo(
                 sample: video.sample, contents: video.variantID, format: format)
-            if isAffected, [.panels, .repeats, .names].contains(kind) { stored.flaws = [kind] }
+            stored.panel = isAffected && kind == .panels ? "64x64+0+0" : nil
+            stored.repeatsFrames = isAffected && kind == .repeats
+            stored.isMisnamed = isAffected && kind == .names
+            stored.percentOfOwnBars = isAffected && kind == .bars ? 30 : 0
             content.storedVideos[video.variantID, default: []].append(stored)
 
             let event = VideoEvent(kind == .blank ? .blank : .freeze, frames: 10...15, strength: 1)
@@ -192,7 +195,7 @@ struct ConfoundTests {
         (ConditionDifference.Kind.size, "subject_consistency", 2.0, false), (.size, "clipsim", 2, false),
         (.size, "psnr", 2, true), (.frozen, "psnr", 2, true), (.repeats, "psnr", 2, true),
         (.rate, "clipsim", 2, false), (.rate, "subject_consistency", 2, true),
-        (.rate, "dynamic_degree", 20, false), (.length, "subject_consistency", 2, true),
+        (.rate, "dynamic_degree", 20, true), (.length, "subject_consistency", 2, true),
         (.length, flicker, 2, false),
         (.frozen, "clipsim", 2, false), (.frozen, "dynamic_degree", -20, false), (.names, flicker, -2, false),
         (.compression, "subject_consistency", 0.7, true), (.compression, "subject_consistency", 2, false),
@@ -215,14 +218,72 @@ struct ConfoundTests {
         #expect(try isWithheld(lead: 5))
     }
 
-    @Test func theOtherVariantsStayRanked() throws {
+    @Test func theRunnerUpDoesNotInheritAWithheldLead() throws {
         let variants = PlantedScores.pair + [Variant(id: "third")]
         let scores = PlantedScores.content(variants, metrics: [Self.flicker], samples: 12) { variant, _, _ in
             ["old": 0, "new": 4, "third": 2][variant.id]
         }
         let content = planting(.bars, in: scores)
-        #expect(try outputs(content).bold == ["third"])
-        #expect(try PlantedScores.page(content).marks() == [.worse, .untested, nil])
+        let page = try PlantedScores.page(content)
+        #expect(try outputs(content).bold == [])
+        #expect(
+            page.table.variants.allSatisfy { page.table.cell(page.table.measures[0], $0).emphasis == .none })
+        #expect(!page.claims.contains { $0.kind == .best })
+        #expect(
+            page.claims.filter { $0.kind == .better }.map { $0.variants + $0.baselines } == [
+                ["third", "old"]
+            ])
+    }
+
+    /// Without the flagged samples, too few are left for a significant result.
+    @Test(arguments: [(4, false), (5, true)]) func anObjectAtRestCostsNoVerdictInUpToHalfOfTheSamples(
+        resting: Int, isWithheld: Bool
+    ) throws {
+        let planted = planting(.frozen, in: content(samples: 9) { _ in 2 }) { $0 == "new" && $1 < resting }
+        let found = try outputs(planted)
+        #expect(found.isWithheld == isWithheld)
+        #expect(found.bold == (isWithheld ? [] : ["new"]))
+        #expect(found.gate == (isWithheld ? .undecided : .passed))
+    }
+
+    @Test func flaggedSamplesThatMakeMostOfALeadCostItsVerdict() throws {
+        let planted = planting(.frozen, in: content { $0 < 5 ? 9 : 1 }) { $0 == "new" && $1 < 5 }
+        #expect(try outputs(planted).isWithheld)
+    }
+
+    @Test(arguments: [12, 5]) func allFormatsShareOneSentenceAndOneAdvice(samples: Int) throws {
+        let formats: [String: [ConditionDifference.Kind: String]] = [
+            "a": [.rate: "8", .size: "256×256", .length: "16"],
+            "b": [.rate: "24", .size: "224×256", .length: "48"],
+            "c": [.rate: "12", .size: "128×128", .length: "24"],
+        ]
+        var content = PlantedScores.content(
+            formats.keys.sorted().map { Variant(id: $0) }, metrics: [Self.flicker], samples: samples
+        ) { variant, _, _ in ["a": 0, "b": 4, "c": 2][variant.id] }
+        for (index, score) in content.scores.enumerated() {
+            let format = ScoreConditions(formats[score.video.variantID] ?? [:])
+            content.scores[index].conditions = format
+            content.storedVideos[score.video.variantID, default: []].append(
+                .init(sample: score.video.sample, contents: score.video.variantID, format: format))
+        }
+        let page = try WrittenPage(content)
+        #expect(page.findings.count == 1)
+        #expect(page.findings[0].split(separator: " ").count < 60)
+        #expect(
+            page.text.matches(of: #/--[a-z]+ [a-z]+/#).filter { $0.0 == "--protocol common" }.count
+                == (samples > 5 ? 1 : 0))
+        #expect(!page.text.contains("--allow"))
+        #expect(page.tables[1].map(\.[3]) == ["fps", "8", "24", "12"])
+    }
+
+    @Test(arguments: [ConditionDifference.Kind.bars, .panels, .repeats, .blank, .frozen])
+    func aDefectHasTheSameVideosAloneAndBesideARival(kind: ConditionDifference.Kind) throws {
+        let lists = try [[Variant(id: "new")], PlantedScores.pair].map { variants in
+            let planted = planting(kind, in: content(variants) { _ in 2 }) { $0 == "new" && $1 < 8 }
+            return try JSONRenderer().summary(of: PlantedScores.report(planted)).defects?.map(\.samples)
+        }
+        #expect(lists[0]?.map(\.count) == [8])
+        #expect(lists[0] == lists[1])
     }
 
     @Test(arguments: [
@@ -278,7 +339,7 @@ struct ConfoundTests {
 
     @Test func theDefectOfASingleModelIsAFindingWithItsName() throws {
         let page = try PlantedScores.page(planting(.panels, in: content([Variant(id: "new")]) { _ in 0 }))
-        #expect(page.findings.first?.kind == .defect)
+        #expect(page.findings.first?.kind == .doubt)
         #expect(page.findings.first?.plain.contains("“new”") == true)
     }
 }

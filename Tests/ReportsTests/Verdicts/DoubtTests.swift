@@ -28,8 +28,8 @@ struct DoubtTests {
     @Test(arguments: [(0.0, "frozen", "zoom"), (2.5, "zoom", "frozen")])
     func aPageNamesADefectOnce(change: Double, said: String, unsaid: String) throws {
         let content = frozenPair(change: change)
-        #expect(try PlantedScores.page(content).findings.contains { $0.kind == .unlike })
-        let text = try WrittenPage(content).text.replacing("--allow frozen", with: "").lowercased()
+        #expect(try PlantedScores.page(content).findings.contains { $0.kind == .doubt })
+        let text = try WrittenPage(content).findings.joined()
         #expect(text.ranges(of: said).count == 1)
         #expect(!text.contains(unsaid))
     }
@@ -38,43 +38,7 @@ struct DoubtTests {
         let report = try PlantedScores.report(frozenPair(change: 2.5))
         let note = try SelectedResults(report).printed("main").note
         #expect(note.ranges(of: "zoom").count == 1)
-        #expect(note.contains("not ranked"))
-    }
-
-    @Test func theTerminalOmitsADoubtThatWasForeseen() throws {
-        var content = PlantedScores.content(metrics: ["clipsim"], samples: 12)
-        for index in content.scores.indices {
-            content.scores[index].conditions = ScoreConditions([
-                .prompts: content.scores[index].video.variantID
-            ])
-        }
-        let report = try PlantedScores.report(content)
-        let finding = try #require(FirstPage(report).findings.first { $0.kind == .unlike })
-        let foreseen = Doubt.entries(of: report.grid.caveats(), in: report.shown)
-            .notes(withAdvice: true, isForecast: true)
-        #expect(finding.brief(after: []) == finding.plain)
-        #expect(finding.brief(after: Set(foreseen.map(\.topic))) == nil)
-    }
-
-    /// The forecast names “small too” as well, which then loses in spite of its size.
-    @Test func aForeseenFormatIsOneTopicWhicheverVariantsItAffects() throws {
-        let shifts = ["large": 2.0, "small": 4, "small too": 0]
-        let variants = shifts.keys.sorted().map { Variant(id: $0) }
-        let formats = Dictionary(
-            uniqueKeysWithValues: variants.map {
-                ($0.id, ScoreConditions([.size: $0.id == "large" ? "256×256" : "128×128"]))
-            })
-        var content = PlantedScores.content(variants, metrics: ["temporal_flickering"], samples: 12) {
-            variant, _, _ in shifts[variant.id]
-        }
-        for index in content.scores.indices {
-            content.scores[index].conditions =
-                formats[content.scores[index].video.variantID] ?? ScoreConditions()
-        }
-        let foreseen = Doubt.foreseen(
-            among: variants, formats: formats, metrics: content.metrics, allowed: Allowances())
-        let finding = try #require(PlantedScores.page(content).findings.first { $0.kind == .unlike })
-        #expect(finding.brief(after: Set(foreseen.map(\.topic))) == nil)
+        #expect(note.contains("not tested"))
     }
 
     /// The rival is worse than the full model, so its flaw costs it only the verdict against the ablation.
@@ -87,13 +51,13 @@ struct DoubtTests {
         }
         freeze([rival], in: &content)
         let report = try PlantedScores.report(content)
-        #expect(report.doubts.count == 1)
-        #expect(!FirstPage(report).findings.contains { $0.kind == .unlike })
+        #expect(report.doubts(where: \.isOfPair).count == 1)
+        #expect(!FirstPage(report).findings.contains { $0.plain.contains("not tested") })
 
         let chart = try #require(SelectedResults(report, Selection()).charts.first { $0.name == "main" })
         let figure = try chart.figure.files(in: .latex, ExcerptOptions(name: "main")).text
         #expect(figure.contains("rival"))
-        #expect(!figure.contains("not ranked"))
+        #expect(!figure.contains("not tested"))
     }
 
     /// The odd one is the later variant of one pair, and the earlier one of the other.
@@ -104,10 +68,10 @@ struct DoubtTests {
             let isOdd = content.scores[index].video.variantID == "odd"
             content.scores[index].conditions = ScoreConditions([.prompts: isOdd ? "a dog" : "a cat"])
         }
-        let sides = try #require(PlantedScores.report(content).doubts.first).split(separator: " from ")
+        let sides = try #require(PlantedScores.report(content).doubts().first).split(separator: " from ")
         #expect(
             sides.map { side in variants.map(\.id).filter { side.contains("“\($0)”") } } == [
-                ["odd"], ["first", "last"],
+                ["first", "last"], ["odd"],
             ])
     }
 

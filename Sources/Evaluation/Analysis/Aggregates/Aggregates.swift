@@ -23,10 +23,9 @@ public struct Aggregates: Sendable {
     private let bootstrap: ClusterBootstrap
     /// As in ``ReportContent/sampleGroups``.
     let sampleGroups: [String: String]
-    let flaws: VideoFlaws
-    package let defects: [ModelDefect]
-    /// The values that a confound keeps out of the ranking. They follow from the tests, which need the other fields.
-    private var unranked: Set<Key> = []
+    package let defects: DefectSurvey
+    /// The values whose verdicts a confound has withheld. They follow from the tests, which need the other fields.
+    private var disputed: Set<Key> = []
 
     private struct Key: Hashable {
         var variantID: String
@@ -42,8 +41,7 @@ public struct Aggregates: Sendable {
     init(_ content: ReportContent, _ common: [String: CommonSamples], _ bootstrap: ClusterBootstrap) {
         (self.common, self.bootstrap) = (common, bootstrap)
         sampleGroups = content.sampleGroups
-        flaws = VideoFlaws(content)
-        defects = ModelDefect.all(in: content, flaws)
+        defects = DefectSurvey(content)
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
             Key(variantID: $0.video.variantID, metric: $0.metric)
         }.mapValues { $0.sorted { $0.video < $1.video } }
@@ -126,28 +124,26 @@ public struct Aggregates: Sendable {
         return ClusteredMean(clusters.map { $0.compactMap(\.value) })?.standardError
     }
 
-    /// Whether a confound may explain the value of a variant, which then cannot be the best.
+    /// Whether a verdict on a variant's value is withheld. Such a value is neither best nor second best, and if it leads, no other
+    /// value takes its place.
     ///
     /// - Parameter category: nil for the value over all videos.
-    package func isUnranked(_ variantID: String, in metric: MetricInfo, category: String? = nil) -> Bool {
-        unranked.contains(Key(variantID: variantID, metric: metric.id, category: category))
+    package func isDisputed(_ variantID: String, in metric: MetricInfo, category: String? = nil) -> Bool {
+        disputed.contains(Key(variantID: variantID, metric: metric.id, category: category))
     }
 
-    /// Takes the suspects of some confounds out of the ranking.
-    mutating func unrank(_ pairs: [ConfoundedPair], in metric: MetricInfo, allowed: Allowances) {
-        for variantID in pairs.withoutCommonRanking(bestFirst: bestFirst(in: metric).map(\.variantID)) {
-            unranked.insert(Key(variantID: variantID, metric: metric.id))
-        }
+    mutating func dispute(_ pairs: [ConfoundedPair], in metric: MetricInfo, allowed: Allowances) {
         for pair in pairs {
-            for confound in pair.confounds where !allowed.contains(confound.kind) {
+            if !pair.withholding.isEmpty {
+                disputed.formUnion(
+                    [pair.variant, pair.baseline].map { Key(variantID: $0, metric: metric.id) })
+            }
+            // A result that holds for all videos can still be explained within a category.
+            for confound in pair.confounds
+            where !allowed.contains(confound.kind) && confound.difference.effect(on: metric) != .slight {
                 for variantID in pair.suspects(of: confound) {
-                    if pair.withholding.contains(confound.kind) {
-                        unranked.insert(Key(variantID: variantID, metric: metric.id))
-                    }
-                    // A result that holds for all videos can still be explained within a category.
-                    guard confound.difference.effect(on: metric) != .slight else { continue }
                     let touched = all(variantID, metric.id).filter { confound.touches($0.video.sample) }
-                    unranked.formUnion(
+                    disputed.formUnion(
                         touched.map {
                             Key(variantID: variantID, metric: metric.id, category: $0.video.category)
                         })

@@ -108,7 +108,10 @@ package struct Assessment: Sendable, Codable, Equatable {
     mutating func withhold(because causes: [ConditionDifference.Kind]) {
         // The values of so small a set are not ranked anyway.
         guard notTested?.reason != .smallSet else { return }
-        dropTest(Shortfall(reason: .confounded, samples: samples ?? 0, causes: causes))
+        var reason = notTested?.reason == .fewSamples ? notTested : nil
+        reason?.reason = .confounded
+        reason?.causes = causes
+        dropTest(reason ?? Shortfall(reason: .confounded, samples: samples ?? 0, causes: causes))
     }
 
     mutating func dropTest(_ reason: Shortfall) {
@@ -426,7 +429,7 @@ package struct Shortfall: Sendable, Codable, Hashable {
         case noise = "mostly_noise"
         /// The `KernelTest` significantly prefers the model that has the worse value.
         case disagreement = "kernel_distance_disagrees"
-        /// A distribution metric without `SampleScores` has no test that knows of groups.
+        /// Neither a sequential test nor that of a distribution metric without `SampleScores` knows of groups.
         case relatedSamples = "related_samples"
         /// A `Confound` can explain the result.
         case confounded
@@ -451,8 +454,15 @@ package struct Shortfall: Sendable, Codable, Hashable {
         PairedPermutationTest.minimumClusters(level: Comparison.level, tests: tests)
     }
 
+    /// For a withheld verdict: that the samples would be too few for one anyway.
+    package var lackOfSamples: Shortfall? {
+        guard reason == .confounded, needed != nil else { return nil }
+        return Shortfall(reason: .fewSamples, samples: samples, needed: needed, countsGroups: countsGroups)
+    }
+
     /// A clause such as `4 samples cannot show a significant difference; at least 8 are needed`.
     package var text: String {
+        if let lackOfSamples { return lackOfSamples.text }
         let count = CountText.text(samples, countsGroups == true ? "independent group" : "sample")
         var advice = needed.map { "; at least \($0) are needed" } ?? ""
         if countsGroups == true {
@@ -464,8 +474,8 @@ package struct Shortfall: Sendable, Codable, Hashable {
         case .noise: "the values are biased and unstable with \(count)"
         case .disagreement:
             "\(Self.disagreementText); with \(count), the value rewards copying the input image, or less diversity"
-        case .relatedSamples: "some samples are related, and this metric's test needs independent ones"
-        case .confounded: "a difference in \(Phrase.list((causes ?? []).map(\.title))) can explain the result"
+        case .relatedSamples: "some samples are related, and this test needs independent ones"
+        case .confounded: "\(Phrase.list((causes ?? []).map(\.title))) can explain the result"
         }
     }
 

@@ -58,13 +58,13 @@ package struct Ranking: Sendable {
         return ranking
     }
 
-    /// A difference from a variant that is not selected takes none out of the ranking.
+    /// A difference from a variant that is not selected disputes no value.
     private mutating func rank() {
         aggregates = evidence.aggregates
         for metric in content.metrics {
             let pairs = evidence.confoundedPairs(in: metric, among: selection)
             confoundedPairs[metric.id] = pairs
-            aggregates.unrank(pairs, in: metric, allowed: content.allowed ?? Allowances())
+            aggregates.dispute(pairs, in: metric, allowed: content.allowed ?? Allowances())
             leaders[metric.id] = Leaders(metric, in: nil, among: selection, content, aggregates) {
                 [evidence] in
                 evidence.test(of: $0, against: $1, in: metric)
@@ -150,6 +150,10 @@ package struct Leaders: Sendable {
             selection.shows($0.variantID)
         }
         guard order.count > 1 else { return }
+        guard !aggregates.isDisputed(order[0].variantID, in: metric, category: category) else {
+            undecided = .noTest
+            return
+        }
         let sets = order.compactMap { aggregates.set($0.variantID, metric.id) }
         let leads = order.dropFirst().compactMap { test(order[0].variantID, $0.variantID) }
         shortfall = leads.compactMap(\.notTested).max { $0.samples < $1.samples }

@@ -142,9 +142,7 @@ extension Aggregates {
     package func bestFirst(in metric: MetricInfo, category: String? = nil) -> [Aggregate] {
         guard metric.direction != .neither else { return [] }
         let sign = metric.sign
-        let ranked = (common[metric.id]?.variantIDs ?? []).filter {
-            !isUnranked($0, in: metric, category: category)
-        }
+        let ranked = common[metric.id]?.variantIDs ?? []
         let groups = ranked.compactMap { group(variantID: $0, metric: metric.id, category: category) }
         return groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
     }

@@ -30,7 +30,7 @@ package final class Evidence: Sendable {
     }
 
     private let content: ReportContent
-    /// Before any confound has taken a value out of the ranking.
+    /// Without the disputes, which follow from these tests.
     let aggregates: Aggregates
     private let variants: [Variant]
     private let positions: [String: Int]
@@ -257,7 +257,7 @@ package final class Evidence: Sendable {
                 toShare: share(of: contrast, in: metric),
                 samples: test.samples ?? pair.model.set?.samples ?? content.testSet.samples)
         }
-        if let lack = lackOfGroups(in: pair.sequence) { test.dropTest(lack) }
+        if let shortfall = relatedSamples(in: pair.sequence) { test.dropTest(shortfall) }
         return test
     }
 
@@ -275,13 +275,12 @@ package final class Evidence: Sendable {
         return method
     }
 
-    /// A sequential test takes its samples for independent ones, which a few groups of related samples are far from.
-    private func lackOfGroups(in sequence: SampleSequence?) -> Shortfall? {
-        guard !content.sampleGroups.isEmpty, let order = sequence?.order else { return nil }
-        let groups = Set(order.map { content.sampleGroups[$0] ?? $0 }).count
-        let needed = Shortfall.fewestSamples(tests: 1)
-        return groups < needed
-            ? Shortfall(reason: .fewSamples, samples: groups, needed: needed, countsGroups: true) : nil
+    /// A sequential test takes its samples for independent ones.
+    private func relatedSamples(in sequence: SampleSequence?) -> Shortfall? {
+        guard let order = sequence?.order, order.contains(where: { content.sampleGroups[$0] != nil }) else {
+            return nil
+        }
+        return Shortfall(reason: .relatedSamples, samples: order.count)
     }
 
     /// The test of a kernel distance at one look of a run that has not stored its values yet.
@@ -290,7 +289,7 @@ package final class Evidence: Sendable {
         in metric: MetricInfo
     ) -> Assessment? {
         guard let sequence = content.sequence(of: pair.variants[0], metric.id),
-            lackOfGroups(in: sequence) == nil
+            relatedSamples(in: sequence) == nil
         else { return nil }
         let test = Assessment([look], against: [other], in: sequence, method(of: pair, in: metric, sequence))
         return test?.screened(by: confounds(of: pair, in: metric), in: metric, allowed: allowed) { _ in nil }

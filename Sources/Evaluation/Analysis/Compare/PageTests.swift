@@ -33,6 +33,7 @@ struct PageTests: Sendable {
                 provenance: first.provenance)
             content.margins = margins
             content.allowed = allowed
+            content.defects = first.defects
             content.provenance.testSetCount = families
             content.sampleGroups = RelatedSamples.groups([
                 first.sampleGroups, baseline.report.content.sampleGroups,

@@ -9,7 +9,7 @@ extension RegressionGate {
         if let obstacle { return "Undecided: \(obstacle). Run the whole plan to decide." }
         let margin = comparison.margins.words(for: checks.map(\.metric))
         guard !checks.isEmpty else { return "Undecided: there is no metric in which a model can be worse." }
-        let flaws = Phrase.list(blockingDefects.map(\.kind.title).uniqued())
+        let flaws = Phrase.list(blockingDefects.map(\.title).uniqued())
         switch outcome {
         case .passed:
             let limit = samples.map { count in
@@ -34,7 +34,7 @@ extension RegressionGate {
     /// What is wrong with the videos, why checks are undecided, what was not compared, and how the tests are corrected.
     package var remarks: [String] {
         let flaws = defects.map {
-            $0.text + ($0.isAllowed ? " This is allowed." : " --allow \($0.kind.rawValue) accepts that.")
+            $0.text + ($0.isAllowed ? " This is allowed." : " --allow \($0.kind) accepts that.")
         }
         // The doubts say why a verdict is withheld.
         let open = checks.filter { $0.reason != obstacle && $0.assessment?.isWithheld != true }.grouped {

@@ -34,8 +34,8 @@ package struct RegressionGate: Sendable {
         fileprivate var missingVideos = 0
         /// Says so if the videos that have a score may not stand for the model.
         fileprivate var manyFailures: String?
-        /// Defects of the model's videos that are not allowed. The metric may reward them.
-        fileprivate var defects: [VideoDefect.Kind] = []
+        /// The titles of the model's defects that are not allowed. The metric may reward them.
+        fileprivate var defects: [String] = []
 
         /// The number of samples that were compared.
         package var samples: Int? { assessment.flatMap { $0.samples ?? setSamples } }
@@ -44,7 +44,7 @@ package struct RegressionGate: Sendable {
 
     package let comparison: RunComparison
     package private(set) var checks: [Check]
-    package private(set) var defects: [VideoDefect] = []
+    package private(set) var defects: [GateObjection] = []
     /// Titles of the models whose videos could not be checked for defects.
     private(set) var uninspected: [String] = []
     /// Metrics without a better direction, which cannot fail.
@@ -89,10 +89,10 @@ package struct RegressionGate: Sendable {
         checks = compared + incomparable
         for index in checks.indices where obstacle != nil { checks[index].obstacle = obstacle }
         for pair in comparison.pairs {
-            let found = VideoDefect.all(of: pair, in: comparison)
+            let found = GateObjection.all(of: pair, in: comparison)
             defects += found ?? []
             for index in checks.indices where checks[index].pair == pair {
-                checks[index].defects = (found ?? []).filter { !$0.isAllowed }.map(\.kind)
+                checks[index].defects = (found ?? []).filter { !$0.isAllowed }.map(\.title)
             }
             if found == nil { uninspected.append(pair.variantID) }
         }
@@ -112,7 +112,7 @@ package struct RegressionGate: Sendable {
     }
 
     /// The defects that keep the model from passing.
-    var blockingDefects: [VideoDefect] { defects.filter { !$0.isAllowed } }
+    var blockingDefects: [GateObjection] { defects.filter { !$0.isAllowed } }
 
     /// The worst outcome of all checks; undecided if there is none, or if the videos have defects.
     package var outcome: Outcome {
@@ -193,7 +193,7 @@ extension RegressionGate.Check {
                 .max()
         } else if isNoWorse, !defects.isEmpty {
             reason =
-                "no worse than the margin, but that does not count with \(Phrase.list(defects.map(\.title)))"
+                "no worse than the margin, but that does not count with \(Phrase.list(defects))"
         } else if isNoWorse {
             outcome = .passed
         } else if plain.lead < 0, !plain.isNoWorseThanMargin, assessment.method != .confidenceSequence {

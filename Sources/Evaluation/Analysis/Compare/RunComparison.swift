@@ -164,8 +164,8 @@ package final class RunComparison: Sendable {
             }
         }
         self.findings = findings
-        self.doubts = doubts.notes(withAdvice: true).texts
-        let doubted = doubts.compactMap { ProtocolChange.settings[$0.doubt.difference.kind]?.rawValue }
+        self.doubts = doubts.notes(for: .user).texts
+        let doubted = doubts.compactMap { ProtocolChange.settings[$0.doubt.kind]?.rawValue }
         notices = Self.notices(one, other, changes.filter { !doubted.contains($0.name) })
         let lacking = missing.union(findings.filter { $0.category == nil && $0.isWithheld }.map(\.metric))
         totals =
@@ -394,15 +394,21 @@ private struct PairedWork {
     }
 
     func doubts(about finding: PairedFinding, in metric: MetricInfo, allowed: Allowances) -> [Doubt.Entry] {
-        let sides = [Doubt.Side(variant, in: run.content), Doubt.Side(baseline, in: baselineRun.content)]
+        let sides = [
+            Doubt.Side(variant: variant, defects: run.aggregates.defects),
+            Doubt.Side(variant: baseline, defects: baselineRun.aggregates.defects),
+        ]
         let withholding = Set(finding.notTested?.causes ?? [])
         return finding.confounds.compactMap { confound in
-            guard let doubt = Doubt(confound, between: sides, withholding: withholding, allowed: allowed)
+            guard
+                let doubt = Doubt(
+                    confound, between: sides, withholding: withholding,
+                    shortage: finding.notTested?.lackOfSamples, allowed: allowed)
             else { return nil }
             var names = [run.shownName(variant.title), baselineRun.shownName(baseline.title)]
             if names[0] == names[1] { names = [names[0], names[1] + " (baseline)"] }
             if confound.suspect == .baseline { names.reverse() }
-            return Doubt.Entry(doubt, in: metric, variant: names[0], other: names[1])
+            return Doubt.Entry(doubt: doubt, metric: metric, variants: names)
         }
     }
 }

@@ -3,22 +3,30 @@ package struct Allowances: Sendable, Hashable {
     /// In the order of ``known``.
     private var names: [String] = []
 
-    package static let known =
-        (ConditionDifference.Kind.allCases.filter { $0 != .cut }.map(\.rawValue)
-        + VideoDefect.Kind.allCases.map(\.rawValue)).uniqued()
+    package static let known = names(with: ConditionDifference.Kind.knownDefects)
+
+    private static func names(with defects: [ConditionDifference.Kind]) -> [String] {
+        let kinds = ConditionDifference.Kind.recorded.filter { $0 != .cut } + defects
+        return kinds.map(\.rawValue).uniqued() + [GateObjection.lessMotion]
+    }
 
     package init() {}
 
-    /// nil if a name is neither among ``known`` nor `all`.
-    package init?(_ names: [String]) {
-        guard names.allSatisfy((Self.known + ["all"]).contains) else { return nil }
-        self.names = names.contains("all") ? Self.known : Self.known.filter(names.contains)
+    /// nil if a name is neither that of a difference or defect, nor `all`.
+    package init?(
+        _ names: [String], defects: [ConditionDifference.Kind] = ConditionDifference.Kind.knownDefects
+    ) {
+        let known = Self.names(with: defects)
+        guard names.allSatisfy((known + ["all"]).contains) else { return nil }
+        self.names = names.contains("all") ? known : known.filter(names.contains)
     }
 
     /// As `--allow` takes them.
     package var text: String { names.joined(separator: ",") }
 
-    package func contains(_ kind: some RawRepresentable<String>) -> Bool { names.contains(kind.rawValue) }
+    package func contains(_ kind: ConditionDifference.Kind) -> Bool { contains(name: kind.rawValue) }
+
+    func contains(name: String) -> Bool { names.contains(name) }
 }
 
 /// Files hold the text, as it is given on the command line.

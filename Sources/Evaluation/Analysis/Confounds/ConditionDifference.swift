@@ -1,23 +1,49 @@
 /// One way in which two variants differ, other than in their quality. Result files list these under `differences`.
 package struct ConditionDifference: Sendable, Hashable, Codable {
-    /// The raw values are the names that `--allow` takes.
-    package enum Kind: String, Sendable, Codable, CaseIterable {
+    package enum Kind: Sendable {
         // How the scores were computed.
         case version, weights, frames, crop, images, prompts, labels, reference, cut
 
-        // The format of the videos. The values of `bars` are percentages of the scored frame.
-        case length, size, rate, compression, bars
+        // The format of the videos.
+        case length, size, rate, compression
 
-        // Flaws of the videos. The values are percentages of the frames.
-        case panels, repeats, blank, frozen, copies, names
+        /// Its values are the extents of the defect.
+        indirect case defect(any Defect)
+
+        /// Those that scores record, in the order of result files.
+        package static let recorded: [Kind] = [
+            .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .length, .size,
+            .rate,
+            .compression, .bars,
+        ]
+
+        /// The name in `--allow` and in JSON.
+        package var rawValue: String {
+            switch self {
+            case .version: "version"
+            case .weights: "weights"
+            case .frames: "frames"
+            case .crop: "crop"
+            case .images: "images"
+            case .prompts: "prompts"
+            case .labels: "labels"
+            case .reference: "reference"
+            case .cut: "cut"
+            case .length: "length"
+            case .size: "size"
+            case .rate: "rate"
+            case .compression: "compression"
+            case .defect(let defect): defect.id
+            }
+        }
+
+        package var defect: (any Defect)? { if case .defect(let defect) = self { defect } else { nil } }
 
         /// Whether it concerns which real videos were compared with, or how they were cut.
         var isOfReferences: Bool { self == .reference || self == .cut }
 
-        /// Whether a video either has it or lacks it. Equally good models have such videos on different samples.
-        package var isFlaw: Bool {
-            [.bars, .panels, .repeats, .blank, .frozen, .copies, .names].contains(self)
-        }
+        /// Whether `--protocol common` makes it equal.
+        package var isFormat: Bool { [.length, .size, .rate, .bars].contains(self) }
 
         package var title: String {
             switch self {
@@ -30,13 +56,20 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
             case .length: "video length"
             case .size: "frame size"
             case .rate: "frame rate"
-            case .bars: "letterbox bars"
-            case .repeats: "repeated frames"
-            case .blank: "blank frames"
-            case .frozen: "frozen frames"
-            case .copies: "copies of the reference videos"
-            case .names: "misnamed videos"
-            case .crop, .prompts, .labels, .compression, .panels: rawValue
+            case .crop, .prompts, .labels, .compression: rawValue
+            case .defect(let defect): defect.title
+            }
+        }
+
+        /// Some values in words, such as `8 and 24 fps`; nil if they say nothing to a reader.
+        func text(ofValues values: [String], last word: String = "and") -> String? {
+            switch self {
+            case .images, .reference, .defect: nil
+            case .weights: Phrase.list(values.map { "\($0.prefix(12))…" }, last: word)
+            case .length: Phrase.list(values, last: word) + " frames"
+            case .prompts, .labels: Phrase.list(values.map { "“\($0.prefix(40))”" }, last: word)
+            case .rate: Phrase.list(values, last: word) + " fps"
+            case .version, .frames, .crop, .cut, .size, .compression: Phrase.list(values, last: word)
             }
         }
     }
@@ -66,23 +99,34 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
         text.split { !$0.isNumber && $0 != "." }.compactMap { Double($0) }
     }
 
-    /// `5 against 16 frames`; nil if the values say nothing to a reader.
-    var valuesText: String? {
-        switch kind {
-        case .images, .reference, .bars, .panels, .repeats, .blank, .frozen, .copies, .names: nil
-        case .weights: "\(value.prefix(12))… against \(baselineValue.prefix(12))…"
-        case .length: "\(value) against \(baselineValue) frames"
-        case .prompts, .labels: "“\(value.prefix(40))” against “\(baselineValue.prefix(40))”"
-        case .rate: "\(value) against \(baselineValue) fps"
-        case .version, .frames, .crop, .cut, .size, .compression: "\(value) against \(baselineValue)"
-        }
-    }
-
     /// `video length (5 against 16 frames, in 8 videos)`
     package var text: String {
-        let details = [valuesText, videos.map { "in \(CountText.text($0, "video"))" }].compactMap(\.self)
+        let values = kind.text(ofValues: [value, baselineValue], last: "against")
+        let details = [values, videos.map { "in \(CountText.text($0, "video"))" }].compactMap(\.self)
         return kind.title + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
     }
+}
+
+extension ConditionDifference.Kind: Hashable, Comparable, Codable {
+    package static func == (one: Self, other: Self) -> Bool { one.rawValue == other.rawValue }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(rawValue) }
+
+    package static func < (one: Self, other: Self) -> Bool {
+        func position(_ kind: Self) -> Int { (recorded + knownDefects).firstIndex(of: kind) ?? .max }
+        return (position(one), one.rawValue) < (position(other), other.rawValue)
+    }
+
+    package init(from decoder: any Decoder) throws {
+        let name = try String(from: decoder)
+        guard let kind = (Self.recorded + Self.knownDefects).first(where: { $0.rawValue == name }) else {
+            throw DecodingError.dataCorrupted(
+                .init(codingPath: decoder.codingPath, debugDescription: "no difference is called \(name)"))
+        }
+        self = kind
+    }
+
+    package func encode(to encoder: any Encoder) throws { try rawValue.encode(to: encoder) }
 }
 
 /// The values of a difference in compression: those of `PixelStorage`, or `CRF 23` if the rate factor is known.

@@ -8,18 +8,20 @@ package struct Confound: Sendable, Hashable {
     package enum Side: Sendable { case model, baseline }
 
     package var difference: ConditionDifference
-    /// The variant with the flaw, the smaller frames, the higher rate, the shorter videos or the stronger compression; nil if the
+    /// The variant with the defect, the smaller frames, the higher rate, the shorter videos or the stronger compression; nil if the
     /// difference has no such direction.
     package var suspect: Side?
     /// Empty if it touches all.
     var samples: Set<String> = []
     /// The number of samples that both variants have.
     var sharedSamples = 0
+    /// For a defect: by how much its extent in one video exceeds the rival's at most.
+    private(set) var largestExcess = 0.0
 
     package var kind: ConditionDifference.Kind { difference.kind }
 
-    /// Whether it touches at most a third of the samples. If it was found in more, it may well have been missed in the others.
-    var touchesFewSamples: Bool { !samples.isEmpty && 3 * samples.count <= sharedSamples }
+    /// Whether it touches at most half of the samples. If it was found in more, it may well have been missed in the others.
+    var touchesFewSamples: Bool { !samples.isEmpty && 2 * samples.count <= sharedSamples }
 
     func touches(_ sample: String) -> Bool { samples.isEmpty || samples.contains(sample) }
 
@@ -44,10 +46,10 @@ extension Confound {
         var difference: ConditionDifference
     }
 
-    /// One for each kind of difference, unless both variants have the flaw about equally often.
+    /// One for each kind of difference, unless both variants have the defect about equally often.
     static func all(in cases: [Case], sharedSamples: Int) -> [Confound] {
         let byKind = Dictionary(grouping: cases, by: \.difference.kind)
-        return ConditionDifference.Kind.allCases.compactMap { kind in
+        return byKind.keys.sorted().compactMap { kind in
             byKind[kind].flatMap { Confound($0, sharedSamples: sharedSamples) }
         }
     }
@@ -56,17 +58,24 @@ extension Confound {
         let kind = cases[0].difference.kind
         let bySuspect = Dictionary(grouping: cases, by: \.difference.suspect)
         var example = cases[0]
-        if kind.isFlaw {
+        // A video either has a defect or lacks it, and equally good models have such videos on different samples.
+        if let defect = kind.defect {
             let sides = [bySuspect[.model] ?? [], bySuspect[.baseline] ?? []].sorted { $0.count > $1.count }
             let excused = Double(sides[1].count)
-            // A scene that comes to rest has a freeze too, so freezes need clearer evidence.
-            let tolerance: Double = kind == .frozen ? 2 : 1
+            // A defect that sound videos can seem to have needs clearer evidence.
+            let tolerance: Double = defect.mention == .ifCommon ? 2 : 1
             guard Double(sides[0].count) > excused + tolerance * excused.squareRoot() else { return nil }
             example = sides[0][0]
         }
         self.init(example.difference)
-        if !kind.isFlaw, bySuspect.count > 1 { suspect = nil }
-        difference.videos = kind.isFlaw ? bySuspect[suspect]?.count : cases.count
+        if kind.defect == nil {
+            if bySuspect.count > 1 { suspect = nil }
+            difference.videos = cases.count
+        } else {
+            let ofSuspect = bySuspect[suspect, default: []].map(\.difference)
+            difference.videos = ofSuspect.count
+            largestExcess = ofSuspect.map { abs($0.numbers[0] - $0.reversed.numbers[0]) }.max() ?? 0
+        }
         samples = Set(cases.map(\.sample))
         self.sharedSamples = sharedSamples
     }
@@ -89,8 +98,7 @@ extension ConditionDifference {
             return excess > 0 ? .model : .baseline
         }
         switch kind {
-        case .rate, .bars, .panels, .repeats, .blank, .frozen, .copies, .names:
-            return side { $0.numbers.first ?? 0 }
+        case .rate, .defect: return side { $0.numbers.first ?? 0 }
         case .length, .size: return side { -$0.numbers.reduce(1, *) }
         case .compression: return side { PixelEncoding.loss($0.value) }
         case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut: return nil
@@ -105,6 +113,8 @@ struct ConfoundedPair: Sendable {
     var confounds: [Confound]
     /// The kinds of those that have cost the verdict.
     var withholding: Set<ConditionDifference.Kind>
+    /// Set if the samples are too few for a verdict anyway.
+    var shortage: Shortfall?
 
     /// - Parameter test: nil if the two have none, as against different reference clips.
     init(_ pair: VariantContrast, _ confounds: [Confound], test: Assessment?, allowed: Allowances) {
@@ -113,6 +123,7 @@ struct ConfoundedPair: Sendable {
         self.confounds = confounds
         let open = confounds.filter { !$0.touchesFewSamples && !allowed.contains($0.kind) }.map(\.kind)
         withholding = Set(test == nil ? open : test?.notTested?.causes ?? [])
+        shortage = test?.notTested?.lackOfSamples
     }
 
     func suspects(of confound: Confound) -> [String] {
@@ -124,33 +135,13 @@ struct ConfoundedPair: Sendable {
     }
 }
 
-extension [ConfoundedPair] {
-    /// The variants on both sides of a difference in format that has cost a verdict, if its suspects are the majority and have
-    /// the best mean. One of the few others would be the best by default.
-    func withoutCommonRanking(bestFirst order: [String]) -> Set<String> {
-        let formats = Set(flatMap(\.withholding)).filter { !$0.isFlaw }
-        return formats.reduce(into: []) { variants, kind in
-            var suspects: Set<String> = []
-            var involved: Set<String> = []
-            for pair in self {
-                for confound in pair.confounds where confound.kind == kind && confound.suspect != nil {
-                    suspects.formUnion(pair.suspects(of: confound))
-                    involved.formUnion([pair.variant, pair.baseline])
-                }
-            }
-            guard let best = order.first(where: involved.contains), suspects.contains(best) else { return }
-            if 2 * suspects.count > involved.count { variants.formUnion(involved) }
-        }
-    }
-}
-
 // MARK: - The rule
 
 extension Assessment {
     /// Withholds the verdict if a confound can explain it.
     ///
-    /// A confound explains nothing if it favours the variant that has lost, if it is too slight for the result, or if it touches few
-    /// samples and the result is the same without them.
+    /// A confound explains nothing if it favours the variant that has lost, if it is too slight for the result, or if it touches
+    /// few samples and the result holds without them.
     ///
     /// - Parameters:
     ///   - confounds: those that can change the metric.
@@ -187,8 +178,15 @@ extension Assessment {
         }
     }
 
-    /// Without a verdict, the order of the means has to hold, because tables print the best one in bold.
+    /// Whether the result holds on fewer samples. They may be too few for the same verdict, so only the sizes are compared.
     private func isConfirmed(by other: Assessment) -> Bool {
-        verdict == .notEnoughData ? difference * other.difference >= 0 : verdict == other.verdict
+        let whole = kernel?.difference ?? difference
+        let rest = other.kernel?.difference ?? other.difference
+        if verdict == .equivalent {
+            return kernel == nil ? abs(rest) <= margin : other.verdict == .equivalent
+        }
+        // Even without a verdict the order of the means has to hold, because tables print the best one in bold.
+        guard verdict.isDifference else { return whole * rest >= 0 }
+        return whole * rest > 0 && 2 * abs(rest) > abs(whole)
     }
 }

@@ -1,6 +1,6 @@
 extension ConditionDifference {
     /// What a difference does to the score of the `Confound.suspect`.
-    enum Effect {
+    package enum Effect: Sendable {
         case none
         /// It moves the score by at most `slightBound` of the metric's automatic margins.
         case slight
@@ -16,22 +16,11 @@ extension ConditionDifference {
     ///
     /// A loss of quality is no confound: smaller frames do show less detail, and frozen ones do move less.
     func effect(on metric: MetricInfo) -> Effect {
-        let reading = MetricReading(metric)
+        let reading = metric.reading
         switch kind {
         case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut:
             return .distorts
-        case .names:
-            // Without input images, the first frames show only that one of two models is misnamed, but not which.
-            let readsOwnSample = metric.inputs?.contains { $0 != .referenceSet } == true
-            return readsOwnSample || reading == .unknown ? .distorts : .none
-        case .copies:
-            return metric.traits.rewards.contains(.copies) ? .flatters : .none
-        case .blank, .frozen, .repeats:
-            // An imperfect model also comes closer to real videos by staying with its input image.
-            return [.motion, .content].contains(reading) ? .none : .flatters
-        case .panels:
-            return [.pixelChange, .consistency].contains(reading) ? .flatters : .distorts
-        case .bars: return effectOfBars(on: reading)
+        case .defect(let defect): return defect.effect(on: metric)
         case .rate: return effectOfRate(on: reading)
         case .size: return effectOfSize(on: reading)
         case .length: return effectOfLength(on: reading)
@@ -39,25 +28,12 @@ extension ConditionDifference {
         }
     }
 
-    private func effectOfBars(on reading: MetricReading) -> Effect {
-        switch reading {
-        case .pixelChange: .flatters
-        case .consistency: .slight
-        case .motion: .none
-        case .inputImage, .referencePixels: .handicaps
-        case .content, .clipDistribution, .frameDistribution, .unknown: .distorts
-        }
-    }
-
     private func effectOfRate(on reading: MetricReading) -> Effect {
         switch reading {
-        case .pixelChange, .consistency, .inputImage: return .flatters
-        case .clipDistribution, .unknown: return .distorts
-        case .referencePixels, .content, .frameDistribution: return .none
-        case .motion:
-            // Optical flow reads every k-th frame, for about 8 a second. Only multiples of that give the same rate.
-            let thinned = (numbers + reversed.numbers).map { $0 / max(1, ($0 / 8).rounded(.toNearestOrEven)) }
-            return thinned.contains { FrameSelection.areDifferent($0, thinned[0]) } ? .distorts : .none
+        case .pixelChange, .consistency, .inputImage: .flatters
+        // Optical flow thins the frames to about 8 a second, but many models write an arbitrary rate into their files.
+        case .motion, .clipDistribution, .unknown: .distorts
+        case .referencePixels, .content, .frameDistribution: .none
         }
     }
 
@@ -92,7 +68,7 @@ extension ConditionDifference {
 }
 
 /// What a metric reads of a video, as far as that decides which confounds change it.
-private enum MetricReading {
+package enum MetricReading {
     /// Differences between the pixels of neighbouring frames, as in flickering and motion smoothness.
     case pixelChange
     /// The similarity of a frame's features to those of earlier frames.
@@ -110,7 +86,7 @@ private enum MetricReading {
     /// A custom metric may read anything.
     case unknown
 
-    init(_ metric: MetricInfo) {
+    fileprivate init(_ metric: MetricInfo) {
         let traits = metric.traits
         let isOfSets = traits.quantity == .inceptionScore || traits.rewards.contains(.copies)
         switch traits.quantity {
@@ -124,4 +100,8 @@ private enum MetricReading {
         default: self = .content
         }
     }
+}
+
+extension MetricInfo {
+    package var reading: MetricReading { MetricReading(self) }
 }

@@ -10,7 +10,7 @@ final class ConfoundSearch: Sendable {
     /// have to be paired.
     private let representatives = Mutex<[String: [String: String]]>([:])
     private let ofScoring = Mutex<[[String]: [Confound]]>([:])
-    private let ofFlaws = Mutex<[[String]: [Confound]]>([:])
+    private let ofDefects = Mutex<[[String]: [Confound]]>([:])
 
     /// Among more variants, each is paired only with some.
     private static let mostPairedVariants = 45
@@ -28,10 +28,10 @@ final class ConfoundSearch: Sendable {
     }
 
     private func confounds(between variant: String, _ baseline: String, in metric: MetricInfo) -> [Confound] {
-        let flaws = ofFlaws.remembered([variant, baseline]) {
-            aggregates.flaws.confounds(between: variant, baseline, of: aggregates.flaws)
+        let defects = ofDefects.remembered([variant, baseline]) {
+            aggregates.defects.confounds(between: variant, baseline, of: aggregates.defects)
         }
-        let all = scoringConfounds(between: variant, baseline, in: metric) + flaws
+        let all = scoringConfounds(between: variant, baseline, in: metric) + defects
         guard !all.isEmpty, let own = intentions.variant(variant), let other = intentions.variant(baseline)
         else { return [] }
 
@@ -77,7 +77,7 @@ final class ConfoundSearch: Sendable {
     /// - Parameter best: is paired with all others, because its value may be printed in bold.
     func candidates(among variants: [String], best: String?, in metric: MetricInfo) -> [VariantContrast] {
         let alike = representatives(in: metric)
-        let groups = variants.grouped { [alike[$0], aggregates.flaws.signature(of: $0)] as [AnyHashable] }
+        let groups = variants.grouped { [alike[$0], aggregates.defects.signature(of: $0)] as [AnyHashable] }
         guard groups.count > 1 else { return [] }
 
         let groupOf = Dictionary(

@@ -6,9 +6,16 @@ extension ReportContent {
         /// The hash of the file, with the options that select a part of it.
         var contents: String
         /// Its length, frame size, frame rate, compression and bars, as far as they are known.
-        var format: ScoreConditions
-        /// Those that concern all its frames: panels, repeated frames, or the name of another sample.
-        package var flaws: Set<ConditionDifference.Kind> = []
+        package var format: ScoreConditions
+        /// What the inspection of its pixels has found. The declarations of the defects read these.
+        package var isMostlyBlank = false
+        package var repeatsFrames = false
+        /// Zero if the bars are thin, or if the input image has them too.
+        package var percentOfOwnBars = 0
+        /// Whether an option has chosen a part of its frames.
+        package var isCropped = false
+        /// Whether it starts from the image of another sample.
+        package var isMisnamed = false
         /// The area of the video among its panels, as `--crop` takes it.
         package var panel: String?
         /// From the results folder if the file lies there, and otherwise from where the command was given.

@@ -49,6 +49,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var margins: Margins?
     /// The confounds in spite of which the user wants verdicts; nil for none.
     package var allowed: Allowances?
+    /// The defects that the videos are checked for.
+    package var defects = ConditionDifference.Kind.knownDefects
     /// Ids of the metrics that the first page shows if there are many; empty for the usual ones.
     package var mainMetrics: [String] = []
     /// Ids of the default metrics that scripts for version 0.5.0 do not expect; empty if the metrics were chosen. They neither

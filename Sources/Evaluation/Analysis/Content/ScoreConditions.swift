@@ -26,7 +26,7 @@ package struct ScoreConditions: Sendable, Hashable {
 
     private func differences(from other: ScoreConditions) -> [ConditionDifference] {
         guard values != other.values || cut != other.cut else { return [] }
-        return ConditionDifference.Kind.allCases.compactMap { kind in
+        return ConditionDifference.Kind.recorded.compactMap { kind in
             if kind == .cut, let cut, let theirs = other.cut, cut != theirs {
                 return ConditionDifference(kind: kind, value: cut.text, baselineValue: theirs.text)
             }

@@ -4,7 +4,6 @@ import Statistics
 package struct Caveat: Sendable, Hashable {
     package enum Kind: Sendable, Hashable {
         case status(TestSetStatus)
-        case defect(ModelDefect)
         /// The metric has failed for all videos of the variants.
         case failed
         case found(ScoreFact.Kind)
@@ -42,23 +41,16 @@ package struct Caveat: Sendable, Hashable {
         self.metric = metric
     }
 
-    package var defect: ModelDefect? { if case .defect(let defect) = kind { defect } else { nil } }
     package var doubt: Doubt? { if case .doubt(let doubt) = kind { doubt } else { nil } }
 
     /// Whether a reader has to know it before any result.
     package var invalidates: Bool {
         switch kind {
-        case .status, .failed, .doubt, .unequalSets: true
+        case .status, .failed, .unequalSets: true
         case .found(let fact): fact.makesScoresDoubtful
-        case .defect(let defect): defect.isSevere
+        case .doubt(let doubt): doubt.outcome != .minor
         default: false
         }
-    }
-
-    /// Whether it counts videos that the finding about freezes and blank frames counts too.
-    package var repeatsEvents: Bool {
-        guard let defect else { return false }
-        return !defect.isSevere && [.blank, .frozen].contains(defect.kind)
     }
 
     /// Whether it only says how numbers were made, and changes the meaning of none.
@@ -115,7 +107,8 @@ struct CaveatSearch {
         }
         let facts = facts
         found += facts.filter(\.invalidates)
-        found += forEachMetric(defects) + failures + forEachMetric(doubts) + forEachMetric(unequalSets)
+        let ofPairs = forEachMetric(doubts)
+        found += defects(beside: ofPairs) + failures + ofPairs + forEachMetric(unequalSets)
         found += facts.filter { !$0.invalidates }
         found += ofVariants + forEachMetric(ofSamples) + forEachMetric(ofSets)
         found += content.metricsOutsideSubset.map { Caveat(kind: .notInSubset, metric: $0) }
@@ -136,8 +129,6 @@ struct CaveatSearch {
 
     private var facts: [Caveat] {
         (content.standInFacts + content.facts).flatMap { fact -> [Caveat] in
-            let counted = aggregates.defects.filter { $0.fact == fact.kind }.map(\.variant)
-            if !counted.isEmpty, fact.variants.allSatisfy(counted.contains) { return [] }
             guard let metrics = fact.metrics else {
                 return [Caveat(kind: .found(fact.kind), variants: fact.variants)]
             }
@@ -148,9 +139,12 @@ struct CaveatSearch {
         }
     }
 
-    private func defects(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
-        let defects = aggregates.defects.filter { variants.contains($0.variant) && $0.affects(metric) }
-        return defects.map { Caveat(kind: .defect($0), variants: [$0.variant]) }
+    private func defects(beside ofPairs: [Caveat]) -> [Caveat] {
+        let costly = Set(ofPairs.compactMap(\.doubt?.found))
+        return aggregates.defects.found.filter(\.isMentioned).map { found in
+            Caveat(
+                kind: .doubt(Doubt(found, costsVerdict: costly.contains(found))), variants: [found.variant])
+        }
     }
 
     private var failures: [Caveat] {
@@ -175,12 +169,15 @@ struct CaveatSearch {
         let pairs = ranking?.confoundedPairs[metric.id] ?? []
         guard !pairs.isEmpty else { return [] }
         let sides = Dictionary(
-            uniqueKeysWithValues: content.variants.map { ($0.id, Doubt.Side($0, in: content)) })
+            uniqueKeysWithValues: content.variants.map {
+                ($0.id, Doubt.Side(variant: $0, defects: aggregates.defects))
+            })
         return pairs.flatMap { pair in
             let ids = [pair.variant, pair.baseline]
             return pair.confounds.compactMap { confound -> Caveat? in
                 let doubt = Doubt(
                     confound, between: ids.compactMap { sides[$0] }, withholding: pair.withholding,
+                    shortage: pair.shortage,
                     allowed: content.allowed ?? Allowances())
                 let suspect = pair.suspects(of: confound)[0]
                 return doubt.map {

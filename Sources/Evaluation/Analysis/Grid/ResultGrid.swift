@@ -121,7 +121,9 @@ package struct ResultGrid: Sendable {
         let found = allCaveats.compactMap { caveat -> Caveat? in
             if let metric = caveat.metric, metrics?.contains(metric) == false { return nil }
             if caveat.isAboutRanks, !comparesVariants { return nil }
-            if caveat.doubt != nil, scope.pairs?.contains(Set(caveat.variants + caveat.others)) == false {
+            if caveat.doubt?.isOfPair == true,
+                scope.pairs?.contains(Set(caveat.variants + caveat.others)) == false
+            {
                 return nil
             }
             var part = caveat
@@ -133,7 +135,7 @@ package struct ResultGrid: Sendable {
             return keepsSides ? part : nil
         }
         // A doubt says the same, and names the variants.
-        let doubted = Set(found.filter { $0.doubt?.difference.kind == .cut }.map(\.metric))
+        let doubted = Set(found.filter { $0.doubt?.kind == .cut }.map(\.metric))
         return found.filter { caveat in
             guard caveat.kind == .found(.differentClips), let metric = caveat.metric else { return true }
             return !doubted.contains(metric) && aggregates.cuts(of: Array(variants), in: metric).count != 1

@@ -127,8 +127,3 @@ package struct FrameMeasure: Sendable {
         series.mean(in: window, withoutFirst: curve.isOfPairs).map(converted)
     }
 }
-
-extension [ReportContent.Timeline] {
-    /// Whether every freeze in these videos is a steady zoom.
-    var areFreezesZooms: Bool { flatMap { $0.events ?? [] }.allSatisfy { $0.kind != .freeze || $0.isZoom } }
-}

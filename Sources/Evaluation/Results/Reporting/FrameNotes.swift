@@ -6,7 +6,7 @@ import Planning
 import Store
 import StoredWork
 
-/// The notes of a report about frame rates and what the frames show.
+/// The notes of a report about frame rates and crops.
 struct FrameNotes {
     /// A scored video.
     private struct Video {
@@ -48,7 +48,7 @@ struct FrameNotes {
         metrics = (MetricRegistry.all + MetricRegistry.standIns).map(\.descriptor).filter {
             scored.contains($0.id)
         }
-        facts = assumedRates + rateOfReference + unseenFrames + pictures
+        facts = assumedRates + rateOfReference + unseenFrames
     }
 
     var all: [Note] { customMetrics + removedBars.map(Note.routine) + facts.map(Note.fact) }
@@ -156,105 +156,18 @@ extension FrameNotes {
     }
 }
 
-// What was found in the pixels.
+// What `--crop auto` has done.
 extension FrameNotes {
-    /// A value that was found for a video.
-    private struct Found<Value> {
-        var video: Video
-        var value: Value
-    }
-
-    /// An option with the value that was found, for each model: `--crop wide=64x48+24+0`.
-    private func advice<Value: Hashable>(_ option: FrameOptions.Option, _ found: [Found<Value>]) -> String {
-        let commonest = found.grouped(by: \.video.video.variantIndex).compactMap {
-            $0.grouped(by: \.value).max { $0.count < $1.count }?.first
-        }
-        let isShared =
-            Set(commonest.map(\.value)).count == 1 && commonest.count == plan.variants.count
-        let values =
-            isShared
-            ? ["\(commonest[0].value)"]
-            : commonest.map { "\(plan.variants[$0.video.video.variantIndex].id)=\($0.value)" }
-        return ShellWords([option.flag, values.joined(separator: ",")]).text
-    }
-
-    /// The videos that have some finding.
-    private func having<Value>(_ field: (PictureFindings) -> Value?) -> [Found<Value>] {
-        videos.compactMap { video in
-            report.pictureFindings[video.content].flatMap(field).map { Found(video: video, value: $0) }
-        }
-    }
-
-    /// Whether one crop for each model fits all its videos.
-    private func isUniform(_ found: [Found<FrameCrop.Window>]) -> Bool {
-        found.grouped(by: \.video.video.variantIndex).allSatisfy { group in
-            Set(group.map(\.value)).count == 1
-                && group.count == videos.count { $0.video.variantIndex == group[0].video.video.variantIndex }
-        }
-    }
-
     private var removedBars: [String] {
         guard plan.hashed.frames?.removesBars == true else { return [] }
-        let cropped = having(\.croppedTo)
+        let cropped = videos.compactMap { video in
+            report.pictureFindings[video.content]?.croppedTo.map { (video: video, area: $0) }
+        }
         guard !cropped.isEmpty else { return ["--crop auto removed no bars"] }
-        let areas = RunWarnings.listed(cropped.map(\.value.description).uniqued())
+        let areas = RunWarnings.listed(cropped.map(\.area.description).uniqued())
         return [
             "\(Self.subject(cropped.map(\.video))): --crop auto removed bars and kept \(areas); report.json has each "
                 + "video's area in content.crops"
         ]
-    }
-
-    /// Bars that the input image has too are not the model's.
-    private var scoredBars: [ScoreFact] {
-        // The note on panels has the better crop.
-        let found = having { $0.panel == nil ? $0.insideBars : nil }.filter { found in
-            let video = found.video
-            let image = report.inputs(of: video.video).values.image
-            let area = report.appliedCrop(of: video.video)?.window(
-                width: video.file.width, height: video.file.height)
-            let pixels = (area?.width ?? video.file.width) * (area?.height ?? video.file.height)
-            return found.value.percentOfBars(amongPixels: pixels) >= FrameCrop.notableBars
-                && image.flatMap { report.pictureFindings[$0]?.insideBars } == nil
-        }
-        guard !found.isEmpty else { return [] }
-        let isUncropped = found.allSatisfy { $0.video.selection.crop == nil }
-        let remedies = [isUncropped ? "--crop auto" : nil, isUniform(found) ? advice(.crop, found) : nil]
-            .compactMap(\.self)
-        let text =
-            "the frames have black bars or other padding, which raise flickering "
-            + "and consistency scores"
-            + (remedies.isEmpty ? "" : "; \(remedies.joined(separator: " or ")) scores only the picture")
-        return [fact(.bars, of: found.map(\.video), text)]
-    }
-
-    private var pictures: [ScoreFact] {
-        var facts = having(\.blank).grouped(by: \.value).map { found in
-            let colour = found[0].value == .black ? "black" : "one plain colour"
-            let areFinished = found.allSatisfy {
-                plan.variants[$0.video.video.variantIndex].kind == .imported
-            }
-            let remedy = areFinished ? "; skip such files with --exclude PATTERN" : ""
-            let text =
-                "all or most frames are \(colour), as after a failed generation. "
-                + "Such videos are counted, and can get the best flickering and consistency scores\(remedy)"
-            return fact(.blankFrames, of: found.map(\.video), text)
-        }
-        facts += scoredBars
-        let panels = having(\.panel)
-        if !panels.isEmpty {
-            let text =
-                "the frames seem to show the input or the ground truth side by side "
-                + "with the video; \(advice(.crop, panels)) scores only the video's panel"
-                + (isUniform(panels) ? "" : ", but crops the model's other videos in the same way")
-            facts.append(fact(.panels, of: panels.map(\.video), text))
-        }
-        let repeating = having(\.repeatsFrames)
-        if !repeating.isEmpty {
-            let text =
-                "frames are repeated throughout, as after a conversion to a higher "
-                + "frame rate, which raises flickering and consistency scores; score the original files"
-            facts.append(fact(.repeatedFrames, of: repeating.map(\.video), text))
-        }
-        return facts
     }
 }

@@ -47,7 +47,6 @@ extension SampleGrouping {
                 "; the intervals of distribution metrics ignore the groups, and distances such as FVD are tested only if "
                 + "each sample has its own reference video"
         }
-        if !run.sequences.isEmpty { resampling += "; \(Self.stoppingNote)" }
         notes.append(.routine(resampling))
     }
 }

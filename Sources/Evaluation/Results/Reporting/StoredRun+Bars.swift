@@ -38,6 +38,18 @@ extension StoredRun {
         return ofImage == nil ? 0 : nil
     }
 
+    /// The same for bars that are worth a mention, and that the input image lacks. The panels of a video are no bars.
+    func percentOfOwnBars(in video: RunVideo) -> Int {
+        guard let file = video.file, let found = findings(of: video), found.panel == nil, found.blank == nil,
+            let picture = found.insideBars,
+            inputs(of: video).values.image.flatMap({ pictureFindings[$0]?.insideBars }) == nil
+        else { return 0 }
+        let area = appliedCrop(of: video)?.window(width: file.width, height: file.height)
+        let percent = picture.percentOfBars(
+            amongPixels: (area?.width ?? file.width) * (area?.height ?? file.height))
+        return percent >= FrameCrop.notableBars ? percent : 0
+    }
+
     /// The videos from which `--crop auto` has removed bars; nil for none.
     var automaticCrops: [ReportContent.Crop]? {
         guard plan.hashed.frames?.removesBars == true else { return nil }

@@ -120,21 +120,16 @@ extension StoredRun {
             video.path = inProject(file.path)
             video.source = inputs.sourcePath.map(inProject)
             video.prompt = inputs.values.prompt
-            video.flaws = flaws(of: runVideo)
-            video.panel = findings(of: runVideo)?.panel?.description
+            let findings = findings(of: runVideo)
+            video.isMostlyBlank = findings?.blank != nil
+            video.repeatsFrames = findings?.repeatsFrames == true
+            video.panel = findings?.panel?.description
+            video.percentOfOwnBars = percentOfOwnBars(in: runVideo)
+            video.isCropped = selection.crop != nil
+            let misnamed = plan.findings.misnamedSamples?[runVideo.variantIndex] ?? []
+            video.isMisnamed = misnamed.contains(ownNames[runVideo.sample] ?? runVideo.sample)
             videos[plan.variants[runVideo.variantIndex].id, default: []].append(video)
         }
-    }
-
-    /// Those that concern all frames of a video.
-    private func flaws(of video: RunVideo) -> Set<ConditionDifference.Kind> {
-        var flaws: Set<ConditionDifference.Kind> = []
-        let found = findings(of: video)
-        if found?.panel != nil { flaws.insert(.panels) }
-        if found?.repeatsFrames == true { flaws.insert(.repeats) }
-        let misnamed = plan.findings.misnamedSamples?[video.variantIndex] ?? []
-        if misnamed.contains(ownNames[video.sample] ?? video.sample) { flaws.insert(.names) }
-        return flaws
     }
 
     /// For a distribution metric: the options and the references of a variant's whole set. Its videos have their own formats.

@@ -1,14 +1,14 @@
 import Statistics
 
 /// A regression that is found in the pixels, whichever metrics a run has. The gate passes no model with one, even if its scores are good.
-package struct VideoDefect: Sendable, Encodable {
-    package enum Kind: String, Sendable, Encodable, CaseIterable {
-        case blank, frozen, motion
+package struct GateObjection: Sendable, Encodable {
+    /// The name in `--allow` of the one objection that is no defect.
+    static let lessMotion = "motion"
 
-        var title: String { self == .motion ? "much less change between frames" : "\(rawValue) videos" }
-    }
-
-    package var kind: Kind
+    /// The id of a defect, or `lessMotion`.
+    package var kind: String
+    /// What the videos have.
+    var title: String
     /// Titles of the models.
     package var variant: String
     package var baseline: String
@@ -52,7 +52,7 @@ package struct VideoDefect: Sendable, Encodable {
     }
 
     /// - Returns: nil if none of the model's videos was inspected.
-    static func all(of pair: RunComparison.Pair, in comparison: RunComparison) -> [VideoDefect]? {
+    static func all(of pair: RunComparison.Pair, in comparison: RunComparison) -> [GateObjection]? {
         let reports = [comparison.run, comparison.baselineRun]
         let ids = zip(reports, [pair.variantID, pair.baseline]).map {
             $0.content.variant(called: $1)?.id ?? ""
@@ -60,31 +60,29 @@ package struct VideoDefect: Sendable, Encodable {
         let ownTimelines = timelines(of: ids[0], in: reports[0].content)
         guard !ownTimelines.isEmpty else { return nil }
 
-        let flaws = reports[0].aggregates.flaws.confounds(
-            between: ids[0], ids[1], of: reports[1].aggregates.flaws)
-        func text(of flaw: ConditionDifference.Kind) -> String? {
-            guard let found = flaws.first(where: { $0.kind == flaw && $0.suspect == .model }) else {
-                return nil
-            }
-            let samples = found.samples.sorted()
+        func objection(_ kind: String, title: String, _ text: String) -> GateObjection {
+            GateObjection(
+                kind: kind, title: title, variant: pair.variantID, baseline: pair.baseline,
+                text: "“\(pair.variantID)” \(text).", isAllowed: comparison.allowed.contains(name: kind))
+        }
+        let survey = reports[0].aggregates.defects
+        let confounds = survey.confounds(between: ids[0], ids[1], of: reports[1].aggregates.defects)
+        var objections = confounds.compactMap { confound -> GateObjection? in
+            guard confound.suspect == .model, let limit = confound.kind.defect?.extentThatFailsGate,
+                !confound.touchesFewSamples || confound.largestExcess > Double(limit),
+                let found = survey.found(confound.kind, in: ids[0])
+            else { return nil }
+            let samples = confound.samples.filter(found.samples.contains).sorted()
             let examples = samples.prefix(3).joined(separator: ", ") + (samples.count > 3 ? ", …" : "")
-            let isZoom = flaw == .frozen && ownTimelines.areFreezesZooms
-            return "\(isZoom ? "only zooms" : "has \(flaw.title)") in \(found.difference.videos ?? 0) of "
-                + "\(CountText.text(ownTimelines.count, "video")), unlike the baseline (\(examples))"
+            let count = "\(confound.difference.videos ?? 0) of \(CountText.text(found.inspected, "video"))"
+            return objection(
+                confound.kind.rawValue, title: found.title,
+                "has \(found.title) in \(count), unlike the baseline (\(examples))")
         }
-        let texts: [Kind: String?] = [
-            .blank: text(of: .blank), .frozen: text(of: .frozen),
-            .motion: lossOfMotion(in: matches(ownTimelines, timelines(of: ids[1], in: reports[1].content)))?
-                .text,
-        ]
-        return Kind.allCases.compactMap { kind in
-            texts[kind]?.map {
-                VideoDefect(
-                    kind: kind, variant: pair.variantID, baseline: pair.baseline,
-                    text: "“\(pair.variantID)” \($0).",
-                    isAllowed: comparison.allowed.contains(kind))
-            }
+        if let loss = lossOfMotion(in: matches(ownTimelines, timelines(of: ids[1], in: reports[1].content))) {
+            objections.append(objection(lessMotion, title: "much less change between frames", loss.text))
         }
+        return objections
     }
 
     private static func lossOfMotion(in matches: [Match<ReportContent.Timeline>]) -> MotionLoss? {

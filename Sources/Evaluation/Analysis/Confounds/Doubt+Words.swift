@@ -1,0 +1,111 @@
+extension Doubt {
+    /// A doubt with the names that a sentence gives it.
+    package struct Entry: Sendable {
+        package var doubt: Doubt
+        /// nil for the defect of a single variant.
+        var metric: MetricInfo?
+        /// The title of the suspect, then that of its rival if it has one.
+        var variants: [String]
+    }
+
+    /// Who reads the sentences.
+    package enum Audience {
+        /// Somebody who has run the command, and gets examples and advice.
+        case user
+        /// The same before the scores are known. A result that the difference works against keeps its verdict.
+        case forecast
+        /// The reader of a table, who has no command to change.
+        case reader
+    }
+
+    /// Those among some caveats.
+    package static func entries(of caveats: [Caveat], in content: ReportContent) -> [Entry] {
+        caveats.compactMap { caveat in
+            caveat.doubt.map { doubt in
+                Entry(
+                    doubt: doubt, metric: content.metrics.first { $0.id == caveat.metric },
+                    variants: (caveat.variants + caveat.others).map(content.title(of:)))
+            }
+        }
+    }
+}
+
+extension [Doubt.Entry] {
+    /// One for all differences in format, and one for each other kind, however many metrics and variants have it.
+    package func notes(for audience: Doubt.Audience) -> [Note] {
+        let formats = filter { $0.doubt.kind.isFormat && $0.doubt.isOfPair }
+        let formatKinds = Set(formats.map(\.doubt.kind))
+        let others = filter { !formatKinds.contains($0.doubt.kind) }
+        let groups = formats.grouped(by: \.doubt.outcome) + others.grouped(by: \.doubt.kind)
+        let sentences = groups.map { $0.sentence(for: audience) }
+
+        // That no test is possible comes first, because it makes every remedy useless.
+        let withheld = filter { $0.doubt.outcome == .withheld }
+        guard let shortage = withheld.first?.doubt.shortage, withheld.allSatisfy({ $0.doubt.shortage != nil })
+        else {
+            return sentences.map(Note.warning)
+        }
+        return [.warning(([shortage.text.withCapital + "."] + sentences).joined(separator: " "))]
+    }
+
+    /// For entries of one kind, or of the kinds of format.
+    private func sentence(for audience: Doubt.Audience) -> String {
+        let pairs = filter(\.doubt.isOfPair)
+        let isOfFormat = pairs.contains(where: \.doubt.kind.isFormat)
+        let cause =
+            contains { $0.doubt.found != nil } && !isOfFormat ? affectedVideos(for: audience) : differences
+        let metrics = Phrase.names(pairs.compactMap(\.metric).uniqued(by: \.id))
+        let testable = pairs.filter { $0.doubt.shortage == nil }
+        let remedies = (pairs.isEmpty ? self : testable).compactMap(\.doubt.remedy).uniqued()
+        let advice = audience == .reader ? "" : remedies.prefix(3).joined(separator: ", and ")
+
+        if pairs.isEmpty { return cause + "." + (advice.isEmpty ? "" : " \(advice.withCapital).") }
+        if testable.isEmpty { return cause + "." }
+        if pairs[0].doubt.outcome == .allowed { return "\(cause), but were tested on request in \(metrics)." }
+        let count = Set(pairs.map { Set($0.variants) }).count
+        let subject = count == 1 ? "1 pair" : "\(count) pairs"
+        let verb = audience == .forecast ? "may not be" : count == 1 ? "is not" : "are not"
+        return "\(cause), so \(subject) \(verb) tested in \(metrics)."
+            + (advice.isEmpty ? "" : " To get a verdict, \(advice).")
+    }
+
+    private static func list(_ names: [String]) -> String {
+        Phrase.list(names.map { "“\($0)”" }, atMost: 4, of: "variant")
+    }
+
+    /// `3 of 9 videos of “A” (cat, dog, fox) have frozen frames`
+    private func affectedVideos(for audience: Doubt.Audience) -> String {
+        let owners = compactMap { entry in entry.doubt.found.map { (name: entry.variants[0], found: $0) } }
+            .uniqued(by: \.name)
+        let texts = owners.map { name, found in
+            let samples = found.samples.uniqued()
+            let showsExamples =
+                audience != .reader && owners.count == 1 && found.samples.count < found.inspected
+            let examples = samples.prefix(3).map { Phrase.abridged($0) } + (samples.count > 3 ? ["…"] : [])
+            return "\(found.samples.count) of \(CountText.text(found.inspected, "video"))"
+                + (name == Variant.unnamed ? "" : " of “\(name)”")
+                + (showsExamples ? " (\(examples.joined(separator: ", ")))" : "")
+        }
+        let titles = Phrase.list(owners.map(\.found.title).uniqued(), last: "or")
+        let isSingle = owners.count == 1 && owners[0].found.samples.count == 1
+        return "\(Phrase.list(texts, atMost: 4, of: "variant")) \(isSingle ? "has" : "have") \(titles)"
+    }
+
+    /// `“A” and “B” differ in frame rate (8 and 24 fps) and letterbox bars`
+    private var differences: String {
+        let kinds = grouped(by: \.doubt.kind).sorted { $0[0].doubt.kind < $1[0].doubt.kind }.map { alike in
+            let kind = alike[0].doubt.kind
+            let values = alike.flatMap(\.doubt.values).uniqued().sorted {
+                ConditionDifference.numbers(in: $0).lexicographicallyPrecedes(
+                    ConditionDifference.numbers(in: $1))
+            }
+            let details = values.count > 3 ? nil : kind.text(ofValues: values)
+            return kind.title + (details.map { " (\($0))" } ?? "")
+        }
+        let names = flatMap(\.variants).uniqued()
+        guard names.count > 2,
+            let odd = names.first(where: { name in allSatisfy { $0.variants.contains(name) } })
+        else { return "\(Self.list(names)) differ in \(Phrase.list(kinds))" }
+        return "\(Self.list(names.filter { $0 != odd })) differ from “\(odd)” in \(Phrase.list(kinds))"
+    }
+}
