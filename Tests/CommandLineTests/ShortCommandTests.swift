@@ -80,6 +80,26 @@ struct ShortCommandTests {
         #expect(try clips.scores(in: "runs/plan-ablation") == expected)
     }
 
+    @Test func repeatedModelsAndMetricsAreJoined() throws {
+        let clips = try ClipsProject(samples: 1)
+        let sweep = "sweep clips \(ClipsProject.quick)"
+        try clips.run("\(sweep) --model consisti2v,still --metrics flicker,clipsim --out listed")
+        try clips.run(
+            "\(sweep) --model consisti2v --metrics flicker --model still --metrics clipsim --out repeated")
+        #expect(try clips.scores(in: "listed").count == 4)
+        #expect(try clips.scores(in: "repeated") == clips.scores(in: "listed"))
+    }
+
+    @Test func relatedSamplesCannotStopEarly() throws {
+        let clips = try ClipsProject(samples: 4)
+        let rows = try clips.project.text("split.csv").split(separator: "\n")
+        let table = zip(rows, ["group", "a", "a", "b", "b"]).map { "\($0),\($1)\n" }
+        try clips.project.write(table.joined(), to: "related.csv")
+        let options = "\(ClipsProject.quick) --vary tau=700,800 --until-decided flicker --dry-run"
+        try clips.run("sweep split.csv \(options)")
+        #expect(try clips.run("sweep related.csv \(options)", status: 64).errors.contains("--until-decided"))
+    }
+
     @Test func aPlanCannotHaveBothNamesOfAKey() throws {
         let clips = try ClipsProject(samples: 1)
         try clips.project.write("{test_sets: [clips], test_sets: [demo], models: [still]}", to: "plan.yaml")

@@ -61,7 +61,6 @@ struct ComponentDesignTests {
         }
 
         let bold = try WrittenPage(content).tables[0].joined().filter { $0.hasPrefix("**") }
-        #expect(bold.count == 1)
-        #expect(bold.first?.contains(isRewarded ? "89.9" : "99.9") == true)
+        #expect(bold.map { $0.contains("99.9") } == (isRewarded ? [] : [true]))
     }
 }

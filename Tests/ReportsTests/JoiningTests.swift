@@ -94,7 +94,7 @@ import Testing
         let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
         #expect(!text.contains("## Ablation"))
         #expect(!text.prefix { $0 != "|" }.contains("blation"))
-        #expect(text.contains("## Cost"))
+        #expect(try Report(content).namedTables.tablesByName.allSatisfy { $0.name != "ablation" })
     }
 
     @Test func reportsForOthersNameNoPathsOfThisMachine() {

@@ -125,7 +125,7 @@ struct PageContentTests {
         #expect(details.ranges(of: " 90.5").count + details.ranges(of: "**90.5").count == 1)
         #expect(details.ranges(of: "123.45").count == 1)
         for name in [
-            "main", "ablation", "contrasts", "intervals", "undecided", "correlations", "categories-clipsim",
+            "main", "ablation", "contrasts", "intervals", "correlations", "categories-clipsim",
         ] {
             #expect(page.files["tables/\(name).md"] != nil, "\(name)")
         }

@@ -63,7 +63,8 @@ import Testing
         let page = try WrittenPage(sweep(content))
         #expect(page.tables[0][0] == ["Metric", "Variant", "Ours", "Published"])
         #expect(page.findings[1].contains("cannot tell"))
-        #expect(page.text.ranges(of: "\(weights.rawValue) weights").count == 1)
+        let results = page.text.components(separatedBy: "## Set-up")[0]
+        #expect(results.ranges(of: "\(weights.rawValue) weights").count == 1)
     }
 
     @Test func everyDepartureIsAnObstacle() throws {

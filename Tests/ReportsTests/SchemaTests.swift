@@ -26,7 +26,9 @@ struct SchemaTests {
                 ].contains($0)
             }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }
-            .filter { !["referenceCuts", "hasOtherReferences", "omissions"].contains($0) }
+            .filter {
+                !["referenceCuts", "hasOtherReferences", "omissions", "defects", "networks"].contains($0)
+            }
             .map { $0 == "testSet" ? "suite" : $0.lowercased() }
         #expect(listed.sorted() == fields.sorted())
     }

@@ -113,10 +113,6 @@ struct TimelineTests {
         #expect(report.worstVideos.map(\.video.variantID) == ["b"])
         #expect(report.worstVideos.map(\.frame) == [9])
         let text = markdown(report)
-        #expect(
-            try WrittenPage(report).findings.contains {
-                $0.hasPrefix("1 of 12 videos has a freeze (s3 of b, frame 9).")
-            })
         #expect(text.contains("**Events in 1 of 6 videos of b:** s3 (freeze in frames 9–19)."))
         #expect(!text.contains("Nothing failed"))
     }

@@ -131,7 +131,7 @@ import Testing
         try report.write(to: folder, formats: [.tables])
         #expect(exists("tables/summary.csv") && exists("tables/01-mine.csv"))
         #expect(!exists("report.md") && !exists("report.tex") && !exists("scores.csv"))
-        let earlier = TablesCSV().files(report.document).map(\.path)
+        let earlier = TablesCSV().files(report.namedTables).map(\.path)
         let shorter = Document(
             Array(
                 report.document.blocks.filter {

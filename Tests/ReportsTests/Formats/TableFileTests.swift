@@ -11,7 +11,7 @@ import Testing
     }
 
     private func file(_ name: String, of content: ReportContent) throws -> String {
-        try #require(files(try Report(content).document)["tables/\(name).md"]).withoutPadding
+        try #require(files(try Report(content).namedTables)["tables/\(name).md"]).withoutPadding
     }
 
     /// One model for each list of values, with one sample for each value.
@@ -48,7 +48,7 @@ import Testing
     @Test func everyFileNamesItsDataAndWeightsOnce() throws {
         var content = SampleContent.demo
         for place in content.metrics.indices { content.metrics[place].card = "Folder" }
-        let found = files(try Report(content).document)
+        let found = files(try Report(content).namedTables)
         for name in ["summary", "ablation", "categories", "categories-clipsim", "runtime"] {
             #expect(found["tables/\(name).md"] != nil, "\(name)")
         }
@@ -98,7 +98,7 @@ import Testing
 
     @Test func chosenMetricsKeepTheirNumbers() throws {
         let report = try Report(SampleContent.demo)
-        let narrowed = files(report.showing(Selection(metrics: ["clipsim"])).document)
+        let narrowed = files(report.showing(Selection(metrics: ["clipsim"])).namedTables)
         for name in ["summary", "ablation", "categories"] {
             let text = try #require(narrowed["tables/\(name).md"])
             #expect(text.contains("CLIPSIM"), "\(name)")
@@ -111,7 +111,7 @@ import Testing
     }
 
     @Test func theAblationTableComesFirst() throws {
-        #expect(try Report(SampleContent.demo).document.tablesByName.first?.name == "ablation")
+        #expect(try Report(SampleContent.demo).namedTables.tablesByName.first?.name == "ablation")
     }
 
     @Test func staleFilesGoAndTheUsersStay() throws {
@@ -192,7 +192,7 @@ import Testing
         let page = try HTMLRenderer(title: "t").render(try Report(SampleContent.demo).document)
         let contents = try #require(page.firstMatch(of: #/<nav .*</nav>/#)).output
         let targets = contents.matches(of: #/href="#([^"]+)"/#).map(\.output.1)
-        #expect(targets.prefix(2) == ["all-findings", "ablation"])
+        #expect(targets.prefix(2) == ["summary", "samples"])
         #expect(targets.contains("by-category"))
         for target in targets { #expect(page.ranges(of: "id=\"\(target)\"").count == 1, "\(target)") }
     }

@@ -82,8 +82,8 @@ import Testing
         for (place, weights) in [Provenance.synthetic, .demo, .official].enumerated() {
             mixed.metrics[place].weights = weights
         }
-        let text = MarkdownRenderer().render(try Report(mixed).document).withoutPadding
-        let firstVariant = try #require(rows(text, after: "## Ablation").dropFirst(2).first)
+        let text = "#\n" + MarkdownRenderer().render(try Report(mixed).namedTables).withoutPadding
+        let firstVariant = try #require(rows(text, after: "#").dropFirst(2).first)
         let marks = firstVariant.suffix(3).map { cell in ["†", "‡"].filter(cell.contains) }
         #expect(marks == [["†"], ["‡"], []], "\(text)")
 
@@ -98,8 +98,10 @@ import Testing
         var uneven = content([[0.1, 0.2, 0.3, 1.0]])
         uneven.testSet.categories = [.init(name: "c", samples: 3), .init(name: "d", samples: 1)]
         uneven.scores[3].video.category = "d"
-        let text = MarkdownRenderer().render(try Report(uneven).document).withoutPadding
-        let table = rows(text, after: "### M").dropFirst(2)
+        let named = try #require(
+            try Report(uneven).namedTables.tablesByName.first { $0.name == "categories-m" })
+        let table = rows("#\n" + MarkdownRenderer().render(named.document).withoutPadding, after: "#")
+            .dropFirst(2)
         #expect(table.map { $0[2] } == ["20.00", "100.00", "40.00"])
         #expect(table.map { $0[1] } == ["3", "1", "**4**"])
     }

@@ -236,10 +236,10 @@ struct ConfoundTests {
     }
 
     /// Without the flagged samples, too few are left for a significant result.
-    @Test(arguments: [(4, false), (5, true)]) func anObjectAtRestCostsNoVerdictInUpToHalfOfTheSamples(
+    @Test(arguments: [(8, false), (9, true)]) func anObjectAtRestCostsNoVerdictInUpToHalfOfTheSamples(
         resting: Int, isWithheld: Bool
     ) throws {
-        let planted = planting(.frozen, in: content(samples: 9) { _ in 2 }) { $0 == "new" && $1 < resting }
+        let planted = planting(.frozen, in: content(samples: 16) { _ in 2 }) { $0 == "new" && $1 < resting }
         let found = try outputs(planted)
         #expect(found.isWithheld == isWithheld)
         #expect(found.bold == (isWithheld ? [] : ["new"]))

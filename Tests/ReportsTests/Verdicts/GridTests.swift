@@ -16,7 +16,8 @@ import Testing
     @Test func theTableMarksTheFront() throws {
         let text = MarkdownRenderer().render(try Report(SampleContent.grid).document).withoutPadding
         #expect(text.contains("## FrameInit grid"))
-        let rows = text.components(separatedBy: "\n").filter {
+        let tables = MarkdownRenderer().render(try Report(SampleContent.grid).namedTables).withoutPadding
+        let rows = tables.components(separatedBy: "\n").filter {
             $0.hasPrefix("| tau") || $0.hasPrefix("| without")
         }
         .filter { $0.hasSuffix("✓ |") || $0.hasSuffix("| |") }

@@ -14,7 +14,7 @@ import Testing
         }
         let report = try PlantedScores.report(content)
         let page = FirstPage(report)
-        #expect(page.findings.map(\.outcome) == [.moreMotion])
+        #expect(page.findings.map(\.outcome) == [.lessMotion])
         #expect(Set(page.claims.map(\.kind)) == [.higher])
         #expect(page.marks() == (models == 2 ? [nil, .movesMore] : [.movesLess, nil, .movesLess]))
         #expect(page.table.cell(page.table.measures[0], variants[1]).emphasis == .none)

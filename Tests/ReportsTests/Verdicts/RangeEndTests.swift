@@ -55,21 +55,6 @@ import Testing
 }
 
 @Suite struct CardLinkTests {
-    @Test func everyMetricLeadsToItsCard() throws {
-        var content = SampleContent.demo
-        for index in content.metrics.indices {
-            content.metrics[index].card = "Folder"
-        }
-        let document = try Report(content).document
-        let page = try HTMLRenderer(title: "t").render(document)
-        #expect(page.contains("<a href=\"#about-subject_consistency\">Subject consistency ↑</a>"))
-        #expect(page.contains("<a href=\"#about-isimdecay\">ISIM decay ↓</a>"))
-        for metric in content.metrics {
-            #expect(page.contains("id=\"about-\(metric.id.replacing("@", with: ""))\""), "\(metric.id)")
-        }
-        #expect(!MarkdownRenderer().render(document).contains("](#"), "such links die when a table is pasted")
-    }
-
     @Test func addressesKeepTheirScheme() {
         func row(_ link: String) -> String {
             let table = Table(

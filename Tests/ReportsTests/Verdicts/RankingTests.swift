@@ -122,7 +122,7 @@ import Testing
         #expect(found.videos == 20)
         let alone = content([ours, imported("One", rule)], metrics: 2)
         #expect(MetricCorrelation.all(in: alone) == [found])
-        let text = MarkdownRenderer().render(try Report(all).document).withoutPadding
+        let text = MarkdownRenderer().render(try Report(all).namedTables).withoutPadding
         #expect(text.contains("Only videos of “Ours”, “One”; the others"))
     }
 

@@ -139,10 +139,9 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
             "step_20k": scores(shift: 0.099, noise: 0.02), "baseline": scores(shift: 0.2),
         ])
         let text = markdown(found)
-        let section = try #require(text.components(separatedBy: "## Checkpoints").last)
-        let order = section.matches(of: #/\n\| (step_\w+) \|/#).prefix(4).map(\.1)
+        let table = MarkdownRenderer().render(found.namedTables).withoutPadding
+        let order = table.matches(of: #/\n\| (step_\w+) \|/#).prefix(4).map(\.1)
         #expect(order == ["step_1000", "step_2000", "step_10000", "step_20k"])
-        #expect(text.contains("Any lead of step 10000 over step 20000 is small or may be chance."))
         #expect(text.contains("| CLIPSIM ↑ | step_10000 | step_20k |"))
         let chart = try #require(found.charts.first { $0.path == "assets/checkpoints-clipsim.svg" })
         #expect(

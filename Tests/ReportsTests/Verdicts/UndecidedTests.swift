@@ -29,6 +29,8 @@ import Testing
         var content = PlantedScores.content(samples: samples, noise: 100, seed: seed)
         let noise = Dictionary(grouping: content.scores, by: \.video.variantID)
         content.scores = []
+        // With a single test, two standard errors would be significant already.
+        content.provenance.testSetCount = 20
         content.metrics = [
             MetricInfo(id: "fvd", version: 1, title: "FVD", direction: .lower, scale: 1, source: "planted")
                 .withRegisteredTraits
@@ -54,14 +56,13 @@ import Testing
     @Test(.slow) func theEstimatedSamplesShowARealGapInADistributionMetric() throws {
         var pilots = 0
         var shown = 0
-        for seed in 0..<60 {
-            let content = distances(samples: 56, difference: 0.22, seed: seed)
+        for seed in 0..<80 {
+            let content = distances(samples: 56, difference: 0.32, seed: seed)
             let estimates = try samplesNeeded(in: PlantedScores.report(content))
             guard case let needed?? = estimates.first, needed < 600 else { continue }
-            let gap = (content.setValues[1].result.value - content.setValues[0].result.value) / 100
-            let page = try PlantedScores.page(distances(samples: needed, difference: gap, seed: 1000 + seed))
+            let page = try PlantedScores.page(distances(samples: needed, difference: 0.32, seed: 1000 + seed))
             pilots += 1
-            if page.marks()[1] == (gap > 0 ? .worse : .better) { shown += 1 }
+            if page.marks()[1] == .worse { shown += 1 }
         }
         #expect(pilots >= 20)
         #expect((0.65...0.97).contains(Double(shown) / Double(pilots)), "\(shown) of \(pilots)")

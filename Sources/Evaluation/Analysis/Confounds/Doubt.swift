@@ -47,7 +47,8 @@ package struct Doubt: Sendable, Hashable {
             case .defect: found?.remedy
             case .compression: Self.remedy(forCompression: difference, of: suspect, other: other)
             case .cut: "compare videos of one size, length and stride"
-            default: "score both with the same inputs and options"
+            default:
+                "score both with the same inputs and options, or accept the difference with --allow \(kind.rawValue)"
             }
     }
 
