@@ -63,7 +63,7 @@ import Testing
         let page = try WrittenPage(sweep(content))
         #expect(page.tables[0][0] == ["Metric", "Variant", "Ours", "Published"])
         #expect(page.findings[1].contains("cannot tell"))
-        let results = page.text.components(separatedBy: "## Set-up")[0]
+        let results = page.text.split(separator: "## Set-up")[0]
         #expect(results.ranges(of: "\(weights.rawValue) weights").count == 1)
     }
 

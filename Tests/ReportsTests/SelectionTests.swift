@@ -160,12 +160,11 @@ struct SelectionTests {
         #expect(table.note != "")
     }
 
-    @Test func aCaptionSaysWhichVariantAChartLacks() throws {
+    @Test func aLeaderWithTooFewSamplesLeavesTheOthersTheirChart() throws {
         let results = SelectedResults(try Report(Self.content(lacking: "a")))
         let overview = try #require(results.charts.first { $0.name == "overview" })
-        let text = try overview.figure.files(in: .markdown, ExcerptOptions(name: "overview")).text
-        #expect(text.contains("N = 12 videos"))
-        #expect(text.contains("Not shown: a."))
+        let text = try overview.figure.files(in: .svg, ExcerptOptions(name: "overview")).text
+        #expect(text.contains("Difference from b"))
     }
 
     @Test func aTableThatCannotFitIsNotSplit() throws {

@@ -110,13 +110,20 @@ extension PageTestSet {
         var changes: [Change] = []
         if reference == .best {
             let ranked = [leader].compactMap(\.self) + context.variantsByRank(in: metrics)
-            if let baseline = ranked.first(where: hasVariant) {
+            if let baseline = ranked.first(where: { hasVariant($0) && isTested($0) }) {
                 changes = others.filter { $0 != baseline }.map { Change(from: baseline, to: $0, step: nil) }
             }
         } else if let metric = metrics.first {
             changes = others.compactMap { change(to: $0, in: metric) }
         }
         return (removals + changes).uniqued { Set([$0.baseline, $0.variant]) }
+    }
+
+    private func isTested(_ variant: String) -> Bool {
+        competitorIDs.contains { other in
+            other != variant
+                && metrics.contains { test(VariantContrast(other, against: variant), $0)?.isTested == true }
+        }
     }
 
     /// Orders differences by their size, but puts every significant one above all others.
