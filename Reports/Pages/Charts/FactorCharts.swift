@@ -40,6 +40,16 @@ private struct Slice {
     }
 }
 
+extension Factor {
+    /// The step of a training's final checkpoint is not recorded, so it is drawn one average interval after the others.
+    fileprivate var positionsOnAxis: [Double] {
+        let numbers = levels.compactMap(\.number)
+        let last = numbers.last ?? 0
+        let interval = numbers.count > 1 ? (last - numbers[0]) / Double(numbers.count - 1) : 1
+        return levels.map { $0.number ?? last + interval }
+    }
+}
+
 /// One metric over the levels of an ordered factor: a line for each combination of the others. A model without the factor is a
 /// horizontal line.
 ///
@@ -50,6 +60,7 @@ struct FactorCurve: Drawing {
         var variant: String
         var level: String
         var position: Double
+        var tick: String
         var value: Double
         var interval: ClosedRange<Double>?
     }
@@ -81,7 +92,10 @@ struct FactorCurve: Drawing {
     init?(_ metric: MetricInfo, over factor: Factor, _ report: Report, labels: [String]) {
         self.metric = metric
         self.factor = factor
-        factorTitle = report.design.titles[factor.name] ?? factor.name
+        factorTitle =
+            report.design.titles[factor.name]
+            ?? (factor.name == VariantSetting.weights ? "step" : factor.name)
+        let positions = factor.positionsOnAxis
         let reference = Self.reference(in: metric, report)
         let hasVideoScores = !report.content.setValues.contains { $0.metric == metric.id }
         func pairedInterval(of variant: String) -> ClosedRange<Double>? {
@@ -96,12 +110,13 @@ struct FactorCurve: Drawing {
         let slices = Slice.all(along: [factor], in: report.design)
         let all = slices.map { slice in
             let ids = Dictionary(slice.variants.map { ($0.levels[factor.name], $0.id) }) { first, _ in first }
-            let points = factor.levels.compactMap { level -> Point? in
+            let points = zip(factor.levels, positions).compactMap { level, position -> Point? in
                 guard let id = ids[level.name],
                     let group = report.aggregates.group(variantID: id, metric: metric.id)
                 else { return nil }
                 return Point(
-                    variant: id, level: level.name, position: level.number ?? 0,
+                    variant: id, level: level.name, position: position,
+                    tick: level.number.map(NumberFormat.short) ?? "final",
                     value: group.summary.mean * metric.scale,
                     interval: pairedInterval(of: id))
             }
@@ -195,7 +210,7 @@ struct FactorCurve: Drawing {
         }
         var labelEnd = -Double.infinity
         for point in points.uniqued(by: \.level).sorted(by: { $0.position < $1.position }) {
-            let text = NumberFormat.short(point.position)
+            let text = point.tick
             let half = ChartStyle.width(of: text) / 2
             let hasRoom = x(point) - half > labelEnd + 6
             plot.drawTick(hasRoom ? text : "", at: x(point))

@@ -231,7 +231,8 @@ extension CategoryResults {
         let usual = all.map(\.metric).usualFirst
         return all.keepingLargest(Self.mostColumns) { column in
             if isLeading(column) { return .infinity }
-            if !column.distinct.isEmpty { return .greatestFiniteMagnitude }
+            let isDefault = testSet.context.variantsByID[column.variantID]?.isDefault == true
+            if isDefault && !isOfOneModel || !column.distinct.isEmpty { return .greatestFiniteMagnitude }
             return isOfOneModel ? -Double(usual.firstIndex(of: column.metric) ?? 0) : overallSize(column)
         }
     }

@@ -16,6 +16,11 @@ extension PageTestSet {
     var testedFactors: [Factor] {
         // The averages and interactions within a block are not among the report's tests.
         guard !isBlock else { return [.variants] }
+        // With several settings, the default need not lie in a row with the best variant, so whole variants are compared.
+        let hasDefault = variants.contains { $0.isDefault == true }
+        if hasDefault, design.variedSettings.count > 1, design.factors.components.isEmpty {
+            return [.variants]
+        }
         let planned = design.factors.filter { factor in design.steps.contains { $0.factor == factor.name } }
         // Factors say nothing about a variant that differs from every other in several of them.
         let isCovered = design.covers(design.variants.map(\.id)) || planned.contains { $0.kind == .model }
@@ -81,7 +86,8 @@ extension PageTestSet {
 
     /// `steps 10`, or the name of a model with its settings.
     func name(of id: String, along factor: Factor) -> String {
-        factor.kind == .model ? name(of: id) : labels.level(level(of: id, in: factor) ?? "", of: factor)
+        factor.kind == .model
+            ? name(of: id) : labels.level(level(of: id, in: factor) ?? "", of: factor) + labels.mark(of: id)
     }
 
     func name(of factor: Factor) -> String {

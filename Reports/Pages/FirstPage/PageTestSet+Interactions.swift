@@ -29,8 +29,10 @@ extension PageTestSet {
         let leads = Effect(contrast, in: self).leads
         guard !leads.isEmpty else { return nil }
         let others = factors.count == 2 ? "the other" : "the others"
+        // The name of a setting keeps its case, even at the start of a sentence.
+        let subject = Phrase.list(factors).replacing(#/^the /#, with: "The ")
         return Finding(
-            kind: .interaction, title: "\(Phrase.list(factors)) interact\(scope):",
+            kind: .interaction, title: "\(subject) interact\(scope):",
             text: "the effect of each on \(names(leads.map(\.metric))) depends on \(others).",
             claims: leads.map { Claim(.interaction, $0.contrast, in: $0.metric, tests: [$0.test]) })
     }

@@ -33,8 +33,10 @@ struct SetUp {
             $0.exceedsRounding || $0.difference == nil
         }
         let facts: KeyValuePairs = [
-            // The table of an ablation says what was varied.
-            "Varied": design.variedSettings.isEmpty ? "" : listed(settings.varied),
+            // The table of an ablation or of checkpoints says what was varied.
+            "Varied": design.variedSettings.allSatisfy { $0.kind == .checkpoint }
+                ? "" : listed(settings.varied),
+            "Checkpoints": settings.trainings(isComplete: true).joined(separator: ". "),
             "Also different": listed(settings.differing),
             "Settings": listed(fixed(in: settings), separator: ", "),
             "Videos": videos, "Left out": omissions, "Reference": reference, "Tests": tests,
@@ -80,7 +82,8 @@ struct SetUp {
         {
             return true
         }
-        return row.name == "steps" || row.values[0].origins.contains { $0 != .standard && $0 != .testSet }
+        return row.name == "steps"
+            || row.values[0].origins.contains { ![.standard, .testSet, .checkpoint].contains($0) }
     }
 
     /// The network and the protocol behind each metric of the page.

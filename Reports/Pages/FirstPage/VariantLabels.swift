@@ -15,12 +15,17 @@ package struct VariantLabels {
     package let isAblation: Bool
     private var labels: [String: String] = [:]
     private let names: FactorNames
+    /// The ids of the variants that have the default settings.
+    private let defaults: Set<String>
+
+    private static let defaultMark = " (default)"
 
     /// - Parameters:
     ///   - variants: with the names that tables show.
     ///   - comparesModels: false for a sweep in which each test set has one model.
     init(_ variants: [Variant], _ design: Design, comparesModels: Bool = true) {
         names = FactorNames(variants, design)
+        defaults = Set(variants.filter { $0.isDefault == true }.map(\.id))
         let varied = design.factors.filter { $0.levels.count > 1 && (comparesModels || $0.kind != .model) }
         let others = varied.filter { $0.kind != .component }
         let components = varied.filter { $0.kind == .component && !design.hiddenFactors.contains($0.name) }
@@ -31,6 +36,7 @@ package struct VariantLabels {
             }
             keys.append(Key(title: name(of: factor), texts: texts))
         }
+        for id in defaults where !keys.isEmpty { keys[keys.count - 1].texts[id]?.append(Self.defaultMark) }
         if !components.isEmpty {
             var texts: [String: String] = [:]
             for variant in design.variants
@@ -40,10 +46,13 @@ package struct VariantLabels {
             }
             keys.append(Key(title: components.map(names.title).joined(separator: ", "), texts: texts))
         }
-        for variant in variants { labels[variant.id] = variant.title }
+        for variant in variants { labels[variant.id] = variant.title + mark(of: variant.id) }
     }
 
     package subscript(id: String) -> String { labels[id] ?? id }
+
+    /// ` (default)` for a variant with the default settings, or else nothing.
+    func mark(of id: String) -> String { defaults.contains(id) ? Self.defaultMark : "" }
 
     /// Whether the keys alone tell these variants apart. Real videos and controls have no levels, and keep their names.
     package func keysIdentify(_ variants: [Variant]) -> Bool {
@@ -64,13 +73,13 @@ package struct VariantLabels {
         else { return self[id] }
         let settings = levels.joined(separator: ", ")
         let hasOneModel = design.variants.allSatisfy { $0.model == variant.model }
-        return hasOneModel ? settings : "\(variant.model) (\(settings))"
+        return (hasOneModel ? settings : "\(variant.model) (\(settings))") + mark(of: id)
     }
 
     /// `steps 10` or `S.Cond off`. The name of a model or a checkpoint stands alone, unless it is only a number.
     func level(_ level: String, of factor: Factor) -> String {
         let isName = factor.kind == .checkpoint || factor.name == VariantSetting.weights
         if factor.kind == .model || isName && Double(level) == nil { return level }
-        return "\(factor.name == VariantSetting.weights ? "checkpoint" : name(of: factor)) \(level)"
+        return "\(name(of: factor)) \(level)"
     }
 }

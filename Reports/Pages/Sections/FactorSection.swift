@@ -37,6 +37,7 @@ struct FactorNames {
             caption = "Checkpoints in the order of training."
             noun = "checkpoint"
         }
+        symbols[VariantSetting.weights] = "checkpoint"
         symbols.merge(design.titles) { _, chosen in chosen }
     }
 

@@ -144,6 +144,8 @@ public struct ChosenGenerator: Sendable, Hashable {
     public var negativePrompt: String?
     /// Further settings, over all others. Lists of values are factors.
     package var settings: [GivenSetting] = []
+    /// The checkpoints of its training that are left out, because they are not complete.
+    package var skippedCheckpoints: [String] = []
     /// nil for generators given on the command line.
     public var place: Place?
 

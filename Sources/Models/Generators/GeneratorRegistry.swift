@@ -46,6 +46,16 @@ package enum GeneratorRegistry {
         return [video, NeededModel(networks: GeneratedFirstFrame.networks, weights: firstFrame.weights)]
     }
 
+    /// The weights of the generator `id` with the sources of the parts that a lone U-Net lacks.
+    ///
+    /// - Parameter others: the command's other weights, in order of preference.
+    package static func completing(
+        _ weights: WeightChoice, of id: String, with others: WeightChoice, locator: WeightLocator
+    ) throws -> WeightChoice {
+        id == ConsistI2VGenerator.id
+            ? try ConsistI2VModel.completing(weights, with: others, locator: locator) : weights
+    }
+
     /// Checks that every source in a list of weights supplies something.
     ///
     /// - Parameter ofMetrics: the weights of the metrics, whose sources need not.

@@ -173,6 +173,8 @@ public struct Variant: Sendable, Codable, Hashable {
     package var isBaseline: Bool?
     /// Whether its name suggests that, and the user has named none; nil for no.
     package var isGuessedBaseline: Bool?
+    /// Whether it has the default value of every setting that its model varies; nil for no.
+    package var isDefault: Bool?
     /// Whether it is the included model that only moves the camera; nil for no.
     package var isSmallModel: Bool?
     /// What its videos are generated in, where it is no full-size model among others that are; nil for the plan's arithmetic.
@@ -180,7 +182,7 @@ public struct Variant: Sendable, Codable, Hashable {
 
     private enum CodingKeys: String, CodingKey {
         case id, title, generator, toggles, seeds, weights, gridPoint, protocols, isReal, contents, folder,
-            settings, model, isControl, isBaseline, isGuessedBaseline, isSmallModel, arithmetic
+            settings, model, isControl, isBaseline, isGuessedBaseline, isDefault, isSmallModel, arithmetic
     }
 
     /// Videos in their original size, length and frame rate.

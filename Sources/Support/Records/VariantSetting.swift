@@ -25,6 +25,26 @@ package struct VariantSetting: Sendable, Hashable, Codable {
     /// How reports treat a factor.
     package enum Kind: String, Sendable, Hashable, Codable { case setting, component, checkpoint }
 
+    /// Identifies a checkpoint of the user's without its path.
+    package struct Checkpoint: Sendable, Hashable, Codable {
+        /// The name of its training's folder, and its own name. They are equal for a model that stands alone.
+        package var training: String
+        package var name: String
+        /// The SHA-256 of its U-Net.
+        package var sha256: String
+        /// Where its VAE and its text encoder come from; empty if it has its own.
+        package var otherParts: [String]
+
+        private enum CodingKeys: String, CodingKey { case training, name, sha256, otherParts }
+
+        package init(training: String, name: String, sha256: String, otherParts: [String]) {
+            self.training = training
+            self.name = name
+            self.sha256 = sha256
+            self.otherParts = otherParts
+        }
+    }
+
     /// As on the command line, without dashes: `text-guidance`.
     package var name: String
     package var value: String
@@ -34,8 +54,10 @@ package struct VariantSetting: Sendable, Hashable, Codable {
     package var level: String?
     /// nil for the settings of generators, and for values that are no factor.
     package var kind: Kind?
+    /// nil unless the value is a checkpoint of the user's.
+    package var checkpoint: Checkpoint?
 
-    private enum CodingKeys: String, CodingKey { case name, value, origin, level, kind }
+    private enum CodingKeys: String, CodingKey { case name, value, origin, level, kind, checkpoint }
 
     package init(_ name: String, _ value: String, origin: Origin? = nil, level: String? = nil) {
         self.name = name
@@ -64,6 +86,14 @@ extension VariantSetting {
     package static func position(of level: String) -> Double? {
         if let number = Double(level), number.isFinite { return number }
         return CheckpointName(level).map { Double($0.step) }
+    }
+
+    /// The name of the model that ConsistI2V's training script writes at its end.
+    package static let finalCheckpoint = "final_checkpoint"
+
+    /// The step of a checkpoint. The final one comes after all others.
+    package static func position(ofCheckpoint name: String) -> Double? {
+        name == finalCheckpoint ? .infinity : position(of: name)
     }
 }
 

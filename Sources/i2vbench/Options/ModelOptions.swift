@@ -12,8 +12,8 @@ struct ModelOptions: ParsableArguments {
     @Option(
         help: .value(
             "name=a,b",
-            "Run a variant for each value of a setting, such as text-guidance=1,4,7.5 or "
-                + "generator-weights=ckpt-500,ckpt-1000. Repeat it to combine several settings."))
+            "Run a variant for each value of a setting, such as text-guidance=1,4,7.5. "
+                + "Repeat it to combine several settings."))
     var vary: [String] = []
 
     @OptionGroup var shared: PlanArguments<Groups.Generating>

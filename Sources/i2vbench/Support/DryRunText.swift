@@ -80,6 +80,7 @@ struct DryRunText {
                 "factors",
                 isVerbose || settings.varied.isEmpty
                     ? settings.varied : [settings.varied.joined(separator: "; ")]),
+            Fact("weights", settings.trainings(isComplete: isVerbose)),
             Fact("note", planNotes),
             Fact("differing", settings.differing),
             Fact(

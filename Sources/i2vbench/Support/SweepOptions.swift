@@ -36,7 +36,7 @@ struct SweepOptions: ParsableArguments {
         name: .model,
         help: .value(
             "a,b",
-            "Models to run instead of consisti2v or the plan's: small (built in; only moves the camera), ids, scripts or folders of videos. With a custom model, the paper's Table 5 is skipped."
+            "Models to run instead of consisti2v or the plan's: checkpoints, trainings, scripts, folders of videos, or small (built in; only moves the camera). With a custom model, the paper's Table 5 is skipped."
         ))
     var generator: String?
 

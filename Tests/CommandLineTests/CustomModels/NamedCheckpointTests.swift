@@ -117,8 +117,8 @@ struct NamedCheckpointTests {
     @Test func weightsThatCannotRunAsNamedAreRejected() throws {
         try copy("tuned/unet", to: "run/checkpoint-500/unet")
         try copy("tuned/unet", to: "run/checkpoint-1000/unet")
-        #expect(try generate("run/checkpoint-500", status: 65).errors.contains("run/checkpoint-500,official"))
-        #expect(try generate("run,base", status: 65).errors.contains("run/checkpoint-1000,official"))
+        #expect(try generate("run/checkpoint-500", status: 65).errors.contains("run/checkpoint-500,MODEL"))
+        #expect(try generate("run,base", status: 65).errors.contains("--model run"))
         #expect(try generate("base,run/checkpoint-500", status: 65).errors.contains("supplies nothing"))
         #expect(try generate("base,tuned").errors.contains("tuned supply nothing"))
     }

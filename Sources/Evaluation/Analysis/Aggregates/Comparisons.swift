@@ -132,9 +132,9 @@ struct RowPairs {
         rows.indices.flatMap { row in (0..<row).compactMap { pair(row, above: $0) } }
     }
 
-    /// Each row against the one that the user has named as the baseline, wherever that stands; empty if there is none.
+    /// Each row against the named baseline or the default, wherever that stands; empty if there is none.
     var againstStatedBaseline: [Comparisons.Pair] {
-        guard let baseline = rows.firstIndex(where: { $0.isBaseline == true }) else { return [] }
+        guard let baseline = rows.namedBaseline.flatMap({ indicesByMetric[$0.id] }) else { return [] }
         return rows.indices.filter { $0 != baseline }.compactMap { pair($0, above: baseline) }
     }
 

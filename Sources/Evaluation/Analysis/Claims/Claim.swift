@@ -157,9 +157,9 @@ extension Aggregates {
 }
 
 extension ReportContent {
-    /// The id of the baseline that the user has named, or that was guessed and announced to the user.
+    /// The id of the baseline that the user has named, of a sweep's default, or of one that was guessed and announced.
     package var statedBaseline: String? {
-        (variants.first { $0.isBaseline == true } ?? variants.first { $0.isGuessedBaseline == true })?.id
+        (variants.namedBaseline ?? variants.first { $0.isGuessedBaseline == true })?.id
     }
 
     /// The id of the variant that the others are measured against: the stated one, the one that was guessed, the one that a stopping

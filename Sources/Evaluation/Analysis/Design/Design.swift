@@ -19,7 +19,11 @@ package struct Factor: Sendable, Hashable {
         self.levels = levels
     }
 
-    package var isOrdered: Bool { levels.allSatisfy { $0.number != nil } }
+    /// The final checkpoint of a training has no number, and comes last.
+    package var isOrdered: Bool {
+        let numbered = kind == .checkpoint && levels.count > 1 ? levels.dropLast() : levels[...]
+        return numbered.allSatisfy { $0.number != nil }
+    }
 
     package static let modelName = "model"
 }
@@ -275,8 +279,20 @@ private struct LevelReading {
 
     private func levels(of name: String) -> [String] { variants.compactMap { $0.levels[name] }.uniqued() }
 
+    /// The factor of the generator's weights; nil unless its levels are several steps of training.
+    private var sweptCheckpoints: Factor? {
+        let names = levels(of: VariantSetting.weights)
+        let steps = names.compactMap(VariantSetting.position(ofCheckpoint:))
+        guard names.count > 1, Set(steps).count == names.count else { return nil }
+        let levels = zip(steps, names).sorted { $0.0 < $1.0 }.map { step, name in
+            Factor.Level(name: name, number: step.isFinite ? step : nil)
+        }
+        return Factor(name: VariantSetting.weights, kind: .checkpoint, levels: levels)
+    }
+
     var factors: [Factor] {
-        let settings = names.filter { kinds[$0] != .component }.map { name in
+        let settings = names.filter { kinds[$0] != .component }.map { name -> Factor in
+            if name == VariantSetting.weights, let checkpoints = sweptCheckpoints { return checkpoints }
             let levels = levels(of: name).map {
                 Factor.Level(name: $0, number: VariantSetting.position(of: $0))
             }

@@ -276,7 +276,7 @@ extension FactorGuess {
         guard levels.count > 1 else { return nil }
         if levels.count == 2, Set(levels.compactMap(ComponentLevel.isOn)).count == 2 { return .component }
 
-        let positions = levels.compactMap(VariantSetting.position)
+        let positions = levels.compactMap(VariantSetting.position(of:))
         guard positions.count == levels.count else { return .setting }
         let isTrainingStep =
             name.lowercased() == "step" && positions.contains { $0 > Double(mostSamplerSteps) }

@@ -15,16 +15,19 @@ package struct SettingsSummary {
 
     package let rows: [Row]
     private let factors: [Factor]
+    private let checkpoints: [VariantSetting.Checkpoint]
 
     /// More levels are shortened to the first and the last ones.
     private static let longestList = 8
 
     package init(_ variants: [Variant], _ design: Design) {
         factors = design.factors.filter { $0.levels.count > 1 }
+        checkpoints = variants.compactMap(\.weightsSetting?.checkpoint).uniqued()
         var factorNames = Set(factors.map(\.name))
         if factorNames.contains(VariantSetting.stopFrequency) { factorNames.formUnion(["ds", "dt"]) }
+        // A checkpoint is listed with its training, so its path is no setting to show.
         let entries = variants.filter(\.competes).flatMap { variant in
-            (variant.settings ?? []).map {
+            (variant.settings ?? []).filter { $0.checkpoint == nil }.map {
                 (setting: $0, model: design.variant(variant.id)?.model ?? variant.title)
             }
         }
@@ -36,6 +39,24 @@ package struct SettingsSummary {
             }
             let name = alike[0].setting.name
             return Row(name: name, values: values, isFactor: factorNames.contains(name))
+        }
+    }
+
+    /// `run: checkpoint-500 (1a2b3c4d), final_checkpoint (5e6f7a8b); missing VAE and text encoder from official` for each training.
+    ///
+    /// - Parameter isComplete: whether long lists of checkpoints are given in full.
+    package func trainings(isComplete: Bool) -> [String] {
+        checkpoints.grouped(by: \.training).map { alike in
+            let first = alike[0]
+            let names = alike.map { "\($0.name) (\($0.sha256.prefix(8)))" }
+            let list = isComplete ? names.joined(separator: ", ") : Self.list(names)
+            let sources = alike.map(\.otherParts).filter { !$0.isEmpty }.uniqued().map { parts in
+                parts[0] == parts[1]
+                    ? "VAE and text encoder from \(parts[0])"
+                    : "VAE from \(parts[0]) and text encoder from \(parts[1])"
+            }
+            let rest = sources.isEmpty ? "" : "; missing \(sources.joined(separator: ", or "))"
+            return (first.name == first.training ? "" : "\(first.training): ") + list + rest
         }
     }
 

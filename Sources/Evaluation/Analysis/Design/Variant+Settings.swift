@@ -37,6 +37,8 @@ extension Variant {
         return String(title.dropLast(label.count + 1))
     }
 
+    package var weightsSetting: VariantSetting? { settings?.first { $0.name == VariantSetting.weights } }
+
     var isCheckpoint: Bool { settings?.contains { $0.kind == .checkpoint } == true }
 
     package var hasComponents: Bool { !components.isEmpty }
@@ -68,6 +70,12 @@ extension Variant {
 }
 
 extension [Variant] {
+    /// The baseline that the user has named, or else the default of a sweep of settings.
+    var namedBaseline: Variant? {
+        let defaults = filter { $0.isDefault == true }
+        return first { $0.isBaseline == true } ?? (defaults.count == 1 ? defaults[0] : nil)
+    }
+
     package var variesPaperRows: Bool { Set(compactMap(\.paperRow)).count > 1 }
 
     /// The components that tables show. As in the paper, ConsistI2V's three are shown if any of them varies.

@@ -1,3 +1,4 @@
+import Checkpoints
 import Files
 import Generators
 
@@ -66,7 +67,7 @@ package struct GivenSetting: Sendable, Hashable {
     var key: Spelling { Spelling(name) }
 
     /// What messages call it: `--steps 4`, `--vary steps=2,4` or `“steps: 4” of the plan`.
-    var words: String {
+    package var words: String {
         let texts = values.map { VariantSetting.text(ofNumber: $0.text) }
         guard origin == .commandLine else {
             let value = isFactor ? "[\(texts.joined(separator: ", "))]" : texts[0]
@@ -180,7 +181,7 @@ struct SettingLevels {
             throw setting.error(expected: "each value once", found: twice, advice: "Remove the duplicate.")
         }
         let given = zip(setting.values, labels).map { Level(value: $0, label: $1) }
-        let positions = labels.compactMap(VariantSetting.position)
+        let positions = labels.compactMap(VariantSetting.position(ofCheckpoint:))
         levels = positions.count < given.count ? given : zip(positions, given).sorted { $0.0 < $1.0 }.map(\.1)
     }
 
@@ -213,6 +214,10 @@ struct SettingLevels {
         // Of a list of weights, later sources only fill in what the first lacks.
         let firstSources = texts.map { String($0.prefix { $0 != "," }) }
         let isList = setting.name == VariantSetting.weights && Set(firstSources).count == texts.count
+        let checkpoints = isList ? firstSources.compactMap(TrainingCheckpoint.init) : []
+        if Set(checkpoints.map(\.series)).count == 1, Set(checkpoints.map(\.name)).count == texts.count {
+            return checkpoints.map(\.name)
+        }
         var paths = (isList ? firstSources : texts).map { $0.split(separator: "/") }
         while paths.count > 1, paths.allSatisfy({ $0.count > 1 && $0.last == paths[0].last }) {
             paths = paths.map { $0.dropLast() }

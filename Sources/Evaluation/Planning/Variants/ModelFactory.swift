@@ -31,6 +31,8 @@ struct BuiltGenerator {
     var warnings: [String] = []
     /// Settings that it says it cannot use.
     var ignored: [String] = []
+    /// nil unless its U-Net is a checkpoint of the user's.
+    var checkpoint: VariantSetting.Checkpoint?
 }
 
 /// The variants of a bundled generator share their networks as far as they have the same weights.
@@ -45,20 +47,24 @@ struct BundledFactory: ModelFactory {
     /// Everything but weights and options.
     var setup: GeneratorSetup
     private let commonWeights: String
+    private let otherWeights: WeightChoice
     private let standsInForOfficial: Bool
     private var opened: [Networks: BuiltGenerator] = [:]
 
     /// - Parameters:
     ///   - weights: those of variants that name none.
+    ///   - otherWeights: supply the parts that a lone U-Net lacks.
     ///   - standsInForOfficial: whether random weights take the place of official ones, which a dry run may lack.
     init(
-        _ type: any BundledGenerator.Type, _ setup: GeneratorSetup, weights: String, standsInForOfficial: Bool
+        _ type: any BundledGenerator.Type, _ setup: GeneratorSetup, weights: String,
+        otherWeights: WeightChoice, standsInForOfficial: Bool
     ) {
         self.type = type
         self.setup = setup
         self.standsInForOfficial = standsInForOfficial
         options = Dictionary(uniqueKeysWithValues: type.settings.map { ($0.name, $0) })
         commonWeights = weights
+        self.otherWeights = otherWeights
     }
 
     var settingNames: [String] { type.settings.map(\.name) }
@@ -80,7 +86,9 @@ struct BundledFactory: ModelFactory {
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator {
         let weights = values[VariantSetting.weights]?.text ?? commonWeights
         var setup = setup
-        setup.weights = WeightChoice(weights)
+        let sources = try GeneratorRegistry.completing(
+            WeightChoice(weights), of: type.id, with: otherWeights, locator: setup.locator)
+        setup.weights = sources
         setup.options = try Self.options(values, of: options)
         let warnings = try GeneratorRegistry.checkWeights(
             of: type.id, setup, ofMetrics: WeightChoice(commonWeights))
@@ -100,10 +108,14 @@ struct BundledFactory: ModelFactory {
             built.generator = try withOptions(setup)
             return built
         }
-        let built = BuiltGenerator(
+        var built = BuiltGenerator(
             generator: try GeneratorRegistry.make(type.id, setup), networks: opened.count,
             values: type.descriptor.isControl ? [] : [VariantSetting(VariantSetting.weights, weights)],
             warnings: warnings)
+        if type.id == ConsistI2VGenerator.id, let unet = built.generator.identity.weights.first {
+            built.checkpoint = try ConsistI2VModel.record(
+                of: sources, sha256: unet.sha256, locator: setup.locator)
+        }
         opened[key] = built
         return built
     }
@@ -303,6 +315,7 @@ struct ReferenceFactory: ModelFactory {
             customValues.merging(setup.options.mapValues { .init($0) }) { $1 }, reference: setup)
         built.values = built.values.filter { $0.name != ReferenceSetup.modelOption } + original.values
         built.warnings = original.warnings
+        built.checkpoint = original.checkpoint
         return built
     }
 }

@@ -22,6 +22,7 @@ struct ModelVariants {
         var row: Ablation
         /// What it runs with, by name.
         var settings: [String: String]
+        var isDefault = false
     }
 
     private let choice: ChosenGenerator
@@ -125,6 +126,8 @@ struct ModelVariants {
         let ownTitle = titles.count == 1 ? nil : choice.bundled?.descriptor.title
         let model = choice.name ?? ownTitle ?? titles.compactMap(\.self).min() ?? choice.id
         var planned = Planned(warnings: warnings.uniqued() + levelsWithoutEffect(in: variants, of: model))
+        let defaultIndex = indexOfDefault(among: variants, &factory)
+        if let defaultIndex { variants[defaultIndex].isDefault = true }
         // An option may have switched off what a row of the ablation switches off.
         for alike in variants.grouped(by: { Combination(choices: $0.choices, row: ablation(of: $0)) }) {
             planned.variants.append(variant(alike[0], of: model, defaults))
@@ -138,6 +141,24 @@ struct ModelVariants {
             return mayBeUnused && variants.allSatisfy { $0.settings[name] == nil }
         }
         return planned
+    }
+
+    /// The one variant that the command would run without its factors; nil if the levels do not include it.
+    private func indexOfDefault(among variants: [VariantDraft], _ factory: inout some ModelFactory) -> Int? {
+        let varied = factors.filter { $0.levels.count > 1 }.map(\.setting.name)
+        guard !varied.isEmpty, !varied.contains(VariantSetting.weights), let first = variants.first else {
+            return nil
+        }
+        let unvaried = first.values.filter { !varied.contains($0.key) }
+        // Asking a program for its defaults would start it once more. Defaults that contradict the other settings are no variant.
+        guard choice.bundled != nil, let standard = try? factory.build(unvaried) else { return nil }
+        let alike = variants.indices.filter { index in
+            let hasOwnPrompt =
+                variants[index].values[VariantSetting.negativePrompt]?.text ?? ""
+                != unvaried[VariantSetting.negativePrompt]?.text ?? ""
+            return !hasOwnPrompt && variants[index].built.generator.identity == standard.generator.identity
+        }
+        return alike.count == 1 ? alike[0] : nil
     }
 
     /// Warns of the levels of a factor that are known to give the same videos.
@@ -234,6 +255,7 @@ extension ModelVariants {
         planned.model = variant.built.networks
         planned.variant.settings = settings(of: variant, defaults)
         planned.variant.isControl = choice.bundled?.descriptor.isControl == true ? true : nil
+        planned.variant.isDefault = variant.isDefault ? true : nil
         if !factors.isEmpty {
             planned.variant.rename(variant.row.title(of: model + Self.suffix(variant.choices)))
             planned.variant.model = model
@@ -265,6 +287,7 @@ extension ModelVariants {
         let others = variant.settings.keys.sorted().filter { !further.contains($0) }
         return (variant.choices.map(\.factor) + others + further).uniqued().map { name in
             var setting = VariantSetting(name, variant.settings[name] ?? "", origin: origin(name))
+            if name == VariantSetting.weights { setting.checkpoint = variant.built.checkpoint }
             setting.level = variant.choices.first { $0.factor == name }?.level.label
             if let component = components.first(where: { $0.name == name }) {
                 setting.origin = origin(of: component, in: variant)

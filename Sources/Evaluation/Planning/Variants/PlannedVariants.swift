@@ -28,12 +28,35 @@ struct PlannedVariants {
         let design = try PlannedDesign(listed, configuration)
         all = design.variants
         variants = try Self.narrowed(all, to: configuration.onlyVariants)
-        notes = design.notes.map(Note.routine)
+        let skipped = configuration.generators.flatMap(\.skippedCheckpoints).map {
+            "\($0) is skipped, because it is incomplete; if it is still being written, repeat the command later"
+        }
+        notes = (design.notes + skipped).map(Note.routine)
         settings = testSet.protocolSettings
+        if testSet.definition.source != .user {
+            notes += Self.otherTrainedSizes(of: variants, than: settings)
+        }
         // Take the size before rows are dropped, so that choosing rows changes no comparison.
         if let size = all.lazy.compactMap(\.size).first {
             (settings.frames, settings.width, settings.height) = size
         }
+    }
+
+    /// Warns of checkpoints that run at the size of their training, although the test set's protocol has another.
+    private static func otherTrainedSizes(of variants: [PlannedVariant], than rules: TestSetProtocol)
+        -> [Note]
+    {
+        variants.compactMap { planned -> String? in
+            let isOfTraining = planned.variant.settings?.contains {
+                $0.name == "width" && $0.origin == .checkpoint
+            }
+            guard isOfTraining == true, let size = planned.size,
+                (size.width, size.height) != (rules.width, rules.height)
+            else { return nil }
+            return
+                "checkpoints run at the size of their training, \(size.width)×\(size.height), but the test set's protocol has "
+                + "\(rules.width)×\(rules.height); to follow it, add --width \(rules.width) --height \(rules.height)"
+        }.uniqued().map(Note.warning)
     }
 
     /// The variants of these names, and the test set's real clips, which the others' sets are compared with.

@@ -1,3 +1,4 @@
+import Analysis
 import Files
 import Generators
 
@@ -65,7 +66,7 @@ struct RetrainedAblation {
 
 extension PlannedVariant {
     fileprivate var weightsSetting: String? {
-        variant.settings?.first { $0.name == VariantSetting.weights }?.value
+        variant.weightsSetting?.value
     }
 
     fileprivate var trainedWithout: [ModelComponent] { abilities?.trainedWithout ?? [] }

@@ -54,6 +54,13 @@ package struct SettingResolver {
         } ?? [common]
     }
 
+    /// Where a lone U-Net looks for the rest of its model: in the generator's weights that it replaces, then in the run's.
+    package func otherWeights(of choice: ChosenGenerator, before common: String) -> WeightChoice {
+        let replaced = all(for: choice).filter { $0.name == VariantSetting.weights }.dropLast().reversed()
+        let texts = replaced.filter { !$0.isFactor && !$0.values[0].isDefault }.map(\.values[0].text)
+        return .list((texts + [common]).map { WeightChoice($0) })
+    }
+
     /// Every combination of the options that decide which networks generate a model's first frames.
     package func firstFrameOptions(of choice: ChosenGenerator) -> [GeneratorOptionValues] {
         winners(for: choice).filter { GeneratedFirstFrame.networkOptions.contains($0.name) }

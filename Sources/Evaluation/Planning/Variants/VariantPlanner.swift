@@ -84,7 +84,7 @@ struct VariantPlanner {
         collectVariants(of: models)
         if models.contains(where: { !$0.isControl }) { warnings = testSetSettings.warnings }
         warnings += models.flatMap(\.planned.warnings).uniqued()
-        let retrained = RetrainedAblation(variants)
+        let retrained = RetrainedAblation(variants.separatingTrainings)
         variants = retrained.variants
         warnings += retrained.warnings
         nameUnusedSettings(of: models)
@@ -131,7 +131,9 @@ struct VariantPlanner {
             return try CustomFactory(choice, settings: settings, configuration, resolver)
         }
         var bundled = BundledFactory(
-            type, setup, weights: weights, standsInForOfficial: resolver.hasStandInGenerators)
+            type, setup, weights: weights,
+            otherWeights: SettingResolver(configuration).otherWeights(of: choice, before: weights),
+            standsInForOfficial: resolver.hasStandInGenerators)
         guard choice.bundled == nil else { return bundled }
         bundled.setup.runsAuthorsCode = true
         let ownSettings = settings.filter { !bundled.settingNames.contains($0.name) }

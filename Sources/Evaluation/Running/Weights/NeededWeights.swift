@@ -50,7 +50,10 @@ package struct NeededWeights: Sendable {
                 for generator in configuration.generators {
                     for options in settings.firstFrameOptions(of: generator) {
                         for choice in settings.weights(of: generator, otherwise: weights) {
-                            add(generator.original?.id ?? generator.id, weights: choice, options: options)
+                            add(
+                                generator.original?.id ?? generator.id, weights: choice,
+                                beside: settings.otherWeights(of: generator, before: weights),
+                                options: options)
                         }
                     }
                 }
@@ -75,7 +78,7 @@ package struct NeededWeights: Sendable {
         locator: WeightLocator = .standard
     ) {
         self.locator = locator
-        add(id, weights: weights, options: options)
+        add(id, weights: weights, beside: .official, options: options)
     }
 
     /// The published lists of prompts that runs name. No plan can be made without them.
@@ -148,9 +151,15 @@ package struct NeededWeights: Sendable {
     package var hasArrivals: Bool { needs.contains { locator.officialFile(for: $0.file) != nil } }
 
     /// Networks that nobody has published weights of are no files to fetch.
-    private mutating func add(_ generator: String, weights: String, options: GeneratorOptionValues) {
+    private mutating func add(
+        _ generator: String, weights: String, beside others: WeightChoice, options: GeneratorOptionValues
+    ) {
+        // Weights that cannot be used need nothing. Planning reports them.
         let models = try? GeneratorRegistry.models(
-            of: generator, weights: WeightChoice(weights), options: options)
+            of: generator,
+            weights: GeneratorRegistry.completing(
+                WeightChoice(weights), of: generator, with: others, locator: locator),
+            options: options)
         for model in models ?? [] where model.weights.includesOfficial { add(model) }
     }
 

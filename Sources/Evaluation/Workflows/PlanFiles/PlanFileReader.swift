@@ -1,4 +1,5 @@
 import Benchmarks
+import Checkpoints
 import Files
 import Foundation
 import Generators
@@ -319,7 +320,7 @@ extension PlanFileReader {
         var protocols: [Placed<String?>] = []
     }
 
-    /// Ids of generators, files that `i2vbench import` wrote, manifests, folders and patterns; either as a word or as a record of fields.
+    /// Ids of generators, checkpoints, files that `i2vbench import` wrote, manifests, folders and patterns; either as a word or as a record of fields.
     private func readModels(_ fields: PlanFileFields) -> Models {
         guard let nodes = fields.entries("models", of: "model") else {
             return Models(generators: [generator(ConsistI2VGenerator.id, at: fields.line, nil)])
@@ -328,6 +329,7 @@ extension PlanFileReader {
         var importedModels: [Imported] = []
         var folders: [String] = []
         var protocols: [Placed<String?>] = []
+        var checkpointEntries: [CheckpointEntry] = []
         for node in nodes {
             guard node.value.isNamed else {
                 problems.add(
@@ -355,6 +357,19 @@ extension PlanFileReader {
                 imported(id, ownFields, &importedModels)
             } else if GeneratorRegistry.ids.contains(id.value) {
                 generators.append(generator(id.value, at: id.line, ownFields))
+            } else if case let checkpoints = TrainingCheckpoint.all(named: path(id.value)),
+                !checkpoints.isEmpty
+            {
+                if let weights = ownFields?.node("weights") {
+                    problems.add(
+                        "models: “\(id.value)” is a checkpoint, which takes no “weights”; remove it",
+                        at: weights.line)
+                }
+                checkpointEntries.append(
+                    CheckpointEntry(
+                        checkpoints: checkpoints,
+                        generator: generator(ConsistI2VGenerator.id, at: id.line, ownFields),
+                        position: generators.count))
             } else if let program = program(id.value) {
                 generators.append(generator(program, at: id.line, ownFields))
             } else if let known = GeneratorRegistry.ids.spelt(like: id.value) {
@@ -368,6 +383,7 @@ extension PlanFileReader {
                 problems.addUnknown("model", id.value, known, at: id.line)
             }
         }
+        addTrainings(of: checkpointEntries, to: &generators)
         nameByDifferences(&generators)
         let choices = generators.map(\.choice)
         for index in generators.indices { generators[index].choice = choices[index].named(beside: choices) }

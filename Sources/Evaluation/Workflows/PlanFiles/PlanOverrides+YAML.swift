@@ -1,4 +1,5 @@
 import Benchmarks
+import Checkpoints
 import Files
 import Generators
 import Harness
@@ -13,7 +14,9 @@ extension PlanOverrides {
     func choosingEntries(of plan: Node, testSetRegistry: TestSetRegistry) throws -> Node {
         guard var fields = plan.mapping else { return plan }
         if !generators.isEmpty {
-            let models = generators.map { PathKind(at: $0) == .file ? Self.fullPath($0) : $0 }
+            let models = generators.map {
+                PathKind(at: $0) == .file || Self.namesCheckpoints($0) ? Self.fullPath($0) : $0
+            }
             fields.set("models", Node(models.map { Node($0) }))
         }
         if let ablations { fields.replaceEverywhere("ablations", with: Node(ablations)) }
@@ -70,7 +73,11 @@ extension PlanOverrides {
 
     private var hasCustomGenerator: Bool {
         let builtIn = GeneratorRegistry.ids + [ChosenGenerator.smallModel]
-        return generators.contains { builtIn.spelt(like: $0) == nil }
+        return generators.contains { builtIn.spelt(like: $0) == nil && !Self.namesCheckpoints($0) }
+    }
+
+    private static func namesCheckpoints(_ model: String) -> Bool {
+        !GeneratorRegistry.ids.contains(model) && !TrainingCheckpoint.all(named: fullPath(model)).isEmpty
     }
 
     /// The plan with the keys of the command line. `MergedSettings` writes the settings of models.

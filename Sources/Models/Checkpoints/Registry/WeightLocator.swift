@@ -107,17 +107,12 @@ public struct WeightLocator: Sendable {
     /// - Throws: `CheckpointError.malformed` for a run that has only intermediate checkpoints.
     private static func finalModel(ofTrainingRun path: String) throws -> String? {
         if PathKind(at: path + "/final_checkpoint") == .folder { return path + "/final_checkpoint" }
-        let checkpoints = [path, path + "/checkpoints"].flatMap { folder in
-            ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).map { "\(folder)/\($0)" }
-        }.filter {
-            ($0 as NSString).lastPathComponent.hasPrefix("checkpoint-")
-                && PathKind(at: $0 + "/unet") == .folder
-        }
-        guard checkpoints.count > 1 else { return checkpoints.first }
-        let last = checkpoints.max { ($0.count, $0) < ($1.count, $1) } ?? path
+        guard TrainingCheckpoint(path) == nil else { return nil }
+        let checkpoints = TrainingCheckpoint.all(at: [path])
+        guard checkpoints.count > 1, let last = checkpoints.last else { return checkpoints.first?.path }
         throw CheckpointError.malformed(
             file: path, expected: "one model", found: "a training run with \(checkpoints.count) checkpoints",
-            advice: "Name one of them with the model that supplies the rest, such as \(last),official.")
+            advice: "Name one of them, such as \(last.path), or sweep them all with --model \(path).")
     }
 
     /// Path of a published file in one of the caches; nil if it is missing. The user's own copy comes first.

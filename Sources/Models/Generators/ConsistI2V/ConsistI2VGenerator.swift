@@ -38,7 +38,7 @@ package struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchG
     }
 
     private static func settings(of model: ConsistI2VModel, _ setup: GeneratorSetup) -> ConsistI2VSettings {
-        if model.isSmall { return .forSmallModel(setup) }
+        if model.isSmall { return .forSmallModel(setup, trainedSize: model.training?.sizeOptions ?? [:]) }
         let isDemoSize = model.isDemoSizeWithAnyConditioning
         var setup = setup
         setup.prescribed.merge(model.trainedOptions) { _, trained in trained }
@@ -339,7 +339,7 @@ extension ConsistI2VModel {
         return GeneratorOptionValues([
             "noise": training.noise.map { .text($0.rawValue) }, "alpha": training.alpha.map { .number($0) },
             "frames": .integer(configuration.unet.frames),
-        ])
+        ]).merging(training.sizeOptions) { $1 }
     }
 
     /// A demo model that was trained without a component keeps the demo's settings, so that the two can be compared.

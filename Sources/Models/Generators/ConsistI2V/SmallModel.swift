@@ -8,9 +8,10 @@ extension ConsistI2VModel {
 
     /// Like `open`, but `small` is this model instead of the demo's.
     static func openIncludingSmall(_ setup: GeneratorSetup) throws -> ConsistI2VModel {
-        let sources = try setup.locator.sources(of: Component.allCases.map(network), in: setup.weights)
-        guard setup.weights.prefersSmall, sources.allSatisfy({ $0 == .demo }) else {
-            return try open(setup.weights, size: setup.size ?? .full, locator: setup.locator)
+        let weights = try completing(setup.weights, with: .official, locator: setup.locator)
+        let sources = try setup.locator.sources(of: Component.allCases.map(network), in: weights)
+        guard weights.prefersSmall, sources.allSatisfy({ $0 == .demo }) else {
+            return try open(weights, size: setup.size ?? .full, locator: setup.locator)
         }
         return try ConsistI2VModel(smallConfiguration.get()) { component in
             let folder = resource("\(smallFolder)/\(component.rawValue)").path
@@ -36,7 +37,11 @@ extension ConsistI2VSettings {
     private static let smallSides = [smallSide, smallSide / 2]
 
     /// The small model's own size and sampler go before those of a test set, and the user's options before both.
-    static func forSmallModel(_ setup: GeneratorSetup) -> ConsistI2VSettings {
+    ///
+    /// - Parameter trainedSize: that of a user's training of this model.
+    static func forSmallModel(_ setup: GeneratorSetup, trainedSize: GeneratorOptionValues)
+        -> ConsistI2VSettings
+    {
         var settings = ConsistI2VSettings()
         settings.width = smallSide
         settings.height = smallSide
@@ -45,7 +50,7 @@ extension ConsistI2VSettings {
         settings.textGuidance = 1
 
         var setup = setup
-        setup.prescribed = setup.prescribed.filter { $0.key == "frame-stride" }
+        setup.prescribed = setup.prescribed.filter { $0.key == "frame-stride" }.merging(trainedSize) { $1 }
         return setup.settings(over: settings, isDemoSize: true)
     }
 

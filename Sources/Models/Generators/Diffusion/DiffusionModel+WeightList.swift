@@ -70,8 +70,8 @@ extension DiffusionModel {
         }
         guard let own = paths.first, scheduleSource != own else { return warnings }
         return warnings + [
-            "\(own) has no noise schedule (scheduler/, or config.yaml of its training run), so that of "
-                + "\(scheduleSource?.description ?? "the official model") is used"
+            "the checkpoint has no noise schedule (scheduler/, or config.yaml of its training run), so that of "
+                + "\(scheduleSource?.description.fileName ?? "the official model") is used"
         ]
     }
 
@@ -97,7 +97,7 @@ extension DiffusionModel {
         return file.deletingLastPathComponent().path
     }
 
-    private static func read<Value: Decodable>(_ path: String, into value: inout Value) throws {
+    static func read<Value: Decodable>(_ path: String, into value: inout Value) throws {
         if PathKind(at: path) == .file { value = try ModelFolder.decode(path) }
     }
 }

@@ -317,12 +317,19 @@ extension DiffusionModel {
             training: unet?.training)
     }
 
+    /// Whether the VAE and the text encoder have the sizes that the U-Net expects.
+    static func fits(_ configuration: Configuration) -> Bool {
+        let unet = configuration.unet.unet
+        return unet.outChannels == configuration.autoencoder.latentChannels
+            && unet.crossAttentionDim == configuration.textEncoder.hiddenSize
+    }
+
     /// - Parameter origins: where the components come from, if not all from `place`.
     static func checkFit(of configuration: Configuration, place: String, origins: String = "") throws {
         let unet = configuration.unet.unet
         let latentChannels = configuration.autoencoder.latentChannels
         let textWidth = configuration.textEncoder.hiddenSize
-        if unet.outChannels == latentChannels, unet.crossAttentionDim == textWidth { return }
+        if fits(configuration) { return }
         throw GeneratorError.modelFile(
             path: place,
             expected: "\(unet.outChannels) latent channels and text features of width "
@@ -356,19 +363,21 @@ struct ModelFolder {
     ///
     /// - Parameter given: the path that the user wrote; nil for official weights.
     init(holding unet: URL, givenAs given: String? = nil) throws {
-        let component = unet.deletingLastPathComponent()
-        let model = component.deletingLastPathComponent().path
-        let isInModel = component.lastPathComponent.hasPrefix(DiffusionComponent.unet.rawValue)
-        let hasOthers = ["vae", "text_encoder"].contains { PathKind(at: "\(model)/\($0)") == .folder }
-        guard isInModel, hasOthers || given == nil else {
+        guard given == nil || Self.hasOtherParts(beside: unet) else {
             throw GeneratorError.modelFile(
                 path: given ?? unet.path,
                 expected: "a folder with unet, vae, text_encoder, tokenizer and scheduler",
-                found: isInModel ? "a U-Net alone" : "a single weight file",
-                advice: given.map { "Add the model that supplies the rest, such as \($0),official." }
-                    ?? Self.advice)
+                found: "a U-Net alone",
+                advice: "Add the model that supplies the rest, such as \(given ?? unet.path),official.")
         }
-        try self.init(model)
+        try self.init(unet.path.parentFolder.parentFolder)
+    }
+
+    /// Whether a U-Net's file lies in a model folder that has more than a U-Net.
+    static func hasOtherParts(beside unet: URL) -> Bool {
+        let component = unet.path.parentFolder
+        return component.fileName.hasPrefix(DiffusionComponent.unet.rawValue)
+            && ["vae", "text_encoder"].contains { PathKind(at: "\(component.parentFolder)/\($0)") == .folder }
     }
 
     private static let advice =

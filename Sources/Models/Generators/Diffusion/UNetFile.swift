@@ -54,16 +54,18 @@ struct UNetFile {
     }
 
     var training: TrainingSettings {
-        let blocks = trainingFiles.lazy.compactMap(FileManager.default.contents).compactMap {
-            Self.block("unet_additional_kwargs:", in: $0)
+        for file in trainingFiles { FileDigests.current.see(file) }
+        let contents = trainingFiles.compactMap(FileManager.default.contents)
+        func block(_ key: String) -> String {
+            contents.lazy.compactMap { Self.block(key, in: $0) }.first ?? ""
         }
-        return TrainingSettings(block: blocks.first ?? "")
+        return TrainingSettings(unet: block("unet_additional_kwargs:"), data: block("train_data:"))
     }
 
     var warnings: [String] {
         let isChosen = URL(fileURLWithPath: given).standardizedFileURL.path.hasPrefix(path.parentFolder)
         guard !isChosen, PathKind(at: modelFolder + "/unet_ema") == .folder else { return [] }
-        return ["\(given): the weights in unet/ are used; for their moving average, name the folder unet_ema"]
+        return ["the weights in unet/ are used; for their moving average, name the folder unet_ema"]
     }
 
     private static let scheduleKey = "noise_scheduler_kwargs:"
@@ -120,16 +122,28 @@ struct UNetFile {
     }
 }
 
-/// What the configuration of a training run says about its initial noise.
+/// What the configuration of a training run says about its initial noise and the size of its videos.
 package struct TrainingSettings: Sendable {
     let noise: InitialNoise?
     let alpha: Double?
+    /// The options `height` and `width`; empty if the size is unknown.
+    let sizeOptions: GeneratorOptionValues
 
-    /// - Parameter block: the run's `unet_additional_kwargs`.
-    fileprivate init(block: String) {
-        let method = block.firstMatch(of: #/\bnoise_sampling_method:[ "']*(?:pyoco_)?([a-z]+)/#)
-        let strength = block.firstMatch(of: #/\bnoise_alpha: *([0-9.eE+-]+)/#)
+    /// - Parameters:
+    ///   - unet: the run's `unet_additional_kwargs`.
+    ///   - data: its `train_data`.
+    fileprivate init(unet: String, data: String) {
+        let method = unet.firstMatch(of: #/\bnoise_sampling_method:[ "']*(?:pyoco_)?([a-z]+)/#)
+        let strength = unet.firstMatch(of: #/\bnoise_alpha: *([0-9.eE+-]+)/#)
         noise = method.flatMap { InitialNoise(rawValue: String($0.1)) }
         alpha = strength.flatMap { Double($0.1) }
+
+        // The size is one number, or a list of height and width in either of YAML's styles.
+        let size = data.firstMatch(of: #/\bsample_size:(?:\s*!!\S+)?[\s\[-]*([0-9]+)(?:\s*[,-]\s*([0-9]+))?/#)
+        let height = size.flatMap { Int($0.1) }
+        let width = size?.2.flatMap { Int($0) } ?? height
+        sizeOptions = GeneratorOptionValues([
+            "height": height.map { .integer($0) }, "width": width.map { .integer($0) },
+        ])
     }
 }

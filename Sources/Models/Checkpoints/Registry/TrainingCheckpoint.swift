@@ -1,0 +1,105 @@
+import Files
+import Foundation
+import Hashing
+
+/// A U-Net that ConsistI2V's training script has saved.
+///
+/// A training's folder has `config.yaml`, `checkpoints/checkpoint-N` with `unet` and perhaps `unet_ema`, and at the end
+/// `final_checkpoint` with all parts of the model.
+package struct TrainingCheckpoint: Sendable, Hashable {
+    /// The path that names it as weights.
+    package let path: String
+    /// The folder that has its `unet` or `unet_ema`.
+    package let folder: String
+    /// Whether it is the moving average in `unet_ema`.
+    package let isAverage: Bool
+
+    private static let unet = "unet"
+    private static let average = "unet_ema"
+    private static let stepsFolder = "checkpoints"
+
+    /// Returns nil unless the path is a folder `unet` or `unet_ema`, a file in one, or a folder that has a `unet`.
+    package init?(_ given: String) {
+        let path = URL(fileURLWithPath: given).standardizedFileURL.path
+        let component = PathKind(at: path) == .file ? path.parentFolder : path
+        if [Self.unet, Self.average].contains(component.fileName), PathKind(at: component) == .folder {
+            self.init(
+                path: path, folder: component.parentFolder, isAverage: component.fileName == Self.average)
+        } else if PathKind(at: "\(path)/\(Self.unet)") == .folder {
+            self.init(path: path, folder: path, isAverage: false)
+        } else {
+            return nil
+        }
+    }
+
+    private init(path: String, folder: String, isAverage: Bool) {
+        self.path = path
+        self.folder = folder
+        self.isAverage = isAverage
+    }
+
+    /// `checkpoint-2000` or `final_checkpoint`
+    package var name: String { folder.fileName }
+
+    /// Its place in the order of the training; nil if its name has no step.
+    package var position: Double? { VariantSetting.position(ofCheckpoint: name) }
+
+    /// The folder of its training. A model whose name has no step stands alone, and is its own training.
+    package var training: String {
+        guard position != nil else { return folder }
+        let parent = folder.parentFolder
+        return parent.fileName == Self.stepsFolder ? parent.parentFolder : parent
+    }
+
+    /// The moving averages of a training are a series of their own.
+    package var series: String { training + (isAverage ? " EMA" : "") }
+
+    /// The finished model of its training, which may not exist yet.
+    package var finalModel: String { "\(training)/\(VariantSetting.finalCheckpoint)" }
+
+    /// Whether the training has finished writing it. A file that is cut short does not open.
+    package var isComplete: Bool {
+        var parts = [path == folder ? "\(folder)/\(Self.unet)" : path]
+        // A finished model is written part by part, beginning with its VAE.
+        if name == VariantSetting.finalCheckpoint, PathKind(at: folder + "/vae") == .folder {
+            parts += [folder + "/vae", folder + "/text_encoder"]
+        }
+        return parts.allSatisfy { part in
+            FileDigests.current.see(part)
+            return (try? Checkpoint.open(part)) != nil
+        }
+    }
+
+    /// The checkpoints among some paths, and those in the trainings among them. Each training is in the order of its steps.
+    ///
+    /// A folder that is named like a checkpoint but has no U-Net yet is included if it lies beside one that has.
+    package static func all(at paths: [String]) -> [TrainingCheckpoint] {
+        let places = paths.flatMap { TrainingCheckpoint($0) == nil ? [$0] + contents(ofTraining: $0) : [$0] }
+        let trainings = Set(places.compactMap { TrainingCheckpoint($0)?.training })
+        let found = places.compactMap { place -> TrainingCheckpoint? in
+            if let checkpoint = TrainingCheckpoint(place) { return checkpoint }
+            let begun = TrainingCheckpoint(path: place, folder: place, isAverage: false)
+            return isNamedByScript(place) && trainings.contains(begun.training) ? begun : nil
+        }
+        return found.uniqued().grouped(by: \.series).flatMap { series in
+            series.sorted { $0.position ?? 0 < $1.position ?? 0 }
+        }
+    }
+
+    /// The folders in a training that may be checkpoints.
+    private static func contents(ofTraining path: String) -> [String] {
+        let folders = [path, "\(path)/\(stepsFolder)"].flatMap { folder -> [String] in
+            FileDigests.current.see(folder)
+            let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+            return names.sorted().map { "\(folder)/\($0)" }
+        }
+        return folders.filter(isNamedByScript)
+    }
+
+    private static func isNamedByScript(_ path: String) -> Bool {
+        let name = path.fileName
+        let hasName =
+            name == VariantSetting.finalCheckpoint || name.wholeMatch(of: #/checkpoint-[0-9]+/#) != nil
+        return hasName && PathKind(at: path) == .folder
+    }
+}

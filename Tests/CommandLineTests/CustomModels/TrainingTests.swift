@@ -1,0 +1,151 @@
+import Checkpoints
+import Foundation
+import Tensor
+import TestSupport
+import Testing
+
+/// Trainings in the layout of the authors' script, made from the demo model.
+@Suite("A training is a model", .slow)
+struct TrainingTests {
+    private let clips: ClipsProject
+    private let demo: String
+    private static let file = "diffusion_pytorch_model.safetensors"
+    private let quick = "--steps 1 --frames 2 --metrics flicker --offline"
+
+    private var project: Project { clips.project }
+
+    init() throws {
+        clips = try ClipsProject(samples: 1)
+        demo = try Tool.resources(of: "Generators") + "/Resources/demo"
+    }
+
+    /// Writes a U-Net that differs from those of other steps.
+    private func save(step: Int, of training: String, in component: String = "unet") throws {
+        let folder = "\(training)/checkpoints/checkpoint-\(step)/\(component)"
+        try project.write(
+            String(contentsOfFile: demo + "/unet/config.json", encoding: .utf8), to: folder + "/config.json")
+        let unet = try Checkpoint.open(demo + "/unet")
+        let entries = try unet.weights.map { weight in
+            let tensor = try unet.tensor(weight.name)
+            return SafetensorsEntry(
+                weight.name,
+                weight.name == "conv_out.bias" ? tensor.mapped { $0 + Float(step) / 1e4 } : tensor)
+        }
+        try SafetensorsWriter.write(entries, to: project.path("\(folder)/\(Self.file)"))
+    }
+
+    private func finish(_ training: String) throws {
+        try FileManager.default.copyItem(atPath: demo, toPath: project.path("\(training)/final_checkpoint"))
+    }
+
+    private func levels(in folder: String = "out") throws -> [String] {
+        try clips.column(
+            """
+            SELECT level FROM variant_settings JOIN variants USING (run, variant)
+            WHERE setting = 'generator-weights' AND run = (SELECT max(run) FROM variants) ORDER BY position
+            """, in: folder)
+    }
+
+    @Test func aRepeatedCommandFollowsTheTraining() throws {
+        let sweep = "sweep clips --model ft --weights demo \(quick) --out out"
+        for step in [1000, 500] { try save(step: step, of: "ft") }
+        try project.write(Data(count: 100), to: "ft/checkpoints/checkpoint-1500/unet/\(Self.file)")
+        #expect(try clips.run(sweep).errors.contains("checkpoint-1500"))
+        #expect(try levels() == ["checkpoint-500", "checkpoint-1000"])
+
+        try save(step: 1500, of: "ft")
+        try finish("ft")
+        #expect(try clips.run(sweep).errors.contains("Generated 2 videos"))
+        #expect(try levels() == ["checkpoint-500", "checkpoint-1000", "checkpoint-1500", "final_checkpoint"])
+
+        #expect(try clips.run("report out --table checkpoints").output.contains("final_checkpoint"))
+        #expect(try project.text("out/assets/first-page.svg").contains(">final<"))
+        try clips.run("report out --out page.md")
+        let page = try project.text("page.md")
+        #expect(page.contains(#/ft: checkpoint-500 \([0-9a-f]{8}\)/#))
+        #expect(!page.contains(project.path("ft")))
+    }
+
+    @Test func everyWayToNameCheckpointsSharesTheirVideos() throws {
+        for step in [500, 1000, 2000] { try save(step: step, of: "ft") }
+        try finish("ft")
+        let first = "ft/checkpoints/checkpoint-500"
+        let second = "ft/checkpoints/checkpoint-1000"
+        try clips.run("sweep clips --model \(second),\(first) \(quick) --out out")
+        try project.write(
+            "{test_sets: [clips], models: ['ft/checkpoints/checkpoint-[15]*']}", to: "plan.yaml")
+        for source in [
+            "plan.yaml", "clips --vary generator-weights=\(first),\(second)",
+            "clips --vary generator-weights=\(first)\\,ft/final_checkpoint,\(second)\\,ft/final_checkpoint",
+        ] {
+            #expect(
+                try clips.run("sweep \(source) \(quick) --out out").errors.contains("Generated 0 videos"),
+                "\(source)")
+            #expect(try levels() == ["checkpoint-500", "checkpoint-1000"], "\(source)")
+        }
+        try clips.run("ablate clips --model \(first) \(quick) --out ablation")
+        #expect(try clips.scores(in: "ablation").count == 4)
+    }
+
+    @Test func twoTrainingsAreTwoModels() throws {
+        for step in [500, 1000] {
+            try save(step: step, of: "a")
+            try save(step: step + 1, of: "b", in: "unet_ema")
+        }
+        let listed =
+            ["a/checkpoints/checkpoint-500", "a/checkpoints/checkpoint-1000"]
+            + [501, 1001].map { "b/checkpoints/checkpoint-\($0)/unet_ema" }
+        for models in [
+            "--model a,b/checkpoints/*/unet_ema", "--vary generator-weights=" + listed.joined(separator: ","),
+        ] {
+            let shown = try clips.run("sweep clips \(models) --weights demo \(quick) --dry-run").output
+            #expect(shown.contains("model (a, b EMA)"), "\(shown)")
+        }
+    }
+
+    @Test func aLoneUNetWithoutAFittingModelSaysWhatToAdd() throws {
+        try save(step: 500, of: "ft")
+        try FileManager.default.copyItem(atPath: demo, toPath: project.path("base"))
+        let sweep = "sweep clips --model ft \(quick) --dry-run"
+        #expect(try clips.run(sweep, status: 65).errors.contains("--weights MODEL,official"))
+        #expect(try clips.run(sweep + " --weights base,official").output.contains("text encoder from base"))
+    }
+
+    @Test(arguments: [
+        ("32", "", "32×32"), ("[32, 64]", "", "64×32"), ("\n  - 32\n  - 64", "", "64×32"),
+        ("32", " --width 96", "96×32"),
+    ])
+    func aCheckpointRunsAtTheSizeOfItsTraining(size: String, options: String, expected: String) throws {
+        try save(step: 500, of: "ft")
+        try project.write(
+            "train_data:\n  sample_size: \(size)\n  sample_n_frames: 16\n", to: "ft/config.yaml")
+        let shown = try clips.run("sweep clips --model ft --weights demo \(quick) --dry-run" + options).output
+        #expect(shown.contains(expected), "\(shown)")
+    }
+
+    @Test func aProtocolThatDiffersFromTheTrainingIsNamed() throws {
+        try save(step: 500, of: "ft")
+        try project.write("train_data: {sample_size: 32}", to: "ft/config.yaml")
+        let sweep = "sweep demo --limit 1 --model ft \(quick) --dry-run"
+        let advice = "--width 64 --height 64"
+        #expect(try clips.run(sweep).output.contains(advice))
+        #expect(try !clips.run("\(sweep) \(advice)").output.contains(advice))
+    }
+
+    @Test func theDefaultAmongTheLevelsIsTheBaseline() throws {
+        func baselines(_ options: String) throws -> Set<String> {
+            try clips.run("sweep clips --weights demo \(quick) --out out \(options)")
+            let report =
+                try JSONSerialization.jsonObject(with: Data(project.text("out/report.json").utf8))
+                as? [String: Any]
+            return Set(
+                (report?["comparisons"] as? [[String: Any]] ?? []).compactMap { $0["baseline"] as? String })
+        }
+        let standard = "ConsistI2V (tau 850)"
+        #expect(try baselines("--vary tau=700,800,850").contains(standard))
+        #expect(try project.text("out/report.md").contains("850 (default)"))
+        #expect(try !baselines("--vary tau=700,800,850 --baseline 700").contains(standard))
+        #expect(try baselines("--vary tau=700,800") == ["ConsistI2V (tau 700)"])
+        #expect(try !project.text("out/report.md").contains("(default)"))
+    }
+}
