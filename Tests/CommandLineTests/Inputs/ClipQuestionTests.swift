@@ -76,6 +76,29 @@ struct ClipQuestionTests {
         expectPerfect(try model.results("\(score) \(output.answer)"))
     }
 
+    /// Tiles that move by a pixel look equal in two neighbouring frames, on the points at which timings are searched. If the
+    /// real video has every frame twice, two offsets fit whole frames too.
+    @Test(arguments: [(1, "--reference-offset 3"), (2, "--reference-offset N")])
+    func noOffsetIsNamedThatWasATie(copies: Int, advice: String) throws {
+        let model = try PerfectModel(scenes: [])
+        for sample in 0..<2 {
+            let real = (0..<35).map { number -> RGBImage in
+                let pixels = (0..<32 * 64 * 3).map { index -> UInt8 in
+                    let tile = (index / 3 % 64 + 64 - number / copies) / 8 + 20 * (index / 192 / 8)
+                    let cause = 3 * tile + index % 3 + 250 * sample
+                    return UInt8(30 + cause * cause % 157)
+                }
+                return RGBImage(width: 64, height: 32, pixels: pixels)
+            }
+            try model.write(real, to: "real/\(sample).mkv")
+            try model.write(stride(from: 3, to: 35, by: 2).map { real[$0] }, to: "made/\(sample).mkv")
+        }
+        let score = "score made --reference real --metrics psnr"
+        #expect(try errors(of: score, in: model, status: 64).contains(advice))
+        let answer = "--reference-stride 2 \(advice.replacing("N", with: "3"))"
+        #expect(try model.results("\(score) \(answer)").summary("psnr", of: "videos").mean == 100)
+    }
+
     @Test(arguments: [outputs[0], outputs[2], outputs[5], outputs[7]]) func aScriptWithoutAStride(
         _ output: Output
     ) throws {

@@ -10,8 +10,14 @@ enum ClipQuestion: Sendable, Hashable {
             case byTime
         }
 
+        enum Offset: Sendable, Hashable {
+            case frames(Int)
+            /// It is not the current one, but several fit equally well.
+            case tied
+        }
+
         var stride: Stride?
-        var offset: Int?
+        var offset: Offset?
         var needsMatchedLength = false
     }
 
@@ -76,7 +82,7 @@ extension ClipQuestion {
         if first.plan.isStrideStated || 2 * onlyShifted > objecting.count { fit.stride = nil }
         var current = Fit()
         if fit.stride != nil { current.stride = Fit.Stride(of: moving.map(\.pace)) }
-        if fit.offset != nil { current.offset = first.current.offset }
+        if fit.offset != nil { current.offset = .frames(first.current.offset) }
         return current == Fit() ? nil : .otherTiming(fit, current: current)
     }
 
@@ -114,8 +120,12 @@ extension ClipQuestion.Fit {
             return nil
         }
 
-        let commonOffset = timings.map(\.offset).commonest
-        offset = commonOffset == witnesses[0].current.offset ? nil : commonOffset
+        let decided = witnesses.filter { !$0.evidence.isOffsetTied }.compactMap(\.evidence.timing?.offset)
+        if let commonOffset = decided.commonest {
+            offset = commonOffset == witnesses[0].current.offset ? nil : .frames(commonOffset)
+        } else {
+            offset = .tied
+        }
         needsMatchedLength = !matchesLength && witnesses.contains(where: \.evidence.outlastsReference)
     }
 }
@@ -198,7 +208,11 @@ extension ClipQuestion.Fit {
         case .byTime: parts.append("equal times")
         case nil: break
         }
-        if let offset { parts.append("offset \(offset)") }
+        switch offset {
+        case .frames(let number): parts.append("offset \(number)")
+        case .tied: parts.append("one of several offsets")
+        case nil: break
+        }
         return parts.joined(separator: " and ")
     }
 
@@ -210,7 +224,11 @@ extension ClipQuestion.Fit {
         case .byTime: options.append(ClipQuestion.option(.align, "time", names))
         case nil: break
         }
-        if let offset { options.append(ClipQuestion.option(.referenceOffset, "\(offset)", names)) }
+        switch offset {
+        case .frames(let number): options.append(ClipQuestion.option(.referenceOffset, "\(number)", names))
+        case .tied: options.append(ClipQuestion.option(.referenceOffset, "N", names))
+        case nil: break
+        }
         if needsMatchedLength { options.append("--match-length") }
         return options.joined(separator: " ")
     }

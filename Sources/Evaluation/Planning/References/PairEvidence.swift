@@ -8,6 +8,8 @@ struct PairEvidence: Codable {
     private(set) var hasMotion = false
     /// Counted from the input image; nil unless the frames clearly have one.
     private(set) var timing: FrameTiming?
+    /// Whether not even whole frames tell the offset of that timing from another.
+    private(set) var isOffsetTied = false
     /// Whether the real video ends before the video does at that timing.
     private(set) var outlastsReference = false
     /// The numbers of frames at each end that are copies of the real ones.
@@ -15,34 +17,38 @@ struct PairEvidence: Codable {
     private(set) var trailingCopies: Int?
 
     private enum CodingKeys: String, CodingKey {
-        case hasMotion, timing, outlastsReference, leadingCopies, trailingCopies
+        case hasMotion, timing, isOffsetTied, outlastsReference, leadingCopies, trailingCopies
     }
 
     /// Cost: decodes the video, and the real one at least as far as `TimingSearch` looks.
     ///
     /// - Parameter rateRatio: that of the real video to the video's; nil if it is unknown.
     fileprivate init(
-        of path: String, _ view: FrameView, clip: ClipSpec, real reader: ClipReader, rateRatio: Double?
+        of path: String, _ view: FrameView, clip: ClipSpec, rateRatio: Double?,
+        openReal: () throws -> ClipReader
     )
         throws
     {
         let video = try VideoReader(path: path)
         guard !video.properties.traits.contains(.setOfImages) else { return }
-        var first: RGBImage?
+        var leading: [RGBImage] = []
         var frames: [PixelGrid] = []
         while let whole = try video.next() {
             let frame = try view.frames([whole], from: frames.count, of: path)[0]
-            first = first ?? frame
+            if leading.count < TimingSearch.frames { leading.append(frame) }
             frames.append(PixelGrid(frame))
         }
-        guard let first else { return }
+        guard let first = leading.first else { return }
 
         let pairing = clip.pairing
         let start = max(0, pairing.offset)
         let searched = start..<start + TimingSearch.realFrames
         let partners = frames.indices.map(pairing.referenceFrame)
-        let real = try Self.grids(
-            Set(searched).union(partners.compactMap(\.self)), of: clip, reader, like: first)
+        let reader = try openReal()
+        var real: [Int: PixelGrid] = [:]
+        try Self.read(Set(searched).union(partners.compactMap(\.self)), of: clip, reader, like: first) {
+            real[$0] = PixelGrid($1)
+        }
         guard real[start] != nil else { return }
 
         var copies = CopySearch()
@@ -65,27 +71,60 @@ struct PairEvidence: Codable {
         hasMotion = search.hasMotion
         let expected = FrameTiming(stride: pairing.step, offset: pairing.offset - start)
         timing = search.timing(expecting: expected, likelyStrides: likelyStrides)
+        if let found = timing, found != expected {
+            let tied = search.offsets(tiedWith: found).map {
+                FrameTiming(stride: found.stride, offset: start + $0)
+            }
+            let best = try Self.closest(of: tied, to: leading, clip, openReal).map { $0.offset - start }
+            if best.contains(expected.offset) {
+                timing?.offset = expected.offset
+            } else if best.count == 1 {
+                timing?.offset = best[0]
+            } else {
+                isOffsetTied = true
+            }
+        }
         timing?.offset += start
         if let timing, let length { outlastsReference = timing.position(ofFrame: frames.count - 1) >= length }
     }
 
-    /// The real frames of these numbers that exist, cut like the video's first frame.
-    private static func grids(
-        _ numbers: Set<Int>, of clip: ClipSpec, _ reader: ClipReader, like first: RGBImage
-    )
-        throws -> [Int: PixelGrid]
-    {
+    /// The timings at which whole frames are closest to the real ones. There are several if their errors are within a percent.
+    private static func closest(
+        of timings: [FrameTiming], to frames: [RGBImage], _ clip: ClipSpec,
+        _ openReal: () throws -> ClipReader
+    ) throws -> [FrameTiming] {
+        guard timings.count > 1 else { return timings }
+        let positions = timings.map { timing in frames.indices.map(timing.position(ofFrame:)) }
+        // By the index of the frame, then by that of the timing.
+        var errors: [Int: [Int: Double]] = [:]
+        let wanted = Set(positions.joined().filter { $0 >= 0 })
+        try read(wanted, of: clip, openReal(), like: frames[0]) { number, real in
+            for (timing, ownPositions) in positions.enumerated() {
+                for frame in frames.indices where ownPositions[frame] == number {
+                    errors[frame, default: [:]][timing] = frames[frame].meanAbsoluteDifference(to: real)
+                }
+            }
+        }
+        let comparable = frames.indices.compactMap { errors[$0] }.filter { $0.count == timings.count }
+        let totals = timings.indices.map { timing in comparable.compactMap { $0[timing] }.reduce(0, +) }
+        let least = totals.min() ?? 0
+        return timings.indices.filter { totals[$0] <= 1.01 * least }.map { timings[$0] }
+    }
+
+    /// Hands over the real frames of these numbers that exist, cut like the video's first frame.
+    private static func read(
+        _ numbers: Set<Int>, of clip: ClipSpec, _ reader: ClipReader, like first: RGBImage,
+        take: (Int, RGBImage) -> Void
+    ) throws {
         var resampler = clip.resampler
-        var grids: [Int: PixelGrid] = [:]
         for number in numbers.sorted() {
             // Damage after the frames that are compared costs no score, so it must not hide the evidence either.
             guard let frame = try? reader.frame(clip.inputFrame + number) else { break }
             if resampler == .window(nil) {
                 resampler = .window(WindowMatch(first, real: frame).bestFits.first ?? .crop)
             }
-            grids[number] = PixelGrid(try resampler.resized(frame, to: .init(of: first)))
+            take(number, try resampler.resized(frame, to: .init(of: first)))
         }
-        return grids
     }
 }
 
@@ -101,9 +140,10 @@ extension VideoHeader.Reader {
             let pair = try? pairs.content(of: video, hash: view.content(content), clip: clip)
         else { return nil }
         let ratio = plan.rateRatio(for: video)
-        return try fact("timing in \(pair) at \(ratio ?? 0)", of: path, as: pair) {
-            try PairEvidence(
-                of: path, view, clip: clip, real: pairs.reader(of: clip, for: video), rateRatio: ratio)
+        return try fact("timing and ties in \(pair) at \(ratio ?? 0)", of: path, as: pair) {
+            try PairEvidence(of: path, view, clip: clip, rateRatio: ratio) {
+                try pairs.reader(of: clip, for: video)
+            }
         }
     }
 }

@@ -52,7 +52,7 @@ package struct TimingSearch {
         let scored = candidates(expected, likelyStrides).compactMap {
             timing -> (timing: FrameTiming, excess: Double)? in
             let compared = frames(coveredBy: timing)
-            guard compared.count >= max(3, (excess.count + 1) / 2) else { return nil }
+            guard compared.count >= fewestComparedFrames else { return nil }
             return (timing, meanExcess(of: timing, in: compared))
         }
         // Of timings that only noise tells apart, the simplest.
@@ -71,6 +71,21 @@ package struct TimingSearch {
             meanExcess(of: best.timing, in: shared), than: meanExcess(of: expected, in: shared))
         return isBetter ? best.timing : nil
     }
+
+    /// The offsets that fit about as well as that of a timing, which is among them.
+    ///
+    /// Where a scene moves by less than the distance between the compared points, neighbouring real frames look equal on them.
+    package func offsets(tiedWith timing: FrameTiming) -> [Int] {
+        let covered = frames(coveredBy: timing)
+        let limit = meanExcess(of: timing, in: covered) + Self.faintError + 0.02 * noise
+        return (-Self.largestOffset...Self.largestOffset).filter { offset in
+            let other = FrameTiming(stride: timing.stride, offset: offset)
+            let compared = frames(coveredBy: other)
+            return compared.count >= fewestComparedFrames && meanExcess(of: other, in: compared) <= limit
+        }
+    }
+
+    private var fewestComparedFrames: Int { max(3, (excess.count + 1) / 2) }
 
     private func isClearlyLess(_ excess: Double, than other: Double) -> Bool {
         // Among so many candidates, one fits a few unrelated frames by chance. Their gain has to exceed the noise itself.
