@@ -148,7 +148,7 @@ public struct PlanResolver: Sendable {
             reference: reference.source)
         resolved.settingWarnings =
             (sources.generators?.warnings ?? []) + resolved.programWarnings + clips.frames.unusedOptions
-            + FrameOptionEffects(plan).unused + (try versionWarnings(for: sources.testSet))
+            + (try versionWarnings(for: sources.testSet))
         resolved.clipWarnings =
             try (sources.warnings + plan.avoidableFacts).map(Note.warning) + foreseenDoubts(in: plan, clips)
         resolved.cutWarnings = referenceClips?.warnings ?? []

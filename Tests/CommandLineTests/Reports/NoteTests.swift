@@ -23,8 +23,7 @@ struct NoteTests {
         #expect(notes?.contains("frames were selected with --conditioning-frames 1 for psnr") == true)
 
         let result = try project.run(score + ["--metrics", "flicker", "--out", "other"])
-        #expect(
-            result.errors.contains("warning: --conditioning-frames 1 has no effect on temporal_flickering"))
+        #expect(!result.errors.contains("--conditioning-frames"))
         #expect(try !project.text("other/report.md").contains("were selected"))
     }
 

@@ -32,10 +32,11 @@ package struct FrameOptionEffects {
         }
     }
 
-    /// For the report. Options that change the same numbers share a note.
+    /// For the report. Options that change the same numbers share a note. One that changes none may still have answered a question
+    /// or decided a verdict, so nothing is said about it.
     package var notes: [Note] {
         let effective = uses.filter { !$0.metrics.isEmpty }.grouped { [$0.variants, $0.metrics] }
-        let notes = effective.map { alike -> Note in
+        return effective.map { alike -> Note in
             let use = alike[0]
             let words = alike.map(\.words).joined(separator: " ")
             let changesAll = use.metrics.count == plan.metrics.count
@@ -44,18 +45,6 @@ package struct FrameOptionEffects {
                 changesAll ? nil : use.metrics, of: use.variants,
                 "frames\(owners(of: use)) were selected with \(words) for \(scope)",
                 brief: "frames were selected with \(words)")
-        }
-        return notes + unused.map(Note.routine)
-    }
-
-    /// Warnings about the options that change no metric.
-    var unused: [String] {
-        // The column of real clips is cut by these options too, whatever the metrics read.
-        let hasRealClips = plan.hashed.cuts != nil && plan.variants.contains { $0.kind == .reference }
-        guard !hasRealClips else { return [] }
-        let metrics = RunWarnings.listed(plan.metrics.map(\.id))
-        return uses.filter(\.metrics.isEmpty).map {
-            "\($0.words)\(owners(of: $0)) has no effect on \(metrics)"
         }
     }
 
