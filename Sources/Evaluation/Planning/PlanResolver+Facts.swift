@@ -21,6 +21,7 @@ extension PlanResolver {
         plan.findings.wrongStarts = misnamed.keys.sorted().unlessEmpty
         plan.findings.misnamedSamples = misnamed.unlessEmpty
         try addStorage(to: &plan, clips.frames)
+        try addOriginals(to: &plan, clips.frames, listed: sources.finished.all.map(\.found))
 
         var facts: [ScoreFact] = []
         if let subset = sources.selection.subset { facts.append(ScoreFact(subset, note: subset.text())) }

@@ -1,7 +1,20 @@
 import Analysis
+import Benchmarks
 import Foundation
 import Generators
 import Media
+
+/// What a conversion such as `consisti2v-256` does not make equal. The first 16 frames at two rates span different times, and a
+/// lossless copy keeps the traces of a compression.
+package struct OriginalFormat: Sendable, Hashable, Codable {
+    /// The rate that the file or its manifest states.
+    package var rate: Double?
+    package var frames: Int?
+    /// In the words of `PixelEncoding`.
+    package var compression: String
+
+    private enum CodingKeys: String, CodingKey { case rate, frames, compression }
+}
 
 // The format of each model's videos, as far as it is known before the first one is generated.
 extension PlanResolver {
@@ -19,6 +32,32 @@ extension PlanResolver {
                 }
         }
         plan.findings.pixelStorage = storage.unlessEmpty
+    }
+
+    /// Records what the converted videos were.
+    ///
+    /// - Parameter listed: the samples as the manifests have them, which may state rates.
+    func addOriginals(to plan: inout RunPlan, _ planner: FramePlanner, listed: [Sample]) throws {
+        var statedRates: [String: Double] = [:]
+        for sample in listed { if let path = sample.video { statedRates[path] = sample.framesPerSecond } }
+
+        var reader = VideoHeader.Reader(planner.makeDecoder)
+        var originals: [String: OriginalFormat] = [:]
+        for video in planner.videos {
+            guard let path = video.original, let header = try reader.headerWithLength(of: path) else {
+                continue
+            }
+            let compression = try reader.fact("compression", of: path) { () -> String in
+                if let factor = RateFactor.of(path) { return PixelEncoding.text(ofRateFactor: factor) }
+                let storage =
+                    try PixelStorage(nameOf: path) ?? PixelStorage(MediaDecoder().head(of: path).properties)
+                return storage.rawValue
+            }
+            guard let compression else { continue }
+            originals[video.address.key] = OriginalFormat(
+                rate: statedRates[path] ?? header.rate, frames: header.frames, compression: compression)
+        }
+        plan.findings.originals = originals.unlessEmpty
     }
 
     /// Says which verdicts the formats will cost, while other options can still save days of generating.
@@ -44,8 +83,18 @@ extension PlanResolver {
             let first = clips.frames.videos.first { $0.address.variantIndex == position }
             if let path = first?.path { header = try reader.headerWithLength(of: path) }
 
+            // In a dry run, the originals stand for their copies.
+            let conversion = variant.generator?.settings[Variant.protocolSetting]
+            if let rule = ComparisonProtocol.all.first(where: { $0.id == conversion }) {
+                header = VideoHeader(
+                    width: rule.width, height: rule.height, frames: rule.frames, rate: header?.rate)
+            }
+            let original = first.flatMap { plan.findings.originals?[$0.address.key] }
+            if let original { header?.rate = original.rate }
+
             var format = ScoreConditions()
-            if let header {
+            // The common protocol makes all of these equal.
+            if let header, plan.hashed.frames?.common == nil {
                 let selection = first.flatMap { plan.hashed.frames?.selection(of: $0.address) }
                 // What a crop keeps is known only from the frames.
                 if selection?.crop == nil { format.values[.size] = "\(header.width)×\(header.height)" }
@@ -54,8 +103,10 @@ extension PlanResolver {
             }
             let rateFactor =
                 first?.path.map(RateFactor.of) ?? Double(plan.encoding.trimmingPrefix("h264-crf"))
-            format.values[.compression] = plan.compression(
-                ofVariant: position, file: first?.path, rateFactor: rateFactor)
+            format.values[.compression] =
+                original?.compression
+                ?? plan.compression(
+                    ofVariant: position, file: first?.path, rateFactor: rateFactor)
             formats[variant.id] = format
         }
         return Doubt.foreseen(
@@ -83,6 +134,11 @@ extension PixelStorage {
 }
 
 extension RunPlan {
+    /// nil unless a protocol has converted the video.
+    package func original(of video: RunVideo) -> OriginalFormat? {
+        findings.originals?[PlannedFrames.Address(video).key]
+    }
+
     package var encodesLosslessly: Bool { [VideoEncoding.ffv1, .pngFolder].map(\.label).contains(encoding) }
 
     /// How a model's videos keep their pixels, in the words of `PixelEncoding`; nil if that is unknown.

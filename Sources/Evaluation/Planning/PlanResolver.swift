@@ -158,6 +158,7 @@ public struct PlanResolver: Sendable {
             resolved.referenceObstacle = "the reference videos are too short" + advice
         }
         resolved.ratings = rated.ratings
+        resolved.awaitedModels = clips.frames.awaitedModels
         resolved.videoTable = sources.finished.selected
         resolved.pairs = clips.pairs
         resolved.checkedPairs = clips.checkedPairs

@@ -7,6 +7,8 @@ package protocol PlanningHost: Sendable {
     func programHistory() throws -> ProgramHistory
     /// The samples of all stored runs.
     func storedSamples() throws -> [(id: String, imageHash: String?, prompt: String?)]
+    /// The stored videos of a generator, with their full paths.
+    func storedVideos(generatedBy generator: String) throws -> [GenerationKey: [VideoFile]]
     /// The versions of a test set that stored runs have, oldest first.
     func storedVersions(ofTestSet id: String) throws -> [String]
     /// The ids that an experiment has selected with its limit; nil unless it is being reproduced.

@@ -207,6 +207,8 @@ public struct ResolvedPlan: Sendable {
     var referenceObstacle: String?
     /// Whether some of them are too short, which a warning says before the first video.
     package var hasShortReferences = false
+    /// The models that have to generate videos before `--protocol common` can cover those.
+    package var awaitedModels: [String] = []
     package init(
         plan: RunPlan, testSet: any TestSet, samples: [SampleRecord], sources: [PlannedVariant],
         metrics: [any Metric], features: FeatureExtractors, encoding: VideoEncoding,

@@ -47,7 +47,7 @@ public struct RunConfiguration: Sendable {
     public var match: SampleMatching.Choice?
     /// How real clips are fitted to the videos that they are compared with one by one.
     public var fitting = PairFitting()
-    /// One of `ComparisonProtocol.names`, to which finished videos are converted; nil if the user names none.
+    /// One of `protocolNames`; nil if the user names none.
     package var comparison: String?
     /// The metrics of tables of scores in which lower values are better.
     package var lowerMetrics: [String] = []

@@ -120,6 +120,11 @@ package final class ExternalGenerator: VideoGenerator {
 
     package var declaredFrames: Int? { original?.settings.frames ?? description.frames }
 
+    /// False if it declares no rate, or one that it calls a guess.
+    package var knowsFrameRate: Bool {
+        original != nil || description.fps != nil && (description.guessedFps != true || options["fps"] != nil)
+    }
+
     package var declaredFit: String? { description.imageFit }
 
     private static func settings(of worker: Worker, options: [String: String], range: FloatRange?)

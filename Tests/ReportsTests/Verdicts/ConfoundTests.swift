@@ -301,11 +301,11 @@ struct ConfoundTests {
         #expect(try outputs(planting(.rate, in: content(variants) { _ in 2 })).isWithheld == isWithheld)
     }
 
-    @Test func aStatedProtocolIsNoConfound() throws {
+    @Test func aSharedProtocolExcusesNoDifferenceThatRemains() throws {
         var variants = PlantedScores.pair
         variants[0].protocols = ["consisti2v-256"]
         variants[1].protocols = [Variant.nativeProtocol, "consisti2v-256"]
-        #expect(try outputs(planting(.compression, in: content(variants) { _ in 2 })).verdict == .better)
+        #expect(try outputs(planting(.compression, in: content(variants) { _ in 2 })).isWithheld)
     }
 
     @Test(arguments: [

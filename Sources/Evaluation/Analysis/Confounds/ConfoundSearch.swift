@@ -130,8 +130,6 @@ struct Intentions: Sendable {
         case .size, .length, .rate, .compression: break
         default: return false
         }
-        let sharedProtocols = Set(variant.protocolNames).intersection(baseline.protocolNames)
-        if sharedProtocols.contains(where: { $0 != Variant.nativeProtocol }) { return true }
 
         // Whatever a setting does to the format of one model's videos is its effect. Between two models, and for finished videos,
         // its values have to be those of the format.

@@ -1,9 +1,39 @@
 /// What a score was computed from, apart from the video's pixels and the metric itself.
 package struct ScoreConditions: Sendable, Hashable {
+    /// The frame rate that a file states, which an option may have replaced.
+    package struct RateLabel: Sendable, Hashable {
+        private var rate: Double
+        private var frames: Int
+        /// Frames of the file per scored frame.
+        private var step: Double
+
+        package init(rate: Double, frames: Int, step: Double = 1) {
+            self.rate = rate
+            self.frames = frames
+            self.step = step
+        }
+
+        fileprivate var scoredRate: Double { rate / step }
+
+        /// Whether two files have different labels, and different numbers of frames that last equally long by them. Equal frames
+        /// under a false label do not.
+        fileprivate func isConfirmed(by other: RateLabel) -> Bool {
+            func ratio(_ one: Double, _ other: Double) -> Double { max(one, other) / min(one, other) }
+            let ofLengths = ratio(Double(frames), Double(other.frames))
+            let ofDurations = ratio(Double(frames) / rate, Double(other.frames) / other.rate)
+            return FrameSelection.areDifferent(rate, other.rate) && ofDurations <= 1.1
+                && ofDurations < ofLengths
+        }
+    }
+
     /// A value that is missing is unknown, or not read by the metric. It counts as equal to any other.
     package var values: [ConditionDifference.Kind: String]
     /// nil if the metric reads no real videos, or if their cut is unknown.
     package var cut: ClipCut?
+    /// nil if the file states no rate.
+    package var label: RateLabel?
+    /// The mean distance between the scored frames in their file, if they are so unevenly spaced that the metric notices it.
+    package var unevenStep: Double?
     /// The options that chose other frames or pixels than the usual ones, as the user would type them.
     package var frameOptions: [String] = []
     /// The run that has the score.
@@ -37,6 +67,28 @@ package struct ScoreConditions: Sendable, Hashable {
 
     /// The ways in which two scores were not computed alike, without those that are too small to matter.
     func notableDifferences(from other: ScoreConditions) -> [ConditionDifference] {
+        var found = withTrueRate(beside: other).notableDifferencesInValues(
+            from: other.withTrueRate(beside: self))
+        if unevenStep != other.unevenStep, !found.contains(where: { $0.kind == .frames }) {
+            found.append(ConditionDifference(kind: .frames, value: stepText, baselineValue: other.stepText))
+        }
+        return found
+    }
+
+    private var stepText: String {
+        unevenStep.map { "uneven steps of \(NumberFormat.short(($0 * 100).rounded() / 100)) frames" }
+            ?? "even steps"
+    }
+
+    /// `--fps` changes no frame, so it cannot make two rates equal that the files show to be different.
+    private func withTrueRate(beside other: ScoreConditions) -> ScoreConditions {
+        guard let label, let theirs = other.label, label.isConfirmed(by: theirs) else { return self }
+        var corrected = self
+        corrected.values[.rate] = Self.text(ofRate: label.scoredRate)
+        return corrected
+    }
+
+    private func notableDifferencesInValues(from other: ScoreConditions) -> [ConditionDifference] {
         differences(from: other).filter { difference in
             let numbers = difference.numbers
             let theirs = difference.reversed.numbers

@@ -41,6 +41,8 @@ package struct EvaluationDriver: Sendable {
     package var part = RunPart.whole
     /// nil for the plain store of the context.
     package var storage: (any ResultStorage)?
+    /// Set once the command has tried to generate the videos that `--protocol common` waits for.
+    var generatedFirst: [RunOutcome]?
 
     /// Is told each plan with its time before anything else, and again after a download.
     package var announce: (@Sendable (RunPlan, PlanEstimate, _ awaitsDownload: Bool) -> Void)?
@@ -105,6 +107,11 @@ package struct EvaluationDriver: Sendable {
                 try waitForOtherExperiment(observer, interruption)
                 // The plans depend on what the database has, so they are resolved again.
                 driver.context = context.withNewPrograms
+            } catch is AwaitedVideos {
+                let results = try driver.generateAwaitedVideos(observer, interruption)
+                if results.interrupted != nil { return try conclude(results) }
+                driver.generatedFirst = results.outcomes
+                driver.context = context.withNewPrograms
             } catch StoreError.locked where interruption.isRequested {
                 throw CancellationError()
             }
@@ -147,6 +154,7 @@ package struct EvaluationDriver: Sendable {
                 for resolved in resolvedPlans { try resolved.plan.checkStoppingWeights() }
                 return resolvedPlans
             }
+            try requireFormats(of: resolvedPlans)
             let neighbours = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
             let related = resolvedPlans.map { neighbours.filter($0.hasSameCustomMetrics) }
             let reuse = part == .joined ? [] : try reuseNotes(for: resolvedPlans)
@@ -278,7 +286,10 @@ package struct EvaluationDriver: Sendable {
             if case .coordinator(let processes) = context.role {
                 runner.delegate = { try processes.run(plan: index, interruption: interruption, poll: $0) }
             }
-            let outcome = try runner.run()
+            var outcome = try runner.run()
+            if let earlier = generatedFirst, earlier.indices.contains(index) {
+                outcome.newVideos? += earlier[index].newVideos ?? 0
+            }
             results.outcomes.append(outcome)
             if !resolved.impossibleMetrics.isEmpty { results.lacksNamedMetric = true }
             if outcome.isInterrupted { return results }

@@ -18,7 +18,7 @@ extension Plan {
             guard case .unknown(RunnerError.category, _, _, _) = error else { throw error }
             throw problem("categories: \(error)", at: testSet.line)
         }
-        try checkProtocol(of: resolved, testSet)
+        if !configuration.usesCommonProtocol { try checkProtocol(of: resolved, testSet) }
         return resolved
     }
 

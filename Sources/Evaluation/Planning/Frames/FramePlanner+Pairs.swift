@@ -96,6 +96,8 @@ extension FramePlanner {
         for video in videos {
             let variantIndex = video.address.variantIndex
             var pair = PlannedPair(selection: frames.selection(of: video.address))
+            // Frames are paired as the model has made them. Both are reduced afterwards.
+            pair.selection.reduction = nil
             pair.isCheckedLater = video.isCustom
             pair.isOffsetStated = pair.selection.offset != nil
             if let offset = clips.cuts?.rules[variantIndex].offset, offset != 0 {

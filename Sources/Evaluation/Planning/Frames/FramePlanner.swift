@@ -14,6 +14,8 @@ struct FramePlanner: Sendable {
         var variant: Variant
         /// nil for a video that is yet to be generated.
         var path: String?
+        /// The file that a protocol has converted to `path`; nil if there is none, or if it has changed since.
+        var original: String?
         /// Of a video that is yet to be generated.
         var expected: VideoHeader?
         var modelStride: Double?
@@ -27,6 +29,8 @@ struct FramePlanner: Sendable {
     private var notes: [Note] = []
     /// Names the frame options for models that this test set does not have.
     private(set) var unusedOptions: [String] = []
+    /// See `CommonProtocol.awaitedModels`.
+    private(set) var awaitedModels: [String] = []
     private(set) var videos: [Video]
     private(set) var variants: [Variant]
     /// The format of generated videos.
@@ -37,14 +41,13 @@ struct FramePlanner: Sendable {
     /// - Throws: `RunnerError` for an unknown model, and for options that the test set's protocol overrides.
     init(
         _ sources: RunSources, _ variants: PlannedVariants, _ samples: [SampleRecord],
-        _ configuration: RunConfiguration,
-        makeDecoder: @escaping @Sendable () throws -> GuardedDecoder?
+        _ configuration: RunConfiguration, host: any PlanningHost
     ) throws {
         let testSet = sources.testSet
         let plannedVariants = variants.variants
         self.variants = plannedVariants.map(\.variant)
         settings = variants.settings
-        self.makeDecoder = makeDecoder
+        makeDecoder = host.guardedDecoder
         frames.shared = configuration.frames.selection()
         frames.variants = plannedVariants.map(\.variant).map {
             $0.kind == .reference ? FrameSelection() : configuration.frameSelection(of: $0)
@@ -63,10 +66,32 @@ struct FramePlanner: Sendable {
         try takeRates(
             ofVideos: sources.finished.all.map(\.found),
             references: readsOwnRates ? sources.samples : sources.references.videos)
+        if configuration.usesCommonProtocol {
+            // The protocol finds the bars itself.
+            for index in frames.variants.indices where frames.variants[index].crop == .auto {
+                frames.variants[index].crop = nil
+            }
+            let common = try CommonProtocol(
+                self, plannedVariants, samples, sources, configuration, host: host)
+            frames.common = common.videos
+            awaitedModels = common.awaitedModels
+            if let note = common.note { notes.append(note) }
+        }
         if frames.removesBars { try findBars(inImagesOf: samples, testSet) }
     }
 
-    mutating func add(_ column: RealClipColumn, samples: [String]) {
+    /// - Parameter seed: one that the column's model has, if that generates its videos.
+    mutating func add(_ column: RealClipColumn, samples: [String], seed: Int) {
+        let modelSeed = variants[column.modelIndex].kind == .generated ? seed : 0
+        for sample in samples {
+            let ofModel = PlannedFrames.Address(
+                variantIndex: column.modelIndex, sample: sample, seed: modelSeed)
+            guard var common = frames.common?[ofModel.key] else { continue }
+            // The clips have the format of the model's picture. Only bars that the model has declared are in them.
+            if variants[column.modelIndex].kind == .imported { common.picture = nil }
+            let address = PlannedFrames.Address(variantIndex: frames.variants.count, sample: sample)
+            frames.common?[address.key] = common
+        }
         videos += Self.videos(of: column.variant, at: frames.variants.count, samples: samples, settings)
         frames.variants.append(column.selection)
         variants.append(column.variant.variant)
@@ -103,11 +128,15 @@ struct FramePlanner: Sendable {
             }
         }
         let name = variant.generator?.settings[Variant.nameSetting] ?? Variant.unnamed
-        return files.readable(of: samples).map {
-            Video(
-                address: .init(variantIndex: position, sample: $0.sample, seed: $0.index),
-                key: PlannedVideoKey(sample: $0.sample, variantID: name, seed: $0.index), variant: variant,
-                path: $0.file)
+        return files.readable(of: samples).map { video in
+            let original = video.original.flatMap {
+                (try? FileHash.of($0)) == video.originalSHA256 ? $0 : nil
+            }
+            return Video(
+                address: .init(variantIndex: position, sample: video.sample, seed: video.index),
+                key: PlannedVideoKey(sample: video.sample, variantID: name, seed: video.index),
+                variant: variant,
+                path: video.file, original: original)
         }
     }
 

@@ -9,6 +9,8 @@ package struct FrameView: Sendable, Equatable {
     private var crop: FrameCrop?
     /// Takes every n-th frame; nil for all frames.
     private var thinning: FramePairing?
+    /// Applies after the crop.
+    package var reduction: FrameReduction?
     /// What `FrameCrop.auto` keeps of this file; nil for all of it, and until the file has been looked at.
     package var foundPicture: FrameCrop.Window?
 
@@ -22,6 +24,14 @@ package struct FrameView: Sendable, Equatable {
     package init(ofVideo selection: FrameSelection) {
         rate = selection.rate
         crop = selection.crop
+        reduction = selection.reduction
+    }
+
+    /// The frames that the model has made, which its reference video and input image are fitted to.
+    package var unreduced: FrameView {
+        var view = self
+        view.reduction = nil
+        return view
     }
 
     /// For distribution metrics.
@@ -35,7 +45,8 @@ package struct FrameView: Sendable, Equatable {
     ///
     /// - Parameter hash: identifies the file's frames.
     package func content(_ hash: String) -> String {
-        let changes = (crop.map { " crop \($0)" } ?? "") + (thinning?.id ?? "")
+        var changes = (crop.map { " crop \($0)" } ?? "") + (thinning?.id ?? "")
+        if let reduction { changes += " \(reduction.id)" }
         return changes.isEmpty ? hash : SHA256.hex(of: (hash + changes).utf8)
     }
 
@@ -48,6 +59,12 @@ package struct FrameView: Sendable, Equatable {
         }
         result.framesPerSecond = (rate ?? file.framesPerSecond) / (thinning?.step ?? 1)
         if thinning != nil { result.frames = file.frames.map { (0..<$0).count(where: takes) } }
+        if let reduction {
+            result.width = reduction.result.width
+            result.height = reduction.result.height
+            result.frames = reduction.result.frames
+            result.framesPerSecond = reduction.rate
+        }
         return result
     }
 
@@ -56,13 +73,40 @@ package struct FrameView: Sendable, Equatable {
         appliedCrop?.window(width: file.width, height: file.height)
     }
 
+    /// What an inspector has found in the frames of this view, in the pixels of the file.
+    package func findings(of inspector: PictureInspector, in file: VideoMetadata) -> PictureFindings {
+        let crop = window(in: file)
+        guard let reduction else { return inspector.findings(crop: crop) }
+        var findings = inspector.findings()
+        findings.insideBars = findings.insideBars.map { reduction.area(of: $0, within: crop) }
+        findings.panel = findings.panel.map { reduction.area(of: $0, within: crop) }
+        return findings
+    }
+
     /// - Parameter start: the number of the first of these frames in the file.
     /// - Throws: `MediaError.unsupported` if the crop does not fit.
     package func frames(_ frames: [RGBImage], from start: Int, of path: String) throws -> [RGBImage] {
-        try zip(start..., frames).filter { takes($0.0) }.map { try $0.1.cropped(to: appliedCrop, of: path) }
+        try zip(start..., frames).filter { takes($0.0) }.map { try picture(of: $0.1, in: path) }
     }
 
-    private func takes(_ frame: Int) -> Bool {
+    /// What metrics see of a frame that they take.
+    package func picture(of frame: RGBImage, in path: String) throws -> RGBImage {
+        let cropped = try frame.cropped(to: appliedCrop, of: path)
+        guard let reduction else { return cropped }
+        let source = reduction.source
+        guard cropped.width == source.width, cropped.height == source.height else {
+            throw MediaError.unsupported(
+                path: path,
+                found:
+                    "frames of \(cropped.width)×\(cropped.height) instead of \(source.width)×\(source.height)",
+                advice: "Run the command again, so that \(FrameReduction.option) measures the video anew.")
+        }
+        return cropped.reduced(by: reduction)
+    }
+
+    /// Whether metrics see the frame with this number.
+    package func takes(_ frame: Int) -> Bool {
+        if let reduction { return reduction.keeps(sourceFrame: frame) }
         guard let thinning else { return true }
         return thinning.referenceFrame(for: Int((Double(frame) / thinning.step).rounded())) == frame
     }

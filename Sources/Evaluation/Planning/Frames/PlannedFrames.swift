@@ -11,9 +11,11 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
     /// The pictures of the input images that have bars, by sample. Those bars belong to the scene that the models were given, so
     /// `FrameCrop.auto` leaves the videos of these samples whole. nil for none, and without that crop.
     var inputPictures: [String: FrameCrop.Window]?
+    /// What `--protocol common` does to each video, by `Address.key`; nil without that protocol.
+    package var common: [String: CommonVideo]?
 
     private enum CodingKeys: String, CodingKey {
-        case variants = "systems", shared, rates, referenceRates, inputPictures
+        case variants = "systems", shared, rates, referenceRates, inputPictures, common
     }
 
     /// One video of a plan.
@@ -28,6 +30,7 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
 
     var isDefault: Bool {
         shared.isDefault && variants.allSatisfy(\.isDefault) && rates.isEmpty && referenceRates.isEmpty
+            && common == nil
     }
 
     package var removesBars: Bool { variants.contains { $0.crop == .auto } }
@@ -43,6 +46,11 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
         var selection = variants[video.variantIndex]
         selection.rate = selection.rate ?? rates[video.key]
         if selection.crop == .auto, inputPictures?[video.sample] != nil { selection.crop = nil }
+        if let common = common?[video.key] {
+            if let picture = common.picture { selection.crop = .window(picture) }
+            // A video that has the common format already keeps the keys of its scores.
+            if !common.reduction.changesNothing { selection.reduction = common.reduction }
+        }
         return selection
     }
 
@@ -71,6 +79,11 @@ extension RunPlan {
     package func frameSelection(of video: RunVideo, for metric: MetricInfo) -> FrameSelection {
         hashed.frames?.selection(of: .init(video)).restricted(to: metric, reading: metric.readInputs)
             ?? FrameSelection()
+    }
+
+    /// nil unless `--protocol common` covers the video.
+    package func commonVideo(_ video: RunVideo) -> CommonVideo? {
+        hashed.frames?.common?[PlannedFrames.Address(video).key]
     }
 
     package func view(of video: RunVideo) -> FrameView { FrameView(ofVideo: frameSelection(of: video)) }

@@ -8,7 +8,7 @@ extension PlanResolver {
     /// Gives the models of folders and manifests the converted copies of their selected videos. A video that cannot be converted is
     /// missing. In a dry run, the originals stand for their copies.
     func convert(_ sources: inout RunSources, toProtocol name: String?) throws {
-        guard let name, name != Variant.nativeProtocol else { return }
+        guard let name, name != Variant.nativeProtocol, name != FrameReduction.protocolName else { return }
         let rule = try ComparisonProtocol.named(name)
         let samples = sources.samples.map(\.id)
         for (index, model) in sources.finished.models.enumerated() {

@@ -80,9 +80,10 @@ extension PlanOption {
             run.task = .score(videos: videos, prompts: prompts, images: value.text)
         },
         PlanOption(
-            "protocol", .choice(ComparisonProtocol.names), .common, value: "name",
+            "protocol", .choice(RunConfiguration.protocolNames), .common, value: "name",
             help:
-                "Convert finished videos before scoring them. consisti2v-256 takes 16 frames of 256×256 at 8 fps, as the paper does."
+                "common scores all models on the moments and the picture that they share. consisti2v-256 converts finished "
+                + "videos to 16 frames of 256×256, as the paper does."
         ) { value, run in run.comparison = value.text },
         PlanOption(
             "lower", .list(.commas), .common, value: "a,b",

@@ -88,6 +88,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var misnamedSamples: [Int: [String]]?
         /// How finished videos keep their pixels, by the position of their variant.
         package var pixelStorage: [Int: PixelStorage]?
+        /// What the videos were that a protocol has converted, by `PlannedFrames.Address.key`.
+        var originals: [String: OriginalFormat]?
         /// True if some videos of the reference set state no frame rate.
         package var isReferenceRateUnknown: Bool?
         /// What became of the default metrics, unless the user or a dataset has chosen the metrics.
@@ -98,7 +100,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var omittedSetMetrics: [String]?
 
         private enum CodingKeys: String, CodingKey {
-            case prescribed, notes, hasRecordedFactors, wrongStarts, misnamedSamples, pixelStorage,
+            case prescribed, notes, hasRecordedFactors, wrongStarts, misnamedSamples, pixelStorage, originals,
                 isReferenceRateUnknown, defaultMetrics, omittedMetrics, omittedSetMetrics
         }
 

@@ -14,6 +14,8 @@ extension ClipTable {
         }
 
         let rule: CutRules.Rule
+        /// What `--protocol common` keeps of the model's videos, and so of their clips, by sample.
+        let reductions: [String: FrameReduction]
         private let cuts: CutRules
         private let variantIndex: Int
         /// By sample. A sample is missing while the format of its video is unknown.
@@ -25,7 +27,11 @@ extension ClipTable {
         /// What each of the checked first frames matches.
         private let matches: [[ReferenceWindow.Fit]]
 
-        init(_ cuts: CutRules, variantIndex: Int, videos all: [Video]) {
+        init(
+            _ cuts: CutRules, variantIndex: Int, videos all: [Video],
+            reductions: [String: FrameReduction] = [:]
+        ) {
+            self.reductions = reductions.filter { cuts.sources[$0.key] != nil }
             self.cuts = cuts
             self.variantIndex = variantIndex
             rule = cuts.rules[variantIndex]
@@ -96,9 +102,23 @@ extension ClipTable {
             return clip
         }
 
-        /// nil while the format of the sample's video is unknown.
+        /// Real frames per frame of the reduced video; nil without a reduction. It is rounded, because each variant arrives at it
+        /// from other factors.
+        func reducedStride(of sample: String) -> Double? {
+            reductions[sample].map { (100 * clipPace(of: sample).step * $0.step).rounded() / 100 }
+        }
+
+        /// The number of the video's frames that the clip has to cover.
+        private func neededLength(of sample: String) -> Int? {
+            reductions[sample]?.spannedFrames ?? length(of: sample)
+        }
+
+        /// The clip before any reduction; nil while the format of the sample's video is unknown.
         func clip(of sample: String, framesPerSecond: Double) -> ClipSpec? {
-            guard let frames = length(of: sample), let size = formats[sample]?.size else { return nil }
+            guard let frames = neededLength(of: sample), var size = formats[sample]?.size else { return nil }
+            if let source = reductions[sample]?.source {
+                size = .init(width: source.width, height: source.height)
+            }
             var clip = clipWithoutFormat(of: sample)
             clip?.format = TestSetProtocol(
                 frames: frames, width: size.width, height: size.height, framesPerSecond: framesPerSecond)
@@ -107,7 +127,8 @@ extension ClipTable {
 
         /// Whether a sample's clip is all of its real video, which is then read as it is.
         func isWhole(_ sample: String) -> Bool {
-            guard cuts.crop == nil, let real = cuts.sources[sample]?.header, let frames = real.frames,
+            guard cuts.crop == nil, reductions[sample] == nil, let real = cuts.sources[sample]?.header,
+                let frames = real.frames,
                 formats[sample]?.size == real.size,
                 (fit ?? .crop).windowSize(in: real.size, for: real.size) == real.size
             else { return false }
@@ -133,7 +154,7 @@ extension ClipTable {
         var shortSamples: [String] {
             cuts.sources.keys.sorted().filter { sample in
                 guard let available = cuts.sources[sample]?.header?.frames,
-                    let clip = clipWithoutFormat(of: sample), let frames = length(of: sample)
+                    let clip = clipWithoutFormat(of: sample), let frames = neededLength(of: sample)
                 else {
                     return false
                 }
@@ -160,6 +181,7 @@ extension ClipTable {
 extension ClipTable.VariantClips {
     /// What its clips have in common.
     package var cut: ClipCut {
+        guard reductions.isEmpty else { return reducedCut }
         var cut = ClipCut.uncut
         cut.frames = length
         cut.pace = pace
@@ -167,6 +189,25 @@ extension ClipTable.VariantClips {
         cut.window = fit.flatMap { ClipCut.Window(rawValue: $0.rawValue) }
         cut.width = commonSize?.width
         cut.height = commonSize?.height
+        return cut
+    }
+
+    private var reducedCut: ClipCut {
+        func shared<Value: Hashable>(_ values: [Value]) -> Value? { Set(values).count == 1 ? values[0] : nil }
+        let results = reductions.values.map(\.result)
+        let strides = reductions.keys.filter { !isOpen($0) }.compactMap { reducedStride(of: $0) }
+
+        var cut = ClipCut.uncut
+        cut.frames = shared(results.map(\.frames))
+        cut.width = shared(results.map(\.width))
+        cut.height = shared(results.map(\.height))
+        cut.offset = rule.offset
+        cut.window = .crop
+        if let stride = shared(strides) {
+            cut.pace = .stride(stride)
+        } else {
+            cut.pace = .rates(strides.isEmpty ? [] : Set(reductions.values.map(\.rate)).sorted())
+        }
         return cut
     }
 
@@ -191,6 +232,7 @@ extension ClipTable.VariantClips {
 
     /// Part of the references' hash, and of the identity of the column of real clips. This text must not change.
     package var storedID: String {
+        guard reductions.isEmpty else { return "\(FrameReduction.protocolName): \(reducedCut.formatText)" }
         let windows: [ReferenceWindow.Fit?: String] = [
             .crop: "centre crop", .stretch: "stretched", .pad: "padded",
             .shortSide: "fitted by the short side",

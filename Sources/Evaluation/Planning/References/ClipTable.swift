@@ -30,7 +30,7 @@ package struct ClipTable {
         for video in runVideos {
             guard let file = video.file else { continue }
             let found = try findings(video, file)
-            let seen = found.view.metadata(of: VideoMetadata(file))
+            let seen = found.view.unreduced.metadata(of: VideoMetadata(file))
             var format = VideoHeader(
                 width: seen.width, height: seen.height, frames: seen.frames, rate: seen.framesPerSecond)
             // The store has a default rate for arrays and folders of frames, which is no evidence of a stride.
@@ -50,8 +50,22 @@ package struct ClipTable {
         self.plan = plan
         self.cuts = cuts
         models = plan.variants.indices.map {
-            ClipTable.VariantClips(cuts, variantIndex: $0, videos: videos[$0] ?? [])
+            ClipTable.VariantClips(
+                cuts, variantIndex: $0, videos: videos[$0] ?? [],
+                reductions: Self.reductions(ofVariant: $0, in: plan))
         }
+    }
+
+    /// By sample; empty without `--protocol common`.
+    private static func reductions(ofVariant index: Int, in plan: RunPlan) -> [String: FrameReduction] {
+        guard let common = plan.hashed.frames?.common else { return [:] }
+        let seeds = plan.variants[index].seeds.map(\.stored) + [0]
+        var reductions: [String: FrameReduction] = [:]
+        for sample in plan.selection {
+            let addresses = seeds.map { PlannedFrames.Address(variantIndex: index, sample: sample, seed: $0) }
+            reductions[sample] = addresses.compactMap { common[$0.key]?.reduction }.first
+        }
+        return reductions
     }
 
     package var hasShortVideos: Bool { models.contains { !$0.shortSamples.isEmpty } }
@@ -68,17 +82,30 @@ package struct ClipTable {
     /// The clips of a sample's real video that are known so far: one for all variants, or else one for each.
     package func clips(of real: ReferenceVideo) -> [ReferenceVideo] {
         guard let sample = real.sample else { return [] }
-        let clips = models.enumerated().compactMap { variantIndex, model -> ReferenceVideo? in
-            guard let clip = self[variantIndex, sample] else { return nil }
-            return ReferenceVideo(
-                path: real.path, clip: model.isWhole(sample) ? nil : clip, variantIndex: variantIndex,
-                sample: sample)
+        let known = models.indices.filter { self[$0, sample] != nil }
+        let clips = known.map { variantIndex -> ReferenceVideo in
+            let lender = lender(ofClipOf: sample, to: variantIndex, among: known)
+            var video = ReferenceVideo(
+                path: real.path, clip: models[lender].isWhole(sample) ? nil : self[lender, sample],
+                variantIndex: variantIndex, sample: sample)
+            video.view.reduction = models[lender].reductions[sample]
+            return video
         }
-        guard var shared = clips.first, clips.allSatisfy({ $0.clip == shared.clip }) else {
-            return clips
-        }
+        guard var shared = clips.first, clips.allSatisfy({ $0.clip == shared.clip && $0.view == shared.view })
+        else { return clips }
         shared.variantIndex = nil
         return [shared]
+    }
+
+    /// Variants whose reduced clips show the same moments share one, so that they are compared with the very same pixels.
+    private func lender(ofClipOf sample: String, to variantIndex: Int, among known: [Int]) -> Int {
+        let own = models[variantIndex]
+        guard let stride = own.reducedStride(of: sample) else { return variantIndex }
+        let alike = known.filter { index in
+            models[index].reducedStride(of: sample) == stride && models[index].rule.offset == own.rule.offset
+        }
+        func unevenness(_ index: Int) -> Double { models[index].reductions[sample]?.unevenness ?? 0 }
+        return alike.min { unevenness($0) < unevenness($1) } ?? variantIndex
     }
 }
 

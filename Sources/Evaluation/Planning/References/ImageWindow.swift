@@ -88,7 +88,7 @@ extension FramePlanner {
                 let isSizeKnown = video.path != nil || variant.size != nil || isDrawn
                 guard isSizeKnown, window.crop == nil, selection.crop != .auto else { return true }
                 var format = try video.expected ?? video.path.flatMap { try reader.header(of: $0) }
-                format?.apply(rate: nil, crop: selection.crop)
+                format?.apply(rate: nil, crop: frames.selection(of: video.address).crop)
                 return format.map { window.changes(image, for: $0.size) } ?? false
             }
             return isNeeded ? window : nil

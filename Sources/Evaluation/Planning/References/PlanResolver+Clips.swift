@@ -23,8 +23,7 @@ extension PlanResolver {
         _ configuration: RunConfiguration
     ) throws -> PlannedClips {
         var variants = variants
-        var frames = try FramePlanner(
-            sources, variants, samples, configuration, makeDecoder: host.guardedDecoder)
+        var frames = try FramePlanner(sources, variants, samples, configuration, host: host)
         var links = try ReferenceLinks(sources, samples, frames, configuration)
         var planner = CutPlanner(sources, frames, configuration)
         let readsClips = sources.selection.reads(.realClip) || sources.selection.reads(.referenceSet)
@@ -36,7 +35,7 @@ extension PlanResolver {
             variants.variants.append(column.variant)
             variants.notes.append(.routine(column.note))
             cuts?.cuts.rules.append(column.rule)
-            frames.add(column, samples: samples.map(\.id))
+            frames.add(column, samples: samples.map(\.id), seed: configuration.seeds.first?.stored ?? 0)
         }
 
         var reference = reference(sources, variants.variants)

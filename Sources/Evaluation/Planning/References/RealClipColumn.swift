@@ -8,6 +8,8 @@ import Media
 package struct RealClipColumn {
     let variant: PlannedVariant
     let rule: CutRules.Rule
+    /// The position of the variant whose clips these are.
+    let modelIndex: Int
     /// The frame options of the model, as far as they concern its references.
     private(set) var selection: FrameSelection
     let note: String
@@ -39,6 +41,7 @@ package struct RealClipColumn {
             }
 
             self.rule = rule
+            modelIndex = index
             variant = Self.variant(cutBy: rule, cuts, videosHash: videosHash, planner)
             note =
                 "the column “real clips” has the reference clips of \(planned.variant.withShownTitle.title) (\(clips.cut.formatText)), "

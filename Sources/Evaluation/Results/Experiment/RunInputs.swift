@@ -365,6 +365,15 @@ extension RunInputs {
             Set($0.hashed.frames?.variants ?? []).subtracting([FrameSelection()])
         }
         if selections[0] != selections[1] { changes.append(RunChange(.settings, "other frame options")) }
+
+        let commonFormats = [old, plan].map { plan in
+            plan.hashed.frames?.common.map { Set($0.values.map(\.reduction.result)) }
+        }
+        let protocols = commonFormats.map { $0 == nil ? Variant.nativeProtocol : FrameReduction.protocolName }
+        changes += Self.change(.settings, "protocol", protocols[0], protocols[1])
+        if let before = commonFormats[0], let after = commonFormats[1], !before.isSubset(of: after) {
+            changes.append(RunChange(.settings, "another common format"))
+        }
         return changes
     }
 }

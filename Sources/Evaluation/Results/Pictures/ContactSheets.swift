@@ -98,7 +98,7 @@ struct ContactSheets {
     private func sheet(
         _ name: String, title: String, videos: [RunVideo], naming: (RunVideo) -> String
     ) throws -> ReportContent.Picture {
-        let lengths = Set(videos.compactMap(\.file?.frames))
+        let lengths = Set(videos.compactMap { report.scoredFile(of: $0)?.frames })
         let titles = Self.titles(lengths)
         let withInput = videos.contains { input($0) != nil }
         let path = try draw(name, videos, naming) {
@@ -186,7 +186,7 @@ extension ContactSheets {
         let variants = variantsOfGrid
         let videos = finished.filter { $0.sample == sample && variants.contains($0.variantIndex) }.filter(
             canBeShown)
-        guard let first = videos.first, let length = first.file?.frames else { return nil }
+        guard let first = videos.first, let length = report.scoredFile(of: first)?.frames else { return nil }
         func level(of name: String, _ video: RunVideo) -> String? {
             self.level(of: name, report.plan.variants[video.variantIndex])
         }

@@ -3,6 +3,7 @@ import Benchmarks
 import Files
 import Foundation
 import Media
+import Planning
 import Store
 
 /// Limits the previews of one run in a report. It counts work rather than time, so that every machine writes the same files.
@@ -73,10 +74,14 @@ package struct PreviewFiles {
                 // The page itself says so where a video is gone.
                 guard MediaPath(video.path).exists else { return }
                 defer { FileHash.release(video.path) }
-                let window = video.crop?.window(width: video.file.width, height: video.file.height)
                 let rate = FrameRate(video.file.framesPerSecond)
                 try video.decode {
-                    try VideoPreview.write(of: video.path, window: window, to: path, frameRate: rate)
+                    guard video.crop != nil else {
+                        return try VideoPreview.write(of: video.path, to: path, frameRate: rate)
+                    }
+                    try VideoPreview.write(of: video.path, to: path, frameRate: rate) { frame, number in
+                        try video.view.frames([frame], from: number, of: video.path).first
+                    }
                 }
             }
         }

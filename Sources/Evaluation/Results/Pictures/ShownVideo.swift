@@ -4,17 +4,22 @@ import Files
 import Foundation
 import Hashing
 import Media
+import Metrics
 import Planning
 import Store
 import StoredWork
 
-/// A video as it was scored: the file with the stored hash, after any crop.
+/// A video as it was scored: the file with the stored hash, after any crop and reduction.
 struct ShownVideo: Sendable {
     let key: ReportContent.VideoKey
     let path: String
+    /// With the length and rate of the scored frames.
     let file: VideoFile
     let crop: FrameCrop?
-    /// After the crop.
+    let reduction: FrameReduction?
+    /// Gives the scored frames from those of the file.
+    let view: FrameView
+    /// Of the scored frames.
     let size: ReferenceWindow.Size
     let prompt: String?
     let inputHash: String?
@@ -23,7 +28,7 @@ struct ShownVideo: Sendable {
     private let decoded: ShownFrames?
 
     init?(_ video: RunVideo, of run: StoredRun, _ decoder: GuardedDecoder, _ inputs: ReportWriter.Inputs?) {
-        guard let file = video.file else { return nil }
+        guard let file = run.scoredFile(of: video) else { return nil }
         self.file = file
         self.decoder = decoder
         decoded = inputs?.decoded
@@ -31,8 +36,12 @@ struct ShownVideo: Sendable {
         // A file may have been renamed since it was scored.
         path = (try? inputs?.resolved.path(of: video, in: run.store)) ?? run.store.absolute(file.path)
         crop = run.appliedCrop(of: video)
-        let window = crop?.window(width: file.width, height: file.height)
-        size = .init(width: window?.width ?? file.width, height: window?.height ?? file.height)
+        var selection = run.frameSelection(of: video)
+        if selection.crop == .auto { selection.crop = crop }
+        reduction = selection.reduction
+        view = FrameView(ofVideo: selection)
+        let scored = view.metadata(of: VideoMetadata(file))
+        size = .init(width: scored.width, height: scored.height)
 
         let given = run.inputs(of: video).values
         prompt = given.prompt
@@ -41,7 +50,11 @@ struct ShownVideo: Sendable {
     }
 
     /// Identifies its frames.
-    var id: String { crop.map { SHA256.hex(of: "\(file.sha256) \($0)".utf8) } ?? file.sha256 }
+    var id: String { crop == nil ? file.sha256 : SHA256.hex(of: "\(file.sha256) \(selectionText)".utf8) }
+    /// Empty if it has all of its file.
+    var selectionText: String {
+        [crop?.description, reduction?.id].compactMap(\.self).joined(separator: " ")
+    }
     var seconds: Double { Double(file.frames) / file.framesPerSecond }
     var isUnchanged: Bool { (try? FileHash.of(path)) == file.sha256 }
 
@@ -57,8 +70,9 @@ struct ShownVideo: Sendable {
     /// One image for each number.
     ///
     /// - Parameter resized: is applied to each frame at once, so that large frames do not pile up.
-    func frames(at numbers: [Int], resized: (RGBImage) -> RGBImage = \.self) throws -> [RGBImage] {
-        func shown(_ frame: RGBImage) throws -> RGBImage { resized(try frame.cropped(to: crop, of: path)) }
+    func frames(at scoredNumbers: [Int], resized: (RGBImage) -> RGBImage = \.self) throws -> [RGBImage] {
+        let numbers = scoredNumbers.map { reduction?.sourceFrame(of: $0) ?? $0 }
+        func shown(_ frame: RGBImage) throws -> RGBImage { resized(try view.picture(of: frame, in: path)) }
         if let kept = decoded?.frames(numbers, of: file.sha256) { return try kept.map(shown) }
         let images = try decode { try VideoReader.frames(of: path, at: numbers, shown) }
         return try numbers.map { number in

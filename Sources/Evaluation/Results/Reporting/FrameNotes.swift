@@ -35,7 +35,8 @@ struct FrameNotes {
         let plan = report.plan
         videos = report.runVideos.compactMap { video in
             let variant = plan.variants[video.variantIndex]
-            guard let file = video.file, variant.kind != .reference, !file.traits.contains(.setOfImages)
+            guard let file = report.scoredFile(of: video), variant.kind != .reference,
+                !file.traits.contains(.setOfImages)
             else {
                 return nil
             }
@@ -76,7 +77,7 @@ extension FrameNotes {
     /// nil if it is only assumed.
     private func rate(of video: Video) -> Double? {
         let isKnown = !report.videosWithAssumedRate.contains(video.video.id)
-        return video.selection.rate ?? (isKnown ? video.file.framesPerSecond : nil)
+        return video.selection.scoredRate ?? (isKnown ? video.file.framesPerSecond : nil)
     }
 
     private static func median(_ values: [Double]) -> Double? {

@@ -6,11 +6,23 @@ import StoredWork
 
 // The bars that were found in the videos of a run, and those that `--crop auto` has removed.
 extension StoredRun {
-    /// The frame options of a video. The plan has them under the run's own name of the sample.
-    func frameSelection(of video: RunVideo) -> FrameSelection {
+    /// The plan knows a video under the run's own name of the sample.
+    func asPlanned(_ video: RunVideo) -> RunVideo {
         var ownVideo = video
         ownVideo.sample = ownNames[video.sample] ?? video.sample
-        return plan.frameSelection(of: ownVideo)
+        return ownVideo
+    }
+
+    func frameSelection(of video: RunVideo) -> FrameSelection { plan.frameSelection(of: asPlanned(video)) }
+
+    /// The file of a video, with the length and rate of the frames that were scored. Its size is that before `appliedCrop`.
+    func scoredFile(of video: RunVideo) -> VideoFile? {
+        guard var file = video.file, let reduction = frameSelection(of: video).reduction else {
+            return video.file
+        }
+        file.frames = reduction.result.frames
+        file.framesPerSecond = reduction.rate
+        return file
     }
 
     /// What the frames of a video show; nil if they were never read, as for imported scores.
@@ -20,9 +32,13 @@ extension StoredRun {
         return pictureFindings[content] ?? (inspectedFiles.contains(file.sha256) ? PictureFindings() : nil)
     }
 
-    /// The crop of a video, with the area that was found in place of `auto`.
+    /// The part of a video's file that was scored, with the area that was found in place of `auto`.
     func appliedCrop(of video: RunVideo) -> FrameCrop? {
-        let crop = frameSelection(of: video).crop
+        let selection = frameSelection(of: video)
+        let crop = selection.crop
+        if let reduction = selection.reduction, let file = video.file {
+            return .window(reduction.area(within: crop?.window(width: file.width, height: file.height)))
+        }
         return crop == .auto ? findings(of: video)?.croppedTo.map(FrameCrop.window) : crop
     }
 

@@ -22,7 +22,7 @@ extension StoredRun {
         let parts = curves.values.map(\.part)
         let stored = Dictionary(grouping: try store.frameSeries(run: record.id, parts: parts), by: \.video)
         return finishedVideos.compactMap { video in
-            guard let file = video.file, file.framesPerSecond > 0 else { return nil }
+            guard let file = scoredFile(of: video), file.framesPerSecond > 0 else { return nil }
             var series: [String: FrameSeries] = [:]
             for found in stored[VariantVideo(video)] ?? [] {
                 guard let curve = curves[found.metric], curve.part == found.series.part,
@@ -30,7 +30,7 @@ extension StoredRun {
                 else { continue }
                 series[found.metric] =
                     curve.skipsConditioningFrames
-                    ? found.series.restricted(to: predictedFrames(of: video, file)) : found.series
+                    ? found.series.restricted(to: predictedFrames(of: video)) : found.series
             }
             return ReportContent.Timeline(
                 video: key(video), frames: file.frames, framesPerSecond: file.framesPerSecond,
@@ -43,10 +43,13 @@ extension StoredRun {
     }
 
     /// The frames that the model was not given.
-    private func predictedFrames(of video: RunVideo, _ file: VideoFile) -> Range<Int> {
-        let selection = plan.frameSelection(of: video)
-        let start = FramePairing(selection).skippedFrames
-        return start..<max(start, file.frames - (selection.lastConditioningFrames ?? 0))
+    private func predictedFrames(of video: RunVideo) -> Range<Int> {
+        let selection = frameSelection(of: video)
+        let frames = video.file?.frames ?? 0
+        let kept = (0..<frames).filter { selection.reduction?.keeps(sourceFrame: $0) ?? true }
+        let skipped = FramePairing(selection).skippedFrames
+        let start = kept.count { $0 < skipped }
+        return start..<max(start, kept.count { $0 < frames - (selection.lastConditioningFrames ?? 0) })
     }
 
     /// All series of one metric for one video.
@@ -77,7 +80,8 @@ extension StoredRun {
                 for found in parts {
                     write(
                         FramesCSV.lines(
-                            found.series, of: found.metric, in: video, rate: runVideo.file?.framesPerSecond,
+                            found.series, of: found.metric, in: video,
+                            rate: scoredFile(of: runVideo)?.framesPerSecond,
                             testSet: testSet))
                 }
             }

@@ -28,10 +28,11 @@ extension StoredRun {
         // Whatever a metric reads, a generated video depends on its prompt and its image.
         let read = inputs.restricted(
             to: metric.readInputs + (variant.kind == .generated ? [.prompt, .firstFrame] : []))
-        var ownVideo = video
-        ownVideo.sample = ownSample ?? video.sample
-        let selection = plan.frameSelection(of: ownVideo, for: metric)
-        var conditions = format(of: video, crop: selection.crop)
+        let selection = plan.frameSelection(of: asPlanned(video), for: metric)
+        var conditions = format(of: video, selection)
+        if let reduction = selection.reduction, metric.isBiased(byUnevenness: reduction.unevenness) {
+            conditions.unevenStep = reduction.step
+        }
         conditions.cut = cut(of: metric, variantIndex: video.variantIndex)
         // The cut says at which pace the reference was read, whether an option has stated it or not.
         var timing = selection
@@ -41,7 +42,10 @@ extension StoredRun {
         }
         conditions.values[.frames] = timing.timeText ?? "the default"
         conditions.values[.crop] = selection.cropText ?? "the whole frame"
-        conditions.frameOptions = [selection.timeText, selection.cropText].compactMap(\.self)
+        var options = selection
+        options.reduction = nil
+        conditions.frameOptions = [options.timeText, options.cropText].compactMap(\.self)
+        if selection.reduction != nil { conditions.frameOptions.append(FrameReduction.option) }
         conditions.values[.images] = read.image
         conditions.values[.prompts] = read.prompt
         conditions.values[.labels] = read.labelText
@@ -85,21 +89,52 @@ extension StoredRun {
     }
 
     /// The number, size, bars, rate and compression of the frames that metrics read.
-    private func format(of video: RunVideo, crop: FrameCrop?) -> ScoreConditions {
+    private func format(of video: RunVideo, _ selection: FrameSelection) -> ScoreConditions {
         guard let file = video.file else { return ScoreConditions() }
-        let window = (crop == .auto ? appliedCrop(of: video) : crop)?.window(
-            width: file.width, height: file.height)
-        let width = window?.width ?? file.width
-        let height = window?.height ?? file.height
-        var conditions = ScoreConditions([.size: "\(width)×\(height)", .length: "\(file.frames)"])
-        conditions.values[.compression] = plan.compression(
-            ofVariant: video.variantIndex, file: file.path,
-            rateFactor: findings(of: video)?.rateFactor ?? rateFactors[video.variantIndex])
-        conditions.values[.bars] = percentOfBars(in: video, amongPixels: width * height).map(String.init)
-        if !videosWithAssumedRate.contains(video.id) {
-            conditions.values[.rate] = ScoreConditions.text(ofRate: file.framesPerSecond)
+        let reduction = selection.reduction
+        let isWhole = selection.crop == nil && reduction == nil
+        let area = isWhole ? nil : appliedCrop(of: video)?.window(width: file.width, height: file.height)
+        let width = area?.width ?? file.width
+        let height = area?.height ?? file.height
+        let scored =
+            reduction?.result ?? FrameReduction.Format(width: width, height: height, frames: file.frames)
+        var conditions = ScoreConditions([
+            .size: "\(scored.width)×\(scored.height)", .length: "\(scored.frames)",
+        ])
+
+        var bars = percentOfBars(in: video, amongPixels: width * height)
+        // A custom metric reads the whole file, with the bars that were removed for the others.
+        if isWhole, let picture = plan.commonVideo(asPlanned(video))?.picture {
+            bars = picture.percentOfBars(amongPixels: width * height)
+        }
+        conditions.values[.bars] = bars.map(String.init)
+
+        // A converted video still has the pace and the compression of its original.
+        let original = plan.original(of: asPlanned(video))
+        conditions.values[.compression] =
+            original?.compression
+            ?? plan.compression(
+                ofVariant: video.variantIndex, file: file.path,
+                rateFactor: findings(of: video)?.rateFactor ?? rateFactors[video.variantIndex])
+
+        let step = reduction?.step ?? 1
+        let ownRate = original == nil ? labelledRate(of: video, file) : original?.rate
+        if let rate = frameSelection(of: video).rate ?? ownRate {
+            conditions.values[.rate] = ScoreConditions.text(ofRate: rate / step)
+        }
+        conditions.label = ownRate.map {
+            ScoreConditions.RateLabel(rate: $0, frames: original?.frames ?? file.frames, step: step)
         }
         return conditions
+    }
+
+    /// The rate that a file or its generator states; nil for arrays and folders of frames that came finished.
+    private func labelledRate(of video: RunVideo, _ file: VideoFile) -> Double? {
+        guard let replaced = replacedRates[video.id] else {
+            return videosWithAssumedRate.contains(video.id) ? nil : file.framesPerSecond
+        }
+        let isGenerated = plan.variants[video.variantIndex].kind != .imported
+        return isGenerated || MediaPath(store.absolute(file.path)).canStateFrameRate ? replaced : nil
     }
 
     func inProject(_ path: String) -> String {
@@ -115,7 +150,7 @@ extension StoredRun {
             var video = ReportContent.StoredVideo(
                 sample: runVideo.sample, seed: seed(runVideo),
                 contents: "\(file.sha256) \(selection.timeText ?? "") \(selection.cropText ?? "")",
-                format: format(of: runVideo, crop: selection.crop))
+                format: format(of: runVideo, selection))
             let inputs = inputs(of: runVideo)
             video.path = inProject(file.path)
             video.source = inputs.sourcePath.map(inProject)
@@ -214,6 +249,14 @@ extension FrameSelection {
         selection.referenceCrop = referenceCrop
         selection.referenceFit = referenceFit
         return selection.isDefault ? nil : selection.text
+    }
+}
+
+extension MetricInfo {
+    /// Motion smoothness expects each frame halfway between its neighbours, so it notices any uneven step.
+    fileprivate func isBiased(byUnevenness unevenness: Double) -> Bool {
+        if frameLayout?.axes.values.contains(.oddFrames) == true { return unevenness > 0 }
+        return unevenness > FrameReduction.slightUnevenness && traits.quantity == .pixelChange
     }
 }
 

@@ -39,6 +39,8 @@ package struct StoredRun {
     private(set) var ownNames: [String: String] = [:]
     /// The imported arrays and folders of frames whose frame rate nobody has stated.
     private(set) var videosWithAssumedRate: Set<Int64> = []
+    /// The rates that the files state, where an option or a manifest has replaced them.
+    private(set) var replacedRates: [Int64: Double] = [:]
     /// What was found in videos and input images, by their content. Those without any finding have no entry.
     let pictureFindings: [String: PictureFindings]
     /// The SHA-256 of the files in which anything was looked for.
@@ -90,6 +92,7 @@ package struct StoredRun {
         // Previews and studies play a video at the rate that it was scored with.
         for index in runVideos.indices {
             if let rate = plan.frameSelection(of: runVideos[index]).rate {
+                replacedRates[runVideos[index].id] = runVideos[index].file?.framesPerSecond
                 runVideos[index].file?.framesPerSecond = rate
             } else if runVideos[index].file?.framesPerSecond == 0 {
                 // Earlier versions of `import-scores` stored no rate for arrays and folders of frames.
@@ -293,8 +296,9 @@ extension StoredRun {
             result.conditions = conditions(of: metric, video)
             // A custom metric may have a part of the same name with another meaning.
             if metric.program == nil, let file = video.file {
+                let reduced = frameSelection(of: video).reduction?.result
                 result.movements = CameraMotionMetric.movements(
-                    score.parts, height: file.height, width: file.width)
+                    score.parts, height: reduced?.height ?? file.height, width: reduced?.width ?? file.width)
             }
             return result
         }

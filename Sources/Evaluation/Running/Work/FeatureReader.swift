@@ -108,13 +108,14 @@ package struct FeatureReader {
     }
 
     /// Decodes a video again to inspect only a part of its frames.
-    func inspect(_ area: FrameCrop.Window, of path: String, hash: String, framesPerSecond: Double) throws
+    func inspect(_ area: FrameCrop.Window, of path: String, hash: String, like pass: Pass) throws
         -> PictureInspector
     {
         try decoder.decode(path, content: hash) {
             let source = try environment.decoder.video(at: path)
-            var inspector = PictureInspector(framesPerSecond: framesPerSecond)
+            var inspector = PictureInspector(framesPerSecond: pass.metadata.framesPerSecond)
             while let frame = try source.next() {
+                guard pass.view.takes(source.frameCount - 1) else { continue }
                 inspector.add(try frame.cropped(to: .window(area), of: path))
             }
             return inspector
@@ -189,7 +190,14 @@ package struct FeatureReader {
         var frames = 0
         var inspector = PictureInspector(framesPerSecond: result.metadata.framesPerSecond)
         while case let images = try ahead.next(), let first = images.first {
-            if frames == 0 { (result.file.width, result.file.height) = (first.width, first.height) }
+            if frames == 0 {
+                result.file.width = first.width
+                result.file.height = first.height
+                if let real, let reduction = view.reduction {
+                    real.follow(
+                        reduction, ofVideoStarting: try view.unreduced.frames([first], from: 0, of: path)[0])
+                }
+            }
             for (index, image) in zip(frames..., images) where shown.contains(index) {
                 result.shown[index] = RGBImage(width: image.width, height: image.height, pixels: image.pixels)
             }
@@ -201,7 +209,7 @@ package struct FeatureReader {
         }
         guard frames > 0 else { throw MediaError.noFrames(path: path, found: "none") }
         result.file.frames = frames
-        result.findings = inspector.findings(crop: view.window(in: result.file))
+        result.findings = view.findings(of: inspector, in: result.file)
         result.findings.croppedTo = view.foundPicture
         result.findings.rateFactor = source.properties.rateFactor
         if metadata.areImages != true { result.inspector = inspector }

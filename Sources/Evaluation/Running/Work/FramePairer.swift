@@ -15,6 +15,8 @@ final class FramePairer {
     private var reader: ClipReader?
     private var framesSeen = 0
     private var pairs = 0
+    /// Set if the frames arrive reduced. The real ones are then fitted to the video's first frame as it was, and reduced alike.
+    private var reduced: (reduction: FrameReduction, firstFrame: RGBImage)?
 
     private var pairing: FramePairing { spec.pairing }
 
@@ -38,21 +40,29 @@ final class FramePairer {
         }
     }
 
+    /// Call it before the first frame of a video that `--protocol common` has reduced.
+    func follow(_ reduction: FrameReduction, ofVideoStarting firstFrame: RGBImage) {
+        reduced = (reduction, firstFrame)
+    }
+
     /// The video's next frame together with the clip's; nil for a frame that is not compared, and where the clip has ended.
     ///
     /// - Throws: `MediaError` for a file that cannot be read, `MetricError.unlikeClips` for frames of another size.
     func joined(to frame: RGBImage) throws -> RGBImage? {
         defer { framesSeen += 1 }
-        guard let number = pairing.referenceFrame(for: framesSeen) else { return nil }
+        let numberInFile = reduced?.reduction.sourceFrame(of: framesSeen) ?? framesSeen
+        guard let number = pairing.referenceFrame(for: numberInFile) else { return nil }
         if reader == nil { reader = try open() }
         guard let found = try reader?.frame(spec.inputFrame + number) else { return nil }
-        let real = try fitted(found, to: frame)
+        var real = try fitted(found, to: reduced?.firstFrame ?? frame)
+        if let reduced { real = real.reduced(by: reduced.reduction) }
         pairs += 1
         return PairedFrame.joined(frame, real)
     }
 
     /// Throws: `MetricError.unlikeClips` where the clip has ended before a video of so many frames.
-    func check(frames: Int) throws {
+    func check(frames inFile: Int) throws {
+        let frames = reduced?.reduction.spannedFrames ?? inFile
         if let reader, reader.hasEnded, !matchesLength || pairs == 0 {
             throw MetricError.unlikeClips(
                 expected: "a real clip of at least \(pairing.neededFrames(forVideoOf: frames)) frames",

@@ -61,8 +61,7 @@ extension VideoScorer {
             try !store.isInspected(plain) || !store.isInspected(withImage)
         {
             pass.inspector = try pipeline.reader.inspect(
-                picture, of: run.resolved.path(of: video, in: store), hash: sha256,
-                framesPerSecond: pass.metadata.framesPerSecond)
+                picture, of: run.resolved.path(of: video, in: store), hash: sha256, like: pass)
         }
         try stored.keep(pass, for: plain)
         guard let inspector = pass.inspector, let hash, try !store.isInspected(withImage) else { return }

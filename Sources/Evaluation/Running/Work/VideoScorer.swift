@@ -161,7 +161,8 @@ package struct VideoScorer {
             image: try imageFeatures(scored.flatMap(\.imageFeatures), of: sample, video, pass, at: path),
             prompt: try reader.features(scored.flatMap(\.promptFeatures), ofTextsIn: video.inputs))
         if let pairing = resolved.pairs?.pairing(of: run.inputs.video(runVideo)), pairing != FramePairing() {
-            features.scoredPairs = pairing.scoredPairs(inVideoOf: pass.metadata.frames ?? 0)
+            features.scoredPairs = pairing.scoredPairs(
+                inVideoOf: pass.file.frames ?? 0, reducedBy: pass.view.reduction)
         }
         var timings = pass.timings
         let scores = try metrics.compactMap { metric in
@@ -232,7 +233,7 @@ package struct VideoScorer {
         at path: String
     ) throws -> KnownFeatures? {
         guard let hash = video.inputs.image else { return nil }
-        guard let window = video.imageWindow, !keys.isEmpty else {
+        guard video.imageWindow != nil || pass.view.reduction != nil, !keys.isEmpty else {
             return try reader.cache.features(keys, of: .image(hash)) {
                 try reader.networks.feature($0, of: firstFrame(of: sample, hash: hash))
             }
@@ -241,12 +242,14 @@ package struct VideoScorer {
             let first =
                 try pass.shown[0]
                 ?? reader.decoder.decode(path, content: video.content) { try MediaDecoder().image(at: path) }
-            return try pass.view.frames([first], from: 0, of: path)[0]
+            return try pass.view.unreduced.frames([first], from: 0, of: path)[0]
         }
         do {
             let whole = try firstFrame(of: sample, hash: hash)
-            let size = ReferenceWindow.Size(width: pass.metadata.width, height: pass.metadata.height)
-            let part = try window.part(of: whole, for: size, firstFrame: startOfVideo)
+            let made = pass.view.unreduced.metadata(of: pass.file)
+            let size = ReferenceWindow.Size(width: made.width, height: made.height)
+            var part = try video.imageWindow?.part(of: whole, for: size, firstFrame: startOfVideo)
+            if let reduction = pass.view.reduction { part = (part ?? whole).part(keptBy: reduction) }
             return try reader.cache.features(keys, of: .image(part?.contentHash ?? hash)) {
                 try reader.networks.feature($0, of: part ?? whole)
             }

@@ -14,7 +14,7 @@ package struct InspectionKey: Sendable, Hashable {
     package init(sha256: String, fileRate: Double, _ selection: FrameSelection, image: String?) {
         self.sha256 = sha256
         crop = selection.storedCrop(image: image)
-        rate = selection.rate ?? fileRate
+        rate = selection.scoredRate ?? fileRate
     }
 
     fileprivate init(_ row: Row) {
@@ -26,9 +26,11 @@ package struct InspectionKey: Sendable, Hashable {
 
 extension FrameSelection {
     /// The column `crop`, by which the views join a run's videos with their events. It is empty for the whole frame. Events
-    /// depend on the input image as well, so its hash follows the crop if there is one.
+    /// depend on the input image as well, so its hash follows the crop if there is one. A reduction comes first, because the views
+    /// read the number of frames from it.
     fileprivate func storedCrop(image: String?) -> String {
-        (crop?.description ?? "") + (image.map { " from image \($0)" } ?? "")
+        let area = [reduction?.id, crop?.description].compactMap(\.self).joined(separator: " of ")
+        return area + (image.map { " from image \($0)" } ?? "")
     }
 }
 
@@ -64,9 +66,10 @@ package struct FrameReading: Sendable, Hashable {
         sample = video.sample
         seed = video.seed
         crop = selection.storedCrop(image: image)
-        rate = selection.rate
-        pairStart = pairing.pairStart
-        pairSpacing = pairing.pairSpacing
+        rate = selection.scoredRate
+        let step = selection.reduction?.step ?? 1
+        pairStart = (pairing.pairStart / step).rounded(.up)
+        pairSpacing = max(1, pairing.pairSpacing / step)
     }
 
     fileprivate init(_ row: Row) {

@@ -5,12 +5,13 @@ extension Schema {
     ]
 
     /// `seen`: each finished video of a run, with the rate at which the run reads it and what was found in it. The rate is unknown
-    /// in a run of an earlier format that had frame options.
+    /// in a run of an earlier format that had frame options. The `crop` of a reduced video begins with its number of frames.
     static let seenVideos = """
         plain_run AS MATERIALIZED (SELECT id FROM run WHERE json_type(plan, '$.frames') IS NULL),
         read_video AS NOT MATERIALIZED (
             SELECT run_video.run, run_video.variant AS position, video.id AS video, sample.category, sample.name AS sample,
-                video.seed, video.frames, video.sha256, coalesce(crop, '') AS crop, pair_start, pair_spacing,
+                video.seed, video.sha256, coalesce(crop, '') AS crop, pair_start, pair_spacing,
+                CASE WHEN crop GLOB '[0-9]* frames *' THEN CAST(crop AS INTEGER) ELSE video.frames END AS frames,
                 CASE WHEN crop IS NOT NULL OR run_video.run IN plain_run THEN coalesce(rate, video.frames_per_second) END AS rate
             FROM run_video
             JOIN video ON video.id = run_video.video

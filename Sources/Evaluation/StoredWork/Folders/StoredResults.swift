@@ -62,6 +62,19 @@ package struct StoredResults: PlanningHost {
         return try readable.flatMap { try $0.samples() }
     }
 
+    package func storedVideos(generatedBy generator: String) throws -> [GenerationKey: [VideoFile]] {
+        guard let path = stores.first, PathKind(at: path) == .file else { return [:] }
+        let store = try Store(path: path, access: .readOnly)
+        defer { try? store.close() }
+        return try store.videos(generatedBy: generator).mapValues { versions in
+            versions.map { version in
+                var file = version.file
+                file.path = store.absolute(file.path)
+                return file
+            }
+        }
+    }
+
     package func storedVersions(ofTestSet id: String) throws -> [String] {
         guard access == .everything, PathKind(at: stores[0]) != nil else { return [] }
         return try Store(path: stores[0]).runs().map(\.testSet).filter { $0.name == id }.map(\.version)

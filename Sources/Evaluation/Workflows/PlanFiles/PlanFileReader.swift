@@ -73,7 +73,8 @@ struct PlanFileReader {
         let devices = values[PlanOption.device.name].flatMap { try? DeviceList($0.text) } ?? .cpu
         var entries = testSetEntries(fields, models, common: run)
         nameTablesThatCanRun(entries)
-        assign(models.imported, to: &entries, comparison: run.comparison)
+        // The common protocol converts no file, so it takes videos as they were imported.
+        assign(models.imported, to: &entries, comparison: run.usesCommonProtocol ? nil : run.comparison)
         // A misspelt generator is told already.
         if generators.isEmpty, models.folders.isEmpty, problems.list.isEmpty {
             for entry in entries where entry.importedModels.isEmpty {
@@ -342,7 +343,7 @@ extension PlanFileReader {
             }
             let folderCount = folders.count
             defer {
-                let named = ownFields?.word("protocol", of: ComparisonProtocol.names)
+                let named = ownFields?.word("protocol", of: RunConfiguration.protocolNames)
                 if folders.count > folderCount {
                     protocols.append(Placed(value: named, line: id.line))
                 } else if named != nil {

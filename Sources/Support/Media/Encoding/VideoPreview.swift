@@ -8,19 +8,22 @@ package enum VideoPreview {
 
     /// Copies the video's stream if browsers can play it, and otherwise encodes all its frames at a small size.
     ///
-    /// - Parameter window: the part of the frames to show; nil for all.
+    /// - Parameter shown: gives what to show of the frame with a number, or nil to skip it. Without it, all is shown.
     /// - Parameter frameRate: of an encoded preview. A copied stream keeps its times.
     /// - Throws: `MediaError`.
     package static func write(
-        of source: String, window: FrameCrop.Window? = nil, to path: String, frameRate: FrameRate
+        of source: String, to path: String, frameRate: FrameRate,
+        shown: ((RGBImage, Int) throws -> RGBImage?)? = nil
     ) throws {
-        if window == nil, let stream = try PlayableStream(in: source) { return try stream.remux(to: path) }
+        if shown == nil, let stream = try PlayableStream(in: source) { return try stream.remux(to: path) }
 
         let reader = try VideoReader(path: source)
         func nextFrame() throws -> RGBImage? {
-            guard let window else { return try reader.next() }
-            return try reader.next()?.window(
-                x: window.x, y: window.y, width: window.width, height: window.height)
+            guard let shown else { return try reader.next() }
+            while let frame = try reader.next() {
+                if let part = try shown(frame, reader.frameCount - 1) { return part }
+            }
+            return nil
         }
         guard let first = try nextFrame() else { throw MediaError.noFrames(path: source, found: "none") }
         let size = Framing.longerSide(atMost: longestSide, width: first.width, height: first.height)

@@ -87,6 +87,15 @@ package struct GreyImage: Sendable {
     /// The pattern of the whole image.
     package var pattern: ImagePattern { pattern(in: Window()) }
 
+    /// The pattern of a part, given in fractions of the width and height.
+    ///
+    /// - Parameter position: from 0 (in the upper left corner) to 1 (in the lower right one).
+    package func pattern(width: Double, height: Double, at position: Double) -> ImagePattern {
+        pattern(
+            in: Window(width: width, height: height, horizontalPosition: position, verticalPosition: position)
+        )
+    }
+
     /// The patterns of the usual ways to fit the image into a video: stretched, cropped to its centre, and between black bars.
     package func patterns(fittedTo aspectRatio: Double) -> [ImagePattern] {
         let crop = largestWindow(of: aspectRatio)

@@ -21,10 +21,12 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     /// Frames of the reference video per frame of the video.
     package var referenceStride: Double?
     package var referenceFit: Fit?
+    /// What `--protocol common` keeps of the cropped video. No option of a model sets it.
+    package var reduction: FrameReduction?
 
     private enum CodingKeys: String, CodingKey {
         case rate, crop, alignment, offset, conditioningFrames, lastConditioningFrames, referenceRate,
-            referenceCrop, referenceStride, referenceFit
+            referenceCrop, referenceStride, referenceFit, reduction
     }
 
     package init() {}
@@ -38,6 +40,7 @@ package struct FrameSelection: Sendable, Hashable, Codable {
         var result = FrameSelection()
         result.rate = rate
         result.crop = crop
+        result.reduction = reduction
         if inputs.contains(.referenceSet) {
             result.referenceRate = referenceRate
             result.referenceCrop = referenceCrop
@@ -47,7 +50,14 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     }
 
     /// The options that give this selection, such as `--fps 32 --crop right`. Keys of scores contain this text.
-    package var text: String { options.map { "\($0.option.flag) \($0.value)" }.joined(separator: " ") }
+    package var text: String {
+        var words = options.map { "\($0.option.flag) \($0.value)" }
+        if let reduction { words.append("\(FrameReduction.option) (\(reduction.id))") }
+        return words.joined(separator: " ")
+    }
+
+    /// The rate of the frames that are scored; nil for that of the file.
+    package var scoredRate: Double? { reduction?.rate ?? rate }
 
     /// The options that are set.
     package var options: [(option: FrameOptions.Option, value: String)] {
@@ -198,8 +208,12 @@ package struct FramePairing: Sendable, Hashable {
     }
 
     /// The pairs without the conditioning frames, as positions among all pairs of a video of this length.
-    package func scoredPairs(inVideoOf frames: Int) -> Range<Int> {
-        let paired = (0..<frames).filter { referenceFrame(for: $0) != nil }
+    ///
+    /// - Parameter reduction: only the frames that it keeps are paired.
+    package func scoredPairs(inVideoOf frames: Int, reducedBy reduction: FrameReduction? = nil) -> Range<Int>
+    {
+        let kept = (0..<frames).filter { reduction?.keeps(sourceFrame: $0) ?? true }
+        let paired = kept.filter { referenceFrame(for: $0) != nil }
         let start = paired.count { $0 < skippedFrames }
         let end = paired.count { $0 < frames - (selection.lastConditioningFrames ?? 0) }
         return start..<max(start, end)

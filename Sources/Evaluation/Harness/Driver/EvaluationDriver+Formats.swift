@@ -1,0 +1,42 @@
+import Planning
+import Running
+import StoredWork
+
+// `--protocol common` needs the formats of all videos of a sample before it scores any. A custom model need not declare its own.
+extension EvaluationDriver {
+    /// Ends an attempt whose plans cannot be completed before some videos exist.
+    struct AwaitedVideos: Error {}
+
+    /// - Throws: `AwaitedVideos`, or `RunnerError.option` if this command does not generate all videos by itself.
+    func requireFormats(of resolvedPlans: [ResolvedPlan]) throws {
+        let models = resolvedPlans.flatMap(\.awaitedModels).uniqued()
+        guard !models.isEmpty, generatedFirst == nil else { return }
+        if case .alone = context.role, part == .whole, requests.allSatisfy(\.untilDecided.isEmpty) {
+            throw AwaitedVideos()
+        }
+        throw RunnerError.option(
+            FrameReduction.option,
+            expected: "models that declare their format, if a sweep is split or may stop early",
+            found: models.joined(separator: ", "),
+            advice: "Let the script declare frames, width, height, fps and image_fit.")
+    }
+
+    /// Generates the missing videos in a run of their own. Its only metric needs no network, and it writes no report.
+    func generateAwaitedVideos(_ observer: any RunObserver, _ interruption: Interruption) throws -> Results {
+        observer.note("generating the videos first, because \(FrameReduction.option) needs their formats")
+        var generatingPlan = plan
+        generatingPlan.paper = nil
+        generatingPlan.run.metrics = [Self.metricWithoutNetwork]
+        var generatingFilter = filter
+        generatingFilter.metrics = [Self.metricWithoutNetwork]
+
+        var generating = try EvaluationDriver(generatingPlan, only: generatingFilter, context: context)
+        generating.context.writesReports = false
+        generating.storage = storage
+        generating.announce = announce
+        generating.generatedFirst = []
+        return try generating.run(observer: observer, interruption: interruption)
+    }
+
+    private static let metricWithoutNetwork = "temporal_flickering"
+}

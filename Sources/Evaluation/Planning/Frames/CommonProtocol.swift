@@ -1,0 +1,288 @@
+import Analysis
+import Benchmarks
+import Foundation
+import Generators
+import Hashing
+import Media
+import Tensor
+
+/// What `--protocol common` does to one video.
+package struct CommonVideo: Sendable, Hashable, Codable {
+    /// The picture between its bars, in the pixels of the file; nil without bars. It takes the place of the video's crop.
+    package var picture: FrameCrop.Window?
+    package var reduction: FrameReduction
+
+    private enum CodingKeys: String, CodingKey { case picture, reduction }
+}
+
+/// Plans `--protocol common`: looks at all videos of each sample, and reduces them to their `CommonFormat`.
+///
+/// A video that cannot be read, has a single frame or shows several panels takes no part. It is scored as it is.
+struct CommonProtocol {
+    /// By `PlannedFrames.Address.key`.
+    private(set) var videos: [String: CommonVideo] = [:]
+    /// The titles of the models whose format only their videos can tell, and that have yet to generate some.
+    private(set) var awaitedModels: [String] = []
+
+    /// A video that takes part.
+    private struct Member {
+        var address: PlannedFrames.Address
+        var picture: FrameCrop.Window?
+        var video: CommonFormat.Video
+    }
+
+    private let planner: FramePlanner
+    private let variants: [PlannedVariant]
+    private let sources: RunSources
+    private let configuration: RunConfiguration
+    private var reader: VideoHeader.Reader
+    /// By sample.
+    private var members: [String: [Member]] = [:]
+
+    /// Cost: decodes each video once; later commands find the answer in the store.
+    ///
+    /// - Throws: `RunnerError.option` if a frame rate is unknown.
+    init(
+        _ planner: FramePlanner, _ variants: [PlannedVariant], _ samples: [SampleRecord],
+        _ sources: RunSources,
+        _ configuration: RunConfiguration, host: any PlanningHost
+    ) throws {
+        self.planner = planner
+        self.variants = variants
+        self.sources = sources
+        self.configuration = configuration
+        reader = VideoHeader.Reader(planner.makeDecoder)
+
+        try requireRates()
+        for (index, planned) in variants.enumerated() {
+            if case .files = planned.producer {
+                try addFinishedVideos(ofVariant: index)
+            } else if let format = declaredFormat(of: planned) {
+                addFutureVideos(ofVariant: index, format, samples)
+            } else {
+                try addStoredVideos(ofVariant: index, samples, host)
+            }
+        }
+        for ofSample in members.values {
+            for (member, reduction) in zip(ofSample, CommonFormat.reductions(of: ofSample.map(\.video))) {
+                videos[member.address.key] = CommonVideo(picture: member.picture, reduction: reduction)
+            }
+        }
+    }
+
+    private mutating func requireRates() throws {
+        var unknown: [Variant] = []
+        for video in planner.videos where planner.frames.selection(of: video.address).rate == nil {
+            if let path = video.path {
+                guard let header = try reader.header(of: path), header.rate == nil else { continue }
+                unknown.append(video.variant)
+            } else if let custom = variants[video.address.variantIndex].custom, !custom.knowsFrameRate {
+                unknown.append(video.variant)
+            }
+        }
+        let names = unknown.map { $0.model ?? $0.id }.uniqued()
+        guard !names.isEmpty else { return }
+        let option = ShellWords(["--fps", names.map { "\($0)=RATE" }.joined(separator: ",")]).text
+        throw RunnerError.option(
+            FrameReduction.option, expected: "a frame rate for every video",
+            found: "none for \(RunWarnings.listed(names))", advice: "Add \(option).")
+    }
+
+    private func seeds(ofVariant index: Int) -> [Int] {
+        variants[index].variant.kind == .generated ? configuration.seeds.map(\.stored) : [0]
+    }
+}
+
+// Videos that exist.
+extension CommonProtocol {
+    /// What decoding a whole video tells.
+    private struct Inspection: Codable {
+        /// After the user's crop.
+        var area: FrameCrop.Window
+        var frames: Int
+        var findings: PictureFindings
+
+        private enum CodingKeys: String, CodingKey { case area, frames, findings }
+    }
+
+    private mutating func addFinishedVideos(ofVariant index: Int) throws {
+        let finished = planner.videos.filter { $0.address.variantIndex == index }
+        _ = try PlanningProgress.map(finished, "measuring video") { video in
+            guard let path = video.path else { return }
+            try add(path, at: video.address, fileRate: reader.header(of: path)?.rate)
+        }
+    }
+
+    private mutating func addStoredVideos(
+        ofVariant index: Int, _ samples: [SampleRecord], _ host: any PlanningHost
+    ) throws {
+        let planned = variants[index]
+        let arithmetic = configuration.compute.generating(isFullSize: planned.isFullSize).arithmeticLabel
+        let generator = try planned.variant.generatorHash(arithmetic: arithmetic)
+        let stored = try host.storedVideos(generatedBy: generator)
+        var isComplete = true
+        _ = try PlanningProgress.map(samples, "measuring video") { sample in
+            for seed in seeds(ofVariant: index) {
+                let key = GenerationKey(
+                    generator: generator, sample: sample, seed: seed, encoding: configuration.encoding.label)
+                guard let file = stored[key]?.first(where: { (try? FileHash.of($0.path)) == $0.sha256 })
+                else {
+                    isComplete = false
+                    continue
+                }
+                let address = PlannedFrames.Address(variantIndex: index, sample: sample.id, seed: seed)
+                try add(file.path, at: address, fileRate: file.framesPerSecond)
+            }
+        }
+        if !isComplete { awaitedModels.append(planned.variant.withShownTitle.title) }
+    }
+
+    private mutating func add(_ path: String, at address: PlannedFrames.Address, fileRate: Double?) throws {
+        let selection = planner.frames.selection(of: address)
+        let crop = selection.crop
+        guard let rate = selection.rate ?? fileRate else { return }
+        let found = try reader.fact("picture within \(crop?.description ?? "all")", of: path) {
+            try Self.inspect(path, within: crop)
+        }
+        // A central crop would cut through the panels, so that nobody would notice them any more.
+        guard let found, found.frames > 1, found.findings.panel == nil else { return }
+
+        let area = found.findings.insideBars ?? found.area
+        let format = FrameReduction.Format(width: area.width, height: area.height, frames: found.frames)
+        let video = CommonFormat.Video(format: format, rate: rate) {
+            try? VideoReader(path: path).next()?.cropped(to: .window(area), of: path)
+        }
+        members[address.sample, default: []].append(
+            Member(address: address, picture: found.findings.insideBars, video: video))
+    }
+
+    private static func inspect(_ path: String, within crop: FrameCrop?) throws -> Inspection {
+        let video = try VideoReader(path: path)
+        // The rate matters only to events, which are not read here.
+        var inspector = PictureInspector(framesPerSecond: 8)
+        var area: FrameCrop.Window?
+        while !video.properties.traits.contains(.setOfImages), let frame = try video.next() {
+            inspector.add(try frame.cropped(to: crop, of: path))
+            area = (crop ?? .auto).window(width: frame.width, height: frame.height)
+        }
+        guard let area else { throw MediaError.noFrames(path: path, found: "none") }
+        return Inspection(area: area, frames: video.frameCount, findings: inspector.findings(crop: area))
+    }
+}
+
+// Videos whose format is known before they are made.
+extension CommonProtocol {
+    /// nil if only its videos can tell their size, length, and the part of the input image that they show.
+    private func declaredFormat(of planned: PlannedVariant) -> TestSetProtocol? {
+        if planned.variant.kind == .reference { return sources.testSet.protocolSettings }
+        guard let size = planned.size, planned.custom == nil || planned.imageFit != nil else { return nil }
+        return TestSetProtocol(
+            frames: size.frames, width: size.width, height: size.height,
+            framesPerSecond: planned.videoFormat?.framesPerSecond ?? planner.settings.framesPerSecond)
+    }
+
+    private mutating func addFutureVideos(
+        ofVariant index: Int, _ format: TestSetProtocol, _ samples: [SampleRecord]
+    ) {
+        let selection = planner.frames.variants[index]
+        let fit = variants[index].imageFit ?? .crop
+        let size = ReferenceWindow.Size(width: format.width, height: format.height)
+        guard format.frames > 1, let read = sources.readInput,
+            let whole = (selection.crop ?? .auto).window(width: size.width, height: size.height)
+        else { return }
+
+        for record in samples {
+            let sample = record.sample
+            var picture: FrameCrop.Window?
+            if selection.crop == nil,
+                let image = InputImage(of: sample, in: sources.testSet, read: read).pixels
+            {
+                picture = Self.picture(
+                    of: .init(width: image.width, height: image.height), in: size, fit: fit)
+            }
+            let area = picture ?? whole
+            let video = CommonFormat.Video(
+                format: .init(width: area.width, height: area.height, frames: format.frames),
+                rate: selection.rate ?? format.framesPerSecond
+            ) {
+                try? fit.frame(read(sample), size: size).cropped(to: .window(area), of: sample.id)
+            }
+            for seed in seeds(ofVariant: index) {
+                let address = PlannedFrames.Address(variantIndex: index, sample: sample.id, seed: seed)
+                members[sample.id, default: []].append(
+                    Member(address: address, picture: picture, video: video))
+            }
+        }
+    }
+
+    /// Where a model puts its input image; nil unless it pads it.
+    private static func picture(
+        of image: ReferenceWindow.Size, in video: ReferenceWindow.Size, fit: ReferenceWindow.Fit
+    ) -> FrameCrop.Window? {
+        let padded = fit.windowSize(in: image, for: video)
+        let width = max(1, min(video.width, video.width * image.width / padded.width))
+        let height = max(1, min(video.height, video.height * image.height / padded.height))
+        guard width < video.width || height < video.height else { return nil }
+        return FrameCrop.Window(
+            x: (video.width - width) / 2, y: (video.height - height) / 2, width: width, height: height)
+    }
+}
+
+// In words.
+extension CommonProtocol {
+    /// Says what was dropped; nil if the videos had one format already.
+    var note: Note? {
+        let all = Array(videos.values)
+        guard all.contains(where: { $0.picture != nil || !$0.reduction.changesNothing }) else { return nil }
+        let results = all.map(\.reduction.result)
+        let lengths = Self.range(results.map(\.frames).sorted().map { "\($0)" })
+        let ordered = results.sorted { ($0.width * $0.height, $0.width) < ($1.width * $1.height, $1.width) }
+        let sizes = Self.range(ordered.map { "\($0.width)×\($0.height)" })
+        let softening = all.contains(where: \.reduction.isSoftened) ? ", slightly blurred" : ""
+        let kept =
+            "\(lengths) frames of \(sizes) at \(FrameNoteText.rates(all.map(\.reduction.rate)))\(softening)"
+
+        let losses = variants.indices.compactMap(loss(ofVariant:))
+        let frames = losses.map(\.percentOfFrames).reduce(0, max)
+        let pixels = losses.map(\.percentOfPixels).reduce(0, max)
+        let brief =
+            "the common protocol kept \(kept); it dropped up to \(frames) % of a model's frames and \(pixels) % of its "
+            + "pixels, which can hide flicker"
+        let losers = losses.filter { $0.percentOfFrames + $0.percentOfPixels > 0 }
+        let details = losers.map { "\($0.model): \($0.percentOfFrames) % and \($0.percentOfPixels) %" }
+        return .changingAll(
+            details.isEmpty ? brief : "\(brief) (\(details.joined(separator: "; ")))", brief: brief)
+    }
+
+    private struct Loss {
+        var model: String
+        var percentOfFrames: Int
+        var percentOfPixels: Int
+    }
+
+    /// Bars do not count as pixels of the model.
+    private func loss(ofVariant index: Int) -> Loss? {
+        let ownMembers = members.values.joined().filter { $0.address.variantIndex == index }
+        let reductions = ownMembers.compactMap { videos[$0.address.key]?.reduction }
+        guard variants[index].variant.kind != .reference, !reductions.isEmpty else { return nil }
+        func percent(of amount: (FrameReduction.Format) -> Int) -> Int {
+            let before = reductions.map { amount($0.source) }.reduce(0, +)
+            let after = reductions.map { amount($0.result) }.reduce(0, +)
+            return Int((100 * Double(before - after) / Double(before)).rounded())
+        }
+        return Loss(
+            model: variants[index].variant.withShownTitle.title, percentOfFrames: percent { $0.frames },
+            percentOfPixels: percent { $0.width * $0.height })
+    }
+
+    private static func range(_ ordered: [String]) -> String {
+        [ordered.first, ordered.last].compactMap(\.self).uniqued().joined(separator: " to ")
+    }
+}
+
+extension RunConfiguration {
+    /// What the option `protocol` takes.
+    package static let protocolNames = ComparisonProtocol.names + [FrameReduction.protocolName]
+
+    package var usesCommonProtocol: Bool { comparison == FrameReduction.protocolName }
+}

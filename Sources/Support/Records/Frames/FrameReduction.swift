@@ -1,0 +1,94 @@
+/// How `--protocol common` reduces one video to the moments and the picture that all videos of its sample have.
+///
+/// It applies after any crop, and to the reference frames of the video too. No frame is repeated, interpolated or enlarged.
+package struct FrameReduction: Sendable, Hashable, Codable {
+    /// The size and length of a video.
+    package struct Format: Sendable, Hashable, Codable {
+        package var width: Int
+        package var height: Int
+        package var frames: Int
+
+        private enum CodingKeys: String, CodingKey { case width, height, frames }
+
+        package init(width: Int, height: Int, frames: Int) {
+            self.width = width
+            self.height = height
+            self.frames = frames
+        }
+    }
+
+    /// The value of the option `protocol`.
+    package static let protocolName = "common"
+    package static let option = "--protocol \(protocolName)"
+
+    /// Steps of at least two frames are never more uneven than this. On real clips, it changes flickering by a tenth of its margin.
+    package static let slightUnevenness = 0.045
+
+    package var source: Format
+    package var result: Format
+    /// Frames of the source per frame of the result; at least 1. The nearest frame is taken.
+    package var step: Double
+    /// The frame rate of the result.
+    package var rate: Double
+    /// The part of the source that is scaled down to the result.
+    package var window: FrameCrop.Window
+    /// Whether the result is blurred slightly. Scaling smooths a video, which would favour it over one that needs no scaling.
+    package var isSoftened: Bool
+
+    private enum CodingKeys: String, CodingKey { case source, result, step, rate, window, isSoftened }
+
+    package init(
+        source: Format, result: Format, step: Double, rate: Double, window: FrameCrop.Window, isSoftened: Bool
+    ) {
+        self.source = source
+        self.result = result
+        self.step = step
+        self.rate = rate
+        self.window = window
+        self.isSoftened = isSoftened
+    }
+
+    package var changesNothing: Bool { source == result && step == 1 && !isSoftened }
+
+    /// The number that a frame of the result has in the source.
+    package func sourceFrame(of frame: Int) -> Int { Int((Double(frame) * step).rounded()) }
+
+    /// Whether the result has this frame of the source.
+    package func keeps(sourceFrame number: Int) -> Bool {
+        let nearest = Int((Double(number) / step).rounded())
+        return nearest < result.frames && sourceFrame(of: nearest) == number
+    }
+
+    /// The length of the source up to the last frame that is kept.
+    package var spannedFrames: Int { sourceFrame(of: result.frames - 1) + 1 }
+
+    /// Where a part of the result lies in the file.
+    ///
+    /// - Parameters:
+    ///   - part: nil for all of the result.
+    ///   - crop: the part of the file that is the source; nil for all.
+    package func area(of part: FrameCrop.Window? = nil, within crop: FrameCrop.Window?) -> FrameCrop.Window {
+        let part = part ?? FrameCrop.Window(x: 0, y: 0, width: result.width, height: result.height)
+        let left = (crop?.x ?? 0) + window.x
+        let top = (crop?.y ?? 0) + window.y
+        return FrameCrop.Window(
+            x: left + part.x * window.width / result.width, y: top + part.y * window.height / result.height,
+            width: part.width * window.width / result.width,
+            height: part.height * window.height / result.height)
+    }
+
+    package var unevenness: Double { Self.unevenness(ofStep: step) }
+
+    /// The variance of the distances between the kept frames, relative to their squared mean. It is 0 for a whole step.
+    package static func unevenness(ofStep step: Double) -> Double {
+        let fraction = step - step.rounded(.down)
+        return fraction * (1 - fraction) / (step * step)
+    }
+
+    /// Identifies the frames and pixels in the keys of features and scores. It begins with the number of frames, which the SQL
+    /// views read from it.
+    package var id: String {
+        "\(result.frames) frames at step \(step) and \(rate) fps, \(window) to \(result.width)x\(result.height)"
+            + (isSoftened ? ", softened" : "")
+    }
+}

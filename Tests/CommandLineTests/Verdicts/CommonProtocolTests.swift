@@ -1,0 +1,268 @@
+import Foundation
+import GRDB
+import Media
+import SharedCases
+import TestSupport
+import Testing
+
+/// Eight scenes that can be stored at any rate and size.
+private struct Footage {
+    /// How a model stores them.
+    struct Format {
+        var rate = 8.0
+        var seconds = 1.0
+        var side = 32
+        /// Black lines above and below the picture.
+        var bars = 0
+        /// The brightness of each frame is off by up to so many levels.
+        var flicker = 0.0
+        var encoding = VideoEncoding.ffv1
+        /// The rate that the files state, if that is not the true one.
+        var label: Double?
+    }
+
+    let project: Project
+
+    init() throws { project = try Project() }
+
+    private static func frame(of scene: Int, number: Int, _ format: Format) -> RGBImage {
+        let time = Double(number) / format.rate
+        let phase = Double(scene)
+        let error = format.flicker * sin(Double(number * number) * 1.7 + Double(number))
+        let bar = [UInt8](repeating: 0, count: 3 * format.side * format.bars)
+        let centres = (0..<format.side).map { (Double($0) + 0.5) / Double(format.side) }
+        let across = centres.map { 45 * sin(($0 + time / 8) * (7 + phase) + 2 * phase) }
+        let down = centres.map { 35 * cos($0 * (13 - phase) + 3 * phase) }
+        var pixels = bar
+        for row in down {
+            for column in across {
+                let level = UInt8((135 + row + column + error).rounded())
+                pixels += [level, level, level]
+            }
+        }
+        return RGBImage(width: format.side, height: format.side + 2 * format.bars, pixels: pixels + bar)
+    }
+
+    func write(_ folder: String, _ format: Format) throws {
+        try FileManager.default.createDirectory(
+            atPath: project.path(folder), withIntermediateDirectories: true)
+        for scene in 0..<8 {
+            let count = Int(format.rate * format.seconds)
+            let frames = (0..<count).map { Self.frame(of: scene, number: $0, format) }
+            let ending = format.encoding == .ffv1 ? "mkv" : "mp4"
+            try VideoWriter.write(
+                frames, to: project.path("\(folder)/\(Self.name(of: scene)).\(ending)"),
+                frameRate: FrameRate(format.label ?? format.rate), encoding: format.encoding)
+        }
+    }
+
+    private static func name(of scene: Int) -> String {
+        ["ant", "bee", "cat", "dog", "eel", "fox", "gnu", "hen"][scene]
+    }
+
+    /// The test set `set`, and a script that returns the videos of the folder `made`.
+    func writeScript(declaring fields: String) throws {
+        for scene in 0..<8 {
+            let image = Self.frame(of: scene, number: 0, Format())
+            try project.write(Data(PNGWriter.encode(image)), to: "set/\(Self.name(of: scene)).png")
+            try project.write(Self.name(of: scene), to: "set/\(Self.name(of: scene)).txt")
+        }
+        try project.write(
+            """
+            import shutil
+            from i2vbench_worker import serve
+            def make(request):
+                print("video", file=open("calls.txt", "a"))
+                return shutil.copy("made/" + request["prompt"] + ".mkv", request["output"] + ".mkv")
+            serve(make, name="ours", \(fields))
+            """, to: "model.py")
+    }
+
+    struct Results: Decodable {
+        struct Comparison: Decodable {
+            var variant: String
+            var baseline: String
+            var metric: String
+            var verdict: String
+        }
+
+        var comparisons: [Comparison]?
+        var aggregates: [PerfectModel.Results.Mean]
+
+        /// The name of the better of two models, or else the verdict.
+        func outcome(_ metric: String = "temporal_flickering") -> String? {
+            guard let comparison = comparisons?.first(where: { $0.metric.hasPrefix(metric) }) else {
+                return nil
+            }
+            let winners = ["better": comparison.variant, "worse": comparison.baseline]
+            return winners[comparison.verdict] ?? comparison.verdict
+        }
+
+        func mean(_ metric: String, of variant: String) -> Double? {
+            let found = aggregates.first {
+                $0.variant == variant && $0.metric.hasPrefix(metric) && $0.category == nil
+            }
+            return found?.summary.mean
+        }
+    }
+
+    @discardableResult
+    func results(_ line: String) throws -> Results { try project.json(line.components(separatedBy: " ")) }
+
+    func errors(_ line: String, status: Int32) throws -> String {
+        try project.run(line.components(separatedBy: " "), status: status).errors
+    }
+}
+
+private let withheld = "not_enough_data"
+
+@Suite("The common protocol compares the same moments and picture", .slow)
+struct CommonProtocolTests {
+    private let score = "score a b --metrics flicker"
+    private let common = "--protocol common"
+
+    @Test(arguments: [[8.0, 24], [16, 24], [16, 25], [24, 25], [24, 30], [16, 30]])
+    func theSameFootageAtTwoRatesIsEquivalent(rates: [Double]) throws {
+        let footage = try Footage()
+        try footage.write("a", .init(rate: rates[0]))
+        try footage.write("b", .init(rate: rates[1], seconds: 2, side: 48, bars: 8))
+        #expect(try footage.results(score).outcome() == withheld)
+        #expect(try footage.results("\(score) \(common)").outcome() == "equivalent")
+    }
+
+    @Test(arguments: ["a", "b"]) func theBetterModelWinsInEitherFormat(better: String) throws {
+        let footage = try Footage()
+        try footage.write("a", .init(rate: 16, flicker: better == "a" ? 0 : 12))
+        try footage.write("b", .init(rate: 25, side: 48, bars: 8, flicker: better == "b" ? 0 : 12))
+        #expect(try footage.results("\(score) \(common)").outcome() == better)
+    }
+
+    @Test(arguments: [(24.0, "equivalent"), (25.0, withheld)])
+    func unevenStepsCostTheVerdictOnSmoothness(rate: Double, outcome: String) throws {
+        let footage = try Footage()
+        try footage.write("a", .init(side: 64))
+        try footage.write("b", .init(rate: rate, side: 64))
+        let results = try footage.results(
+            "score a b --metrics flicker,motion_smoothness --weights demo \(common)")
+        #expect(results.outcome("motion_smoothness") == outcome)
+        #expect(results.outcome() == "equivalent")
+    }
+
+    @Test func referencesAreCutAlike() throws {
+        let footage = try Footage()
+        try footage.write("real", .init(rate: 24, seconds: 3))
+        try footage.write("a", .init(seconds: 3))
+        try footage.write("b", .init(rate: 24, seconds: 2, bars: 8))
+        let results = try footage.results(
+            "score a b --reference real --metrics psnr,fvd@i3d-tats --weights demo \(common)")
+        for model in ["a", "b"] {
+            #expect(results.mean("psnr", of: model) == 100)
+            #expect(try abs(#require(results.mean("fvd", of: model))) < 0.01)
+        }
+        #expect(results.outcome("psnr") == "equivalent")
+    }
+
+    @Test func scoresOfOtherFormatsAreNotReused() throws {
+        let footage = try Footage()
+        try footage.write("a", .init(rate: 24))
+        try footage.write("b", .init(rate: 12))
+        try footage.write("c", .init(rate: 8, side: 24))
+        let commands = ["a b", "a b \(common)", "a b c \(common)", "a b"].map {
+            "score \($0) --metrics flicker"
+        }
+        var means: [Double?] = []
+        for (index, command) in commands.enumerated() {
+            let results = try footage.results("\(command) --out out")
+            #expect(
+                try results.aggregates == footage.results("\(command) --out fresh\(index)/out").aggregates)
+            means.append(results.mean("temporal_flickering", of: "a"))
+        }
+        #expect(Set(means).count == 3)
+    }
+
+    @Test(.withReports) func thePageAndTheViewsHaveTheScoredFrames() throws {
+        let footage = try Footage()
+        try footage.write("a", .init())
+        try footage.write("b", .init(rate: 24))
+        try footage.results("\(score) \(common) --out out")
+        #expect(try footage.project.text("out/report.md").contains("67 %"))
+        let lastFrames = try DatabaseQueue(path: footage.project.path("out/store.sqlite")).read {
+            try Int.fetchAll($0, sql: "SELECT max(frame) FROM current_frames GROUP BY variant, metric")
+        }
+        #expect(lastFrames == [7, 7, 7, 7])
+    }
+
+    @Test func anUnknownRateIsAskedFor() throws {
+        let footage = try Footage()
+        for sample in 0..<2 {
+            try footage.project.put("a/\(sample).npy", sample, frames: 4)
+            try footage.project.put("b/\(sample).npy", sample, frames: 8)
+        }
+        let question = try footage.errors("\(score) \(common)", status: 64)
+        let option = try #require(question.firstMatch(of: #/--fps [a-zA-Z=,]+/#)).0
+        try footage.results("\(score) \(common) \(option.replacing("RATE", with: "8"))")
+    }
+
+    @Test(arguments: ["fps=24", "fps=24, frames=24, width=48, height=48, image_fit='crop'"])
+    func aScriptIsComparedWithFinishedVideos(fields: String) throws {
+        let footage = try Footage()
+        try footage.write("made", .init(rate: 24, side: 48, flicker: 12))
+        try footage.write("rival", .init())
+        try footage.writeScript(declaring: fields)
+        try footage.project.write(
+            "{test_sets: [set], models: [model.py, rival/], metrics: [flicker], lossless: true, protocol: common}",
+            to: "plan.yaml")
+        let first = try footage.results("sweep plan.yaml")
+        #expect(first.outcome() == "rival")
+        #expect(try footage.results("sweep plan.yaml").aggregates == first.aggregates)
+        #expect(footage.project.takeCalls() == 8)
+    }
+
+    @Test func shardsNeedADeclaredFormat() throws {
+        let footage = try Footage()
+        try footage.write("made", .init(rate: 24, flicker: 12))
+        try footage.write("rival", .init())
+        try footage.writeScript(declaring: "fps=24")
+        try footage.project.write(
+            "{test_sets: [set], models: [model.py, rival/], metrics: [flicker], lossless: true, protocol: common}",
+            to: "plan.yaml")
+        #expect(try footage.errors("sweep plan.yaml --shard 1/2", status: 64).contains("image_fit"))
+
+        try footage.writeScript(declaring: "fps=24, frames=24, width=32, height=32, image_fit='crop'")
+        for shard in ["1/2", "2/2"] { try footage.project.run(["sweep", "plan.yaml", "--shard", shard]) }
+        let merged = try footage.errors("merge plan.yaml", status: 0)
+        #expect(try footage.results("sweep plan.yaml").outcome() == "rival", "\(merged)")
+    }
+}
+
+@Suite("An option excuses only what it has made equal", .slow)
+struct ExcusedFormatTests {
+    private let score = "score a b --metrics flicker"
+
+    @Test(arguments: ["--protocol consisti2v-256", "--fps 8", "--fps 8 --protocol common"])
+    func aHigherRateDoesNotWin(option: String) throws {
+        let footage = try Footage()
+        try footage.write("a", .init(seconds: 2))
+        try footage.write("b", .init(rate: 24, seconds: 2, flicker: 1))
+        let results = try footage.results("\(score) \(option)")
+        let means = try ["a", "b"].map { try #require(results.mean("temporal_flickering", of: $0)) }
+        #expect(means[1] > means[0])
+        #expect(results.outcome() == withheld)
+    }
+
+    @Test func aStatedRateCorrectsAFalseLabel() throws {
+        let footage = try Footage()
+        try footage.write("a", .init(flicker: 12))
+        try footage.write("b", .init(label: 24))
+        #expect(try footage.results(score).outcome() == withheld)
+        #expect(try footage.results("\(score) --fps 8").outcome() == "b")
+    }
+
+    @Test(arguments: [(10.0, "b"), (30.0, withheld)])
+    func aConversionKeepsTheCompression(rateFactor: Double, outcome: String) throws {
+        let footage = try Footage()
+        try footage.write("a", .init(seconds: 2, flicker: 12, encoding: .h264(quality: 10)))
+        try footage.write("b", .init(seconds: 2, side: 48, encoding: .h264(quality: rateFactor)))
+        #expect(try footage.results("\(score) --protocol consisti2v-256").outcome() == outcome)
+    }
+}
