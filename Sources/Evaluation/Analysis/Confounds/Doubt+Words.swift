@@ -20,9 +20,17 @@ extension Doubt {
 
     /// Those among some caveats.
     package static func entries(of caveats: [Caveat], in content: ReportContent) -> [Entry] {
-        caveats.compactMap { caveat in
-            caveat.doubt.map { doubt in
-                Entry(
+        let hasCommonProtocol =
+            caveats.contains { $0.doubt != nil }
+            && content.scores.contains { $0.conditions.frameOptions.contains(FrameReduction.option) }
+        return caveats.compactMap { caveat in
+            caveat.doubt.map { found in
+                var doubt = found
+                // Advice that has been followed is not given again.
+                if hasCommonProtocol, doubt.kind.isFormat || doubt.kind == .frames {
+                    doubt.remedy = "accept the difference with --allow \(doubt.kind.rawValue)"
+                }
+                return Entry(
                     doubt: doubt, metric: content.metrics.first { $0.id == caveat.metric },
                     variants: (caveat.variants + caveat.others).map(content.title(of:)))
             }

@@ -48,7 +48,7 @@ extension Plan {
         if !isAllowed, let other = models.first(where: { forms.isDisjoint(with: $0.map(\.form)) })?.first {
             throw refuse(
                 "in the test set “\(testSet.id)”, “\(first.label)” generates videos of \(first.form), "
-                    + "“\(other.label)” of \(other.form); set the same size and length under “options”, or add --allow size,length"
+                    + "“\(other.label)” of \(other.form); add --protocol common, or set the same size and length under “options”"
             )
         }
         let imported = try testSet.importedModels.first.flatMap { try ImportedModel(file: $0).comparison }

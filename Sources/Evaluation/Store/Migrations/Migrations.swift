@@ -14,7 +14,7 @@ enum Migrations {
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
         ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
         ("16-factors", factors), ("17-sources", sources), ("18-analysis", analysis), ("19-origins", origins),
-        ("20-plans", plans), ("21-runs", runs), ("22-summary", summary),
+        ("20-plans", plans), ("21-runs", runs), ("22-summary", summary), ("23-common", common),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -77,6 +77,9 @@ extension Migrations {
 
     /// The view `current_summary` is made anew, so that it reads only the current runs.
     static let summary = Schema.failureIndexes
+
+    /// No table changes. The views of frames that are made anew know the videos of the common protocol.
+    static let common = ""
 
     /// What made a number, what files were like, and results of ended runs that stay as they are.
     static let history = """
