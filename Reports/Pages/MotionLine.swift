@@ -61,7 +61,8 @@ struct MotionLine {
         let subject = isBrief ? Phrase.list(metrics, atMost: 2, of: "metric") : Phrase.list(metrics)
         let start = "\(subject) \(metrics.count == 1 ? "favours" : "favour") less motion"
         guard let measure = wins.lazy.compactMap(\.motions.first).first?.metric else {
-            return "\(start), which was not measured\(isBrief ? "" : " (dynamic_degree@flow)")."
+            return
+                "\(start), which was not measured\(isBrief ? "" : "; the metric dynamic_degree@flow measures it")."
         }
 
         func value(_ mean: Double) -> String { NumberFormat.cell(mean, of: measure) }

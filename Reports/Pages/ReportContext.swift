@@ -66,6 +66,10 @@ final class ReportContext {
             return
                 "\(content.title): \(swept) of \(models.count > 2 ? "\(models.count) models" : Phrase.list(models))"
         }
+        if design.variedSettings.map(\.name) == [VariantSetting.weights], !variants.isAblation {
+            let trainings = design.variants.filter { !$0.levels.isEmpty }.map(\.model).uniqued()
+            return "\(content.title): checkpoints of \(Phrase.list(trainings, atMost: 2, of: "training"))"
+        }
         if variants.isAblation {
             let subject = first.paperRow == nil ? Phrase.list(design.factors.components) : first.title
             return "\(content.title): ablation of \(subject)"

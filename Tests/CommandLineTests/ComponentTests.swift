@@ -88,7 +88,7 @@ struct RetrainedCheckpointTests {
         ])
         try clips.run("sweep plan.yaml \(options)")
         let table = try clips.run("report out --table ablation").output
-        #expect(table.contains("at inference: S.Cond in “Flat”."))
+        #expect(table.contains("S.Cond was switched off at inference in “Flat”,"))
     }
 
     @Test func theTrainingsSettingsApplyUnlessOptionsAreGiven() throws {

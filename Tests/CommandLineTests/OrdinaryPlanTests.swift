@@ -15,7 +15,7 @@ struct OrdinaryPlanTests {
     private func dryRun(_ lines: String, testSets: String = "set", status: Int32 = 0) throws -> String {
         try project.write(
             "test_sets: [\(testSets)]\nmetrics: [flicker]\nweights: demo\n\(lines)", to: "plan.yaml")
-        let result = try project.run(line: "sweep plan.yaml --dry-run", status: status)
+        let result = try project.run(line: "sweep plan.yaml --dry-run --verbose", status: status)
         return result.output + result.errors
     }
 

@@ -10,7 +10,7 @@ struct PlanProcessTests {
         let result = try Tool.run(
             [
                 "sweep", "demo", "--rows", "paper", "--seeds", "0..2", "--metrics", "temporal_flickering",
-                "--dry-run",
+                "--dry-run", "--verbose",
                 "--out", workspace.path("out"),
             ])
         #expect(result.status == 0)

@@ -279,7 +279,7 @@ struct ScoreProcessTests {
         #expect(text.contains("matched by file name, ignoring letter case, punctuation and leading zeros"))
         #expect(text.contains("theirs has no video for this sample"))
         // What one run skipped is no failure because another had prompts.
-        #expect(text.contains("Nothing failed."))
+        #expect(!text.contains("## Failures"))
         // Each number leads to the run that knows it, under the name it has there.
         let page = try String(contentsOfFile: workspace.path("both/report.html"), encoding: .utf8)
         for cell in [

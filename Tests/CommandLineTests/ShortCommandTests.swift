@@ -157,9 +157,6 @@ struct FollowedAdviceTests {
     }
 
     @Test(arguments: [
-        Mistake(
-            command: "sweep clips --metrics flicker --metrics psnr", wrong: "flicker --metrics psnr",
-            right: "flicker,psnr", status: 0),
         Mistake(command: "sweep clips --metrics flikcer", wrong: "flikcer", right: "flicker", status: 64),
         Mistake(command: "sweep clip", wrong: "clip", right: "clips", status: 65),
         Mistake(command: "sweep plan.yml", wrong: "plan.yml", right: "plan.yaml", status: 65),

@@ -30,7 +30,8 @@ struct VariantProcessTests {
     func chosenRows() throws {
         let result = try Tool.run(
             [
-                "ablate", "demo", "--rows", "scond,full,frameinit+scond", "--dry-run", "--metrics",
+                "ablate", "demo", "--rows", "scond,full,frameinit+scond", "--dry-run", "--verbose",
+                "--metrics",
                 "temporal_flickering",
             ])
         #expect(result.status == 0)
@@ -55,8 +56,11 @@ struct VariantProcessTests {
             ] + Self.common)
         #expect(result.status == 0, "\(result.errors)")
         let report = try String(contentsOfFile: out + "/details.md", encoding: .utf8).withoutPadding
-        #expect(report.contains("| tau | 700 | 700 | 1000 | 1000 | – |"))
-        #expect(report.contains("✓ |"))
+        let page = try String(contentsOfFile: out + "/report.md", encoding: .utf8).withoutPadding
+        #expect(page.contains("| tau | 700 | 700 | 1000 | 1000 | – |"))
+        #expect(
+            try String(contentsOfFile: out + "/tables/ablation.md", encoding: .utf8).withoutPadding.contains(
+                "✓ |"))
         let assets = try FileManager.default.contentsOfDirectory(atPath: out + "/assets").sorted()
         #expect(assets.contains("grid-subject_consistency.svg"))
         #expect(assets.count { $0.hasPrefix("grid1-") && $0.hasSuffix(".png") } == 1)

@@ -54,7 +54,7 @@ import Testing
     @Test func wrapping() {
         let width = LabelFont.width(of: "and a")
         #expect(LabelFont.wrapped("a cat and a dog", width: width, lines: 3) == ["a cat", "and a", "dog"])
-        #expect(LabelFont.wrapped("a cat and a dog", width: width, lines: 2) == ["a cat", "an…"])
+        #expect(LabelFont.wrapped("a cat and a dog", width: width, lines: 2) == ["a cat", "…og"])
         #expect(LabelFont.wrapped("00000", width: LabelFont.width(of: "00"), lines: 5) == ["00", "00", "0"])
         #expect(LabelFont.wrapped("ab", width: 1, lines: 5) == ["a", "b"])
         #expect(LabelFont.wrapped("", width: width, lines: 5) == [])

@@ -102,8 +102,13 @@ extension ReportContext {
     /// Those that only `--figure` draws: all differences at a glance, and each metric by category.
     var chartsOnRequest: [Chart] {
         var names = FileNames()
-        let overview = PageTestSet(whole: self).differencesChart(from: nil, isLimited: false)
-        var charts = overview.map { [Chart($0, path: names.path("overview"))] } ?? []
+        var charts: [Chart] = []
+        if let differences = PageTestSet(whole: self).differencesChart(from: nil, isLimited: false) {
+            charts.append(Chart(differences, path: names.path("overview")))
+        } else if let metric = videoMetrics.usualFirst.first {
+            // Without a tested difference, there are only means to draw.
+            charts.append(Chart(categoryChart(of: metric), path: names.path("overview")))
+        }
         for metric in videoMetrics where content.testSet.categories.count > 1 {
             charts.append(Chart(categoryChart(of: metric), path: names.path("categories-" + metric.id)))
         }

@@ -85,6 +85,10 @@ struct FactorCurve: Drawing {
     private let constants: [Constant]
     /// The value of the variant that the bars refer to; nil without bars.
     private let referenceValue: Double?
+    /// The margin of equivalence around that value, in the units of the chart.
+    private let margin: Double
+
+    private static let marginColour = IntervalChart.Style(.equivalent).colour
 
     /// Returns nil if no line has two points.
     ///
@@ -142,12 +146,17 @@ struct FactorCurve: Drawing {
         }
         constants = Array(others.prefix(colours - lines.count))
 
+        let tests = lines.flatMap(\.points).compactMap { point in
+            reference.flatMap { report.test(VariantContrast(point.variant, against: $0.variantID), metric) }
+        }
+        margin = (tests.filter(\.isTested).map(\.margin).max() ?? 0) * metric.scale
+
         var parts = ["means over videos"]
         if let reference, lines.flatMap(\.points).contains(where: { $0.interval != nil }) {
             referenceValue = reference.summary.mean * metric.scale
             parts = [
                 "bars: paired \(report.confidence) intervals against the grey line, "
-                    + Self.name(of: reference.variantID, in: report)
+                    + Self.name(of: reference.variantID, in: report), "shaded: equivalent",
             ]
         } else {
             referenceValue = nil
@@ -201,8 +210,16 @@ struct FactorCurve: Drawing {
         let vertical = plot.drawVerticalAxis(
             metric.titleWithUnit,
             covering: points.map(\.value) + ends + constants.map(\.value)
-                + [referenceValue].compactMap(\.self))
-        if let y = referenceValue.map(vertical.position) { plot.canvas.line([(left, y), (right, y)], .axis) }
+                + (referenceValue.map { [$0 - margin, $0 + margin] } ?? []))
+        if let referenceValue {
+            let top = vertical.position(referenceValue + margin)
+            let bottom = vertical.position(referenceValue - margin)
+            plot.canvas.rectangle(
+                x: left, y: top, width: right - left, height: bottom - top, colour: Self.marginColour,
+                opacity: 0.15)
+            let y = vertical.position(referenceValue)
+            plot.canvas.line([(left, y), (right, y)], .axis)
+        }
         let first = points.map(\.position).min() ?? 0
         let span = (points.map(\.position).max() ?? 1) - first
         func x(_ point: Point) -> Double {

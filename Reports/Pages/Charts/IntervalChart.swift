@@ -32,7 +32,7 @@ struct IntervalChart: Drawing {
     private static let gap = 22.0
 
     /// How a verdict is drawn and named.
-    private struct Style: Equatable {
+    struct Style: Equatable {
         var colour: Int
         /// Tells the verdicts apart without colour.
         var shape: Int

@@ -143,9 +143,7 @@ extension SelectedResults {
         }
         // The page of a single model may have no chart.
         let main = (FirstPage(part.context).chart ?? all.first).map { [("main", $0)] } ?? []
-        // Without a tested difference to draw, the main chart is the overview.
-        let overview = named.contains { $0.0 == "overview" } ? [] : main.map { ("overview", $0.1) }
-        return (main + overview + named).map {
+        return (main + named).map {
             ($0, figure(of: $1.drawing, named: $0))
         }
     }

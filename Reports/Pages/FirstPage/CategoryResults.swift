@@ -349,7 +349,8 @@ extension CategoryResults {
         }
         guard let base else { return "Differences in \(testSet.name(leading.metric))." }
         let isRemoval = testSet.labels.isAblation && leading.change?.step?.component != nil
-        let others = isRemoval ? "its change with each removal" : "the differences from it"
+        let removal = testSet.reference == .previous ? "further removal" : "removal"
+        let others = isRemoval ? "its change with each \(removal)" : "the differences from it"
         return "\(name) of \(testSet.name(of: base.variantID)), and \(others)."
     }
 }

@@ -127,8 +127,12 @@ extension MainTable {
             let isStated =
                 areConfounded
                 || reasons.allSatisfy { statedTexts.contains($0.withCapital + ".") }
+            // The other variants may have been tested against each other, as the findings then say.
+            let isOfLeader =
+                areConfounded && compared.contains { $0.reference == .best && $0.competitorIDs.count > 2 }
             sentences.append(
-                "°\u{A0}Not tested" + (isStated ? "." : ": \(reasons.joined(separator: ". Also, "))."))
+                "°\u{A0}Not tested" + (isOfLeader ? " against the best value" : "")
+                    + (isStated ? "." : ": \(reasons.joined(separator: ". Also, "))."))
         }
         return sentences
     }

@@ -34,7 +34,7 @@ extension PageTestSet {
         let ordered = reference == .withinBlock ? [] : design.variedSettings.filter(\.isOrdered)
         if let factor = findings.compactMap(\.factor).first(where: ordered.contains) ?? ordered.first {
             let ofFactor = findings.filter { $0.factor == factor }
-            let leading = ofFactor.compactMap(\.largestLead) + (ofFactor + findings).flatMap(\.leads)
+            let leading = (ofFactor + findings).compactMap(\.largestLead) + findings.flatMap(\.leads)
             let metric = (leading.map(\.metric) + metrics.usualFirst).first { !context.report.isNoise($0) }
             if let metric, let curve = FactorCurve(metric, over: factor, context.report, labels: chartLabels)
             {
@@ -63,7 +63,9 @@ extension PageTestSet {
             let baselines = changes.map(\.baseline).uniqued()
             title = baselines.count == 1 ? "Difference from \(name(of: baselines[0]))" : "Differences"
             if changes.allSatisfy({ $0.step?.component != nil }) {
-                title = "Effect of removing each component"
+                title =
+                    reference == .previous
+                    ? "Effect of removing one component after another" : "Effect of removing a component"
             }
         }
 

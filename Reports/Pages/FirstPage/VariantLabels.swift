@@ -36,7 +36,9 @@ package struct VariantLabels {
             }
             keys.append(Key(title: name(of: factor), texts: texts))
         }
-        for id in defaults where !keys.isEmpty { keys[keys.count - 1].texts[id]?.append(Self.defaultMark) }
+        for index in keys.indices where keys[index].title != Factor.modelName {
+            for id in defaults { keys[index].texts[id]?.append(Self.defaultMark) }
+        }
         if !components.isEmpty {
             var texts: [String: String] = [:]
             for variant in design.variants

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Trainings in the layout of the authors' script, made from the demo model.
-@Suite("A training is a model", .slow)
+@Suite("A training is a model", .slow, .withReports)
 struct TrainingTests {
     private let clips: ClipsProject
     private let demo: String
@@ -109,6 +109,10 @@ struct TrainingTests {
         let sweep = "sweep clips --model ft \(quick) --dry-run"
         #expect(try clips.run(sweep, status: 65).errors.contains("--weights MODEL,official"))
         #expect(try clips.run(sweep + " --weights base,official").output.contains("text encoder from base"))
+
+        let named = try clips.run("sweep clips --model ft --generator-weights base \(quick) --out out")
+        #expect(!named.errors.contains("no effect"))
+        #expect(try project.text("out/report.md").contains("--generator-weights base"))
     }
 
     @Test(arguments: [

@@ -68,7 +68,15 @@ struct RouteTests {
 
     /// Without those that are true of one route alone.
     private func caveats(_ report: Report, on route: Routes.Route) -> Set<Caveat> {
-        Set(report.grid.caveats()).filter { caveat in
+        // A doubt lists samples, whose names depend on the route.
+        let named = report.grid.caveats().map { caveat in
+            var named = caveat
+            if let doubt = caveat.doubt {
+                named.kind = .found(.condition("\(doubt.kind.rawValue) \(doubt.outcome)"))
+            }
+            return named
+        }
+        return Set(named).filter { caveat in
             guard case .found(let fact) = caveat.kind else { return true }
             if isAboutOptions(fact) { return false }
             return

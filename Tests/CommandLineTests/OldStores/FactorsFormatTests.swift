@@ -72,7 +72,7 @@ import Testing
 
     /// The videos of `full` are blank, so its legend has no verdicts.
     @Test(arguments: [
-        ("named", "Against my_baseline"), ("ablated", "Blank videos: “full” (8 of 8); not ranked"),
+        ("named", "Against my_baseline"), ("ablated", "8 of 8 videos of “full” have blank frames"),
     ])
     func theBaselineOfEarlierReportsIsRecorded(results: String, legend: String) throws {
         let table = try project.run(["report", results, "--table", "main"]).output.replacing("\\", with: "")

@@ -56,7 +56,7 @@ struct PaperFolderTests {
 
         try sweep()
         let first = try values()
-        #expect(try project.text("paper/main.csv").contains("Blank videos"))
+        #expect(try project.text("paper/main.csv").contains("blank frames"))
         #expect(first == [["old", "76.08", "76.08"], ["Ours", "96.08", "96.08"]])
         let printed = try project.run(
             [
@@ -177,7 +177,7 @@ struct PaperFolderTests {
         let rejected = Set((tables + figures).filter { errors.contains("found “\($0)”") })
         #expect(
             rejected.isSuperset(of: [
-                "distribution-metrics", "stopping", "correlations", "vbench-scores", "extrapolation",
+                "distribution-metrics", "stopping", "correlations", "vbench-scores",
             ]))
 
         tables.removeAll(where: rejected.contains)

@@ -67,7 +67,7 @@ struct PaperSweepTests {
             #expect(testSet["generation_seconds"] as? Double ?? 0 > 1000)
             #expect(testSet["scoring_seconds"] as? Double ?? 0 > 1)
         }
-        let text = try sweep(["paper", "--limit", "10", "--dry-run"]).output
+        let text = try sweep(["paper", "--limit", "10", "--dry-run", "--verbose"]).output
         let total = try #require(text.components(separatedBy: "\n\n").last)
         #expect(total.contains("videos     70, 70 still to do"), "\(total)")
         for name in ["download", "time", "disk"] { #expect(total.contains("\n\(name) ")) }

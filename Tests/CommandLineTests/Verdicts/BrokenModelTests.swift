@@ -98,7 +98,7 @@ struct BrokenModelTests {
     @Test func oneFolderThatWasScoredInTwoWaysIsTwoRows() throws {
         try run("score old --metrics flicker --crop left --out runs/cropped")
         try run("report runs/cropped runs/old --out joined")
-        #expect(try project.text("joined/details.md").contains("--allow crop"))
+        #expect(try project.text("joined/report.md").contains("--allow crop"))
     }
 
     @Test func otherPromptsAreNamed() throws {

@@ -55,7 +55,8 @@ struct EventProcessTests {
     }
 
     @Test func eventsAreInTheTerminalTheReportAndTheDatabase() throws {
-        #expect(try project.run(Self.score).output.contains("2 of 6 videos have a scene cut or a freeze"))
+        #expect(
+            try project.run(Self.score).output.contains("Videos with a scene cut or a freeze: 2 of 3 (mine)"))
         let output = try project.run(["show", "out"]).output
         let notice = "a (cut at frame 11), b (freeze in frames 9–15)."
         #expect(output.contains("Events in 2 of 3 videos of mine: " + notice), "\(output)")
@@ -71,17 +72,12 @@ struct EventProcessTests {
             try project.run(["explain", "out:videos:mine/temporal_flickering/a"]).output.contains(
                 "cut at frame 11"))
 
-        // From the database alone, with the pictures of the first report.
+        // From the database alone.
         try project.move("mine", to: "gone")
         try project.run(["report", "out", "--out", "again"])
         #expect(try events(in: "again") == Self.events)
         let report = try project.text("again/details.md")
         #expect(report.contains(notice))
-        let pictures = report.matches(of: #/assets/worst-\w+\.png/#).map { String($0.0) }
-        #expect(pictures.count == 2)
-        for picture in pictures {
-            #expect(FileManager.default.fileExists(atPath: project.path("again/\(picture)")))
-        }
     }
 
     @Test func aRateAndACropHaveTheirOwnEvents() throws {

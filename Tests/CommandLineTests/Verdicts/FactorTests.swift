@@ -119,9 +119,9 @@ struct FactorTests {
                 "eta 0.5 suite 0", "frames 2 plan 0", "steps 1 command line 1", "steps 2 command line 1",
                 "tau 850 default 0", "text-guidance 3 system 0",
             ])
-        let report = try project.text("runs/plan/details.md")
+        let report = try project.text("runs/plan/report.md")
         #expect(report.contains("**Varied:** steps (1, 2)."))
-        #expect(!report.contains("text-guidance 7"))
+        #expect(try !project.text("runs/plan/details.md").contains("text-guidance 7"))
     }
 
     @Test func aCustomModelGetsTheSettingsThatItHas() throws {

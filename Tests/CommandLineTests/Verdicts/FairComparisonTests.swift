@@ -98,9 +98,9 @@ struct FairComparisonTests {
             }
         }
         let scored = try project.run(words("score large small --metrics flicker --out out"))
-        #expect(scored.output.contains("--allow"))
+        #expect(scored.output.replacing(#/\s+/#, with: " ").contains("--protocol common"))
         let gate = words("compare out --system small --baseline large --fail-if-worse")
-        #expect(try project.run(gate, status: 4).output.contains("--allow size"))
+        #expect(try project.run(gate, status: 4).output.contains("--protocol"))
         try project.run(gate + ["--allow", "size"])
 
         func verdict(_ options: String) throws -> String? {

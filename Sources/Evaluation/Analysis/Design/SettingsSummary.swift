@@ -42,7 +42,7 @@ package struct SettingsSummary {
         }
     }
 
-    /// `run: checkpoint-500 (1a2b3c4d), final_checkpoint (5e6f7a8b); missing VAE and text encoder from official` for each training.
+    /// `run: checkpoint-500 (1a2b3c4d), final_checkpoint (5e6f7a8b)` for each training, with the source of the parts that it lacks.
     ///
     /// - Parameter isComplete: whether long lists of checkpoints are given in full.
     package func trainings(isComplete: Bool) -> [String] {
@@ -55,7 +55,7 @@ package struct SettingsSummary {
                     ? "VAE and text encoder from \(parts[0])"
                     : "VAE from \(parts[0]) and text encoder from \(parts[1])"
             }
-            let rest = sources.isEmpty ? "" : "; missing \(sources.joined(separator: ", or "))"
+            let rest = sources.isEmpty ? "" : "; lone U-Nets take the \(sources.joined(separator: ", or "))"
             return (first.name == first.training ? "" : "\(first.training): ") + list + rest
         }
     }

@@ -1,3 +1,4 @@
+import Analysis
 import Benchmarks
 import Checkpoints
 import Files
@@ -354,6 +355,11 @@ extension VariantPlanner.Model {
 
     fileprivate func reasonToIgnore(_ setting: GivenSetting) -> IgnoredSetting? {
         guard let name = ownName(of: setting) else { return .unknown }
+        // Weights that a checkpoint replaces still supply the parts that it lacks.
+        let hasLoneUNet = planned.variants.contains {
+            $0.variant.weightsSetting?.checkpoint?.otherParts.isEmpty == false
+        }
+        if name == VariantSetting.weights, !setting.isFactor, hasLoneUNet { return nil }
         if let winner = winners.first(where: { key(of: $0) == key(of: setting) }),
             winner.values != setting.values
         {

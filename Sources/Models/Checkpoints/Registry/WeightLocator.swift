@@ -112,7 +112,9 @@ public struct WeightLocator: Sendable {
         guard checkpoints.count > 1, let last = checkpoints.last else { return checkpoints.first?.path }
         throw CheckpointError.malformed(
             file: path, expected: "one model", found: "a training run with \(checkpoints.count) checkpoints",
-            advice: "Name one of them, such as \(last.path), or sweep them all with --model \(path).")
+            advice:
+                "Name one of them, such as \(last.path), or run `i2vbench sweep TESTSET --model \(path)` for all."
+        )
     }
 
     /// Path of a published file in one of the caches; nil if it is missing. The user's own copy comes first.

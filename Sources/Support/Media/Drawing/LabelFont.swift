@@ -24,8 +24,8 @@ package enum LabelFont {
         glyphs(of: text).reduce(0) { $0 + $1.advance }
     }
 
-    /// Splits text into lines of at most `width` pixels, at spaces if possible. Text beyond `lines` lines is replaced by
-    /// an ellipsis.
+    /// Splits text into lines of at most `width` pixels, at spaces if possible. A text of more than `lines` lines keeps its start and,
+    /// after an ellipsis, its end, in which long names usually differ.
     package static func wrapped(_ text: String, width: Int, lines: Int) -> [String] {
         precondition(lines > 0, "no room for text")
         var result: [String] = []
@@ -42,8 +42,10 @@ package enum LabelFont {
             }
         }
         guard result.count > lines else { return result }
-        let last = prefix(of: result[lines - 1][...], fitting: width - self.width(of: "…"))
-        return result.prefix(lines - 1) + ["\(last)…"]
+        let room = width - self.width(of: "…")
+        guard lines > 1 else { return ["\(prefix(of: result[0][...], fitting: room))…"] }
+        let end = prefix(of: String(text.reversed())[...], fitting: room).reversed()
+        return result.prefix(lines - 1) + ["…" + String(end)]
     }
 
     /// The longest start of a text that fits, but at least one character.
