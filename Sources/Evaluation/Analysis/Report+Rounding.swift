@@ -1,3 +1,4 @@
+import Foundation
 import Statistics
 
 extension Report {
@@ -5,16 +6,32 @@ extension Report {
     private static let mostExtraDecimals = 4
 
     /// The decimals with which the report prints all values of a metric: always its own. Only a custom metric, whose scale is unknown,
-    /// gets more if they would hide a significant difference.
+    /// gets more if they would hide a significant difference, or the significant digits of its means.
     package func decimals(for metric: MetricInfo) -> Int {
-        var decimals = metric.decimals
-        guard metric.isExternal else { return decimals }
-        while decimals < metric.decimals + Self.mostExtraDecimals,
-            hidesDifference(in: metric, decimals: decimals)
-        {
+        let fewest = decimalsOfScale(of: metric)
+        guard metric.isExternal else { return fewest }
+        var decimals = fewest
+        while decimals < fewest + Self.mostExtraDecimals, hidesDifference(in: metric, decimals: decimals) {
             decimals += 1
         }
         return decimals
+    }
+
+    /// The metric's own decimals, or as many as give each mean of a custom metric two significant digits.
+    func decimalsOfScale(of metric: MetricInfo) -> Int {
+        guard metric.isExternal else { return metric.decimals }
+        let means = content.variants.compactMap {
+            aggregates.group(variantID: $0.id, metric: metric.id)?.summary.mean
+        }
+        let sizes = means.map { abs($0 * metric.scale) }.filter { $0.isFinite && $0 > 0 }
+        let largestValue =
+            content.scores.lazy.filter { $0.metric == metric.id }.compactMap(\.value).map(abs).max() ?? 0
+        // A mean that is far below the single values is zero for all purposes.
+        guard let smallest = sizes.filter({ 100 * $0 >= largestValue * metric.scale }).min() else {
+            return metric.decimals
+        }
+        let mostDecimals = 12
+        return max(metric.decimals, min(mostDecimals, 1 - Int(log10(smallest).rounded(.down))))
     }
 
     /// Whether a significant difference would be printed as zero, or as two equal values.

@@ -147,7 +147,7 @@ public struct Report: Sendable {
         report.shownDesign = design.withShownNames(of: content.variants)
         let whole = withAllVariants
         for (index, metric) in content.metrics.enumerated() {
-            report.videoDecimals[metric.id] = metric.decimals
+            report.videoDecimals[metric.id] = whole.decimalsOfScale(of: metric)
             report.content.metrics[index].decimals = whole.decimals(for: metric)
         }
         return report

@@ -164,6 +164,14 @@ import Testing
         #expect(try Report(close).decimals(for: close.metrics[0]) == 3)
     }
 
+    @Test(arguments: [([0.0015, 0.0025], 4), ([0.000_02, 0.000_9], 6), ([0.5, 0.7], 2), ([1e-17, 3], 2)])
+    func smallCustomScoresKeepTwoSignificantDigits(means: [Double], decimals: Int) throws {
+        var small = content(means.map { around($0, step: $0 / 100) }, scale: 1)
+        small.metrics[0].id = "m@external"
+        for index in small.scores.indices { small.scores[index].metric = "m@external" }
+        #expect(try Report(small).decimals(for: small.metrics[0]) == decimals)
+    }
+
     @Test func equalValuesAreNotBold() throws {
         let same = around(0.5, step: 0.01)
         #expect(try summaryCells(content([same, same, same])).allSatisfy { !$0.contains("*") })
