@@ -11,7 +11,7 @@ package struct FolderTestSet: TestSet {
     package let importedModels: [ImportedModel]
     fileprivate let videos: VideoSet?
     package let decoder: MediaDecoder
-    /// About empty prompts and unused prompt files.
+    /// What the user must know before videos are generated, such as empty prompts.
     package private(set) var promptWarnings: [String] = []
     fileprivate var videoPatterns = InputOptions()
 

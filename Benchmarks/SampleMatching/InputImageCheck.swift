@@ -37,9 +37,6 @@ package struct InputImageCheck {
         }
     }
 
-    /// The best of all views of an unrelated image is further than this, a correlation of 0.75.
-    private static let unrelatedView: Float = 0.7
-
     package private(set) var check: TableCheck
     /// By model, in the order of its videos.
     package private(set) var findings: [String: [Finding]] = [:]
@@ -176,8 +173,8 @@ package struct InputImageCheck {
             return .otherFrame(number, expected: try testSet.start(inClipOf: sample))
         }
         guard distance > FirstFrames.unrelatedImage else { return nil }
-        // Among hundreds of views, one fits an unrelated image somewhat by chance. So the best has to fit well.
-        return input.distanceOfAnyView(from: frame, refines: true) > unrelatedView ? .unknownImage : nil
+        return input.distanceOfAnyView(from: frame, refines: true) > GreyImage.unrelatedView
+            ? .unknownImage : nil
     }
 
     /// By frame; empty for a sample without a video of its own.

@@ -2,26 +2,50 @@ import Files
 import Records
 import Samples
 
+/// A clip that is in a test set twice: as a video, and as an image of its first frame.
+package struct RepeatedClip {
+    package var image: Sample
+    package var video: Sample
+}
+
 extension TableCheck.Reader {
-    /// nil unless a test set has a clip twice: as a video, and as an image of its first frame.
-    package func warningAboutRepeatedClips(among samples: [Sample]) throws -> String? {
+    /// Without those that are in one group already.
+    package func repeatedClips(among samples: [Sample]) throws -> [RepeatedClip] {
         let paired = Set(samples.filter(\.hasRealVideo).compactMap(\.image))
         let single = samples.filter { $0.hasRealVideo || $0.image.map(paired.contains) == false }
         let files = single.compactMap { $0.video ?? $0.reference ?? $0.image }
 
-        let families = try FirstFrames().twins(among: files.map { source($0) })
-        let rows = families.compactMap { family -> String? in
-            guard let image = family.first(where: { !single[$0].hasRealVideo }),
-                let video = family.first(where: { single[$0].hasRealVideo })
+        return try FirstFrames().twins(among: files.map { source($0) }).compactMap { family in
+            let twins = family.map { single[$0] }
+            guard let image = twins.first(where: { !$0.hasRealVideo }),
+                let video = twins.first(where: \.hasRealVideo),
+                image.group == nil || image.group != video.group
             else { return nil }
-            // Samples of one group are not counted as independent.
-            if single[image].group != nil, single[image].group == single[video].group { return nil }
-            return "\(files[image]),\(files[video]),its prompt"
+            return RepeatedClip(image: image, video: video)
         }
-        guard let example = rows.first else { return nil }
-        return
-            "\(CountText.text(rows.count, "clip counts", "clips count")) twice, as a video and as an image of its first frame, so chance can "
-            + "look significant. Give both files the same name, or use a table with the header “image,video,prompt” and rows such as “\(example)”"
+    }
+}
+
+extension [RepeatedClip] {
+    /// Asks which of the two files is the sample; nil if there are no such clips.
+    package func question(aboutFolder folder: String) -> InputQuestion? {
+        guard let image = first?.image.image, let video = first?.video.video ?? first?.video.reference else {
+            return nil
+        }
+        func leavingOut(_ files: [String?]) -> [InputQuestion.Change] {
+            files.compactMap { $0?.fileEnding }.uniqued().map { .exclude("*.\($0)") }
+        }
+        return InputQuestion(
+            "\(CountText.text(count, "clip")) would count twice, as a video and as an image of its first frame, such as "
+                + "\(video) and \(image)",
+            answers: [
+                .init(if: "the videos are the samples", leavingOut(map(\.image.image))),
+                .init(if: "the images are the samples", leavingOut(map(\.video.video))),
+                .init(if: "every file is a sample", [.testSet("\(folder)/**")]),
+            ],
+            otherwise:
+                "give both files the same name, or use a table with the header “image,video,prompt” and rows such as "
+                + "“\(image),\(video),its prompt”")
     }
 }
 

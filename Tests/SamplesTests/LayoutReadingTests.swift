@@ -64,8 +64,9 @@ struct LayoutReadingTests {
             try data.write(name, to: "set/\(name).jpg")
         }
         try data.write("it walks\nit flies\n", to: "set/prompts.txt")
-        let error = try #require(throws: TestSetError.self) { try read() }
-        #expect("\(error)".hasSuffix("--include '*_frame1' --match order"))
+        let first = try #require(try PrintedAdvice.followed(at: data.root + "/set").first)
+        #expect(first.map(\.id) == ["a_frame1", "b_frame1"])
+        #expect(first.map(\.prompt) == ["it walks", "it flies"])
     }
 
     @Test(arguments: [["cat1", "cat2", "dog1", "dog2"], ["cats/7", "cats/93", "dogs/5", "dogs/8"]])

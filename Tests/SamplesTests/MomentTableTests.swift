@@ -69,7 +69,12 @@ struct MomentTableTests {
         ("Start (s),End (s)", "\"12,5\",15", "ms=12500-15000"),
         ("timestamp", "\"['0:00:12.500', '0:00:15']\"", "ms=12500-15000"),
         ("start_sec", "12.5", "ms=12500-"), ("frame_start,frame_end", "12.0,-1", "frames=12-"),
-        ("frame_range", "12:15", "frames=12-15"),
+        ("frame_range", "12:15", "frames=12-15"), ("frame_range", "\"12,15\"", "frames=12-15"),
+        ("start_time,end_time", "\"1,5\",\"2,5\"", "ms=1500-2500"),
+        ("start_time,end_time", "\"0,25\",\"4,0\"", "ms=250-4000"),
+        ("start_time,end_time", "\"00:00:01,500\",\"00:00:02,500\"", "ms=1500-2500"),
+        ("start_time", "\"1,5\"", "ms=1500-"), ("time_range", "\"1,5-2,5\"", "ms=1500-2500"),
+        ("timestamp", "\"[1,5]\"", "ms=1000-5000"), ("timestamp", "\"[1,5; 2,5]\"", "ms=1500-2500"),
         ("start_frame,end_frame,start_time,end_time", "1,9,12.5,15", "ms=12500-15000"),
     ])
     func plainHeadersAreApplied(headers: String, cells: String, fragment: String) throws {
@@ -89,6 +94,8 @@ struct MomentTableTests {
         ("t0,t1", "12,15", [.startTime: "t0", .endTime: "t1"], "ms=12000-15000"),
         ("offset", "12", [.startTime: "offset"], "ms=12000-"),
         ("timestamp", "12", [.startTime: "timestamp"], "ms=12000-"),
+        ("timestamp", "\"1,5\"", [.startTime: "timestamp"], "ms=1500-"),
+        ("timestamp", "\"1,5\"", [.timeSpan: "timestamp"], "ms=1000-5000"),
         ("frame_idx", "12", [.startFrame: "frame_idx"], "frames=12-"),
     ])
     func otherHeadersStopUntilTheirRolesAreStated(

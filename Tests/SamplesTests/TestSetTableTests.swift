@@ -109,7 +109,7 @@ final class TestSetTableTests {
         let set = try data.read(
             "video,description,category\n0002_take.mp4,it flows,Fluids\n0001_take.mp4,it falls,Solids", route)
         #expect(rows(set) == ["0001_frame.jpg|it falls|Solids", "0002_frame.jpg|it flows|Fluids"])
-        #expect(set.warnings.count == (route == .data ? 1 : 0))
+        #expect(set.warnings == [])
     }
 
     @Test func aSplitSelectsItsRowsAmongMany() throws {
@@ -193,12 +193,11 @@ final class TestSetTableTests {
         for (table, row) in ["cat/1": "a.jpg,it runs", "cat/2": "a.jpg,it sits", "dog/1": "b.jpg,it barks"] {
             try data.write("image,caption,force\n\(row),1", to: "set/\(table).csv")
         }
-        var options = InputOptions()
-        options.needsPrompts = true
-        let advice = try TestSetFiles(at: "\(data.root)/set", options: options).warnings.joined()
-        options.prompts = String(try #require(advice.firstMatch(of: #/--prompts '(.+)'/#)).1)
-
-        let set = try TestSetFiles(at: "\(data.root)/set", options: options)
+        let advice = try PrintedAdvice.all {
+            try TestSetFiles(at: "\(data.root)/set", options: InputOptions())
+        }
+        let set = try TestSetFiles(
+            at: "\(data.root)/set", options: #require(advice.first).applied(to: InputOptions()))
         #expect(
             rows(set) == [
                 "cat/images/a.jpg|it runs|cat", "cat/images/a.jpg|it sits|cat",

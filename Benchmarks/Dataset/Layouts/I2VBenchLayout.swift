@@ -82,7 +82,7 @@ struct I2VBenchLayout: DatasetLayout {
     private func entriesOfTestSet(_ data: DatasetFiles) throws -> [DatasetEntry] {
         var options = InputOptions()
         options.columns = data.columns
-        let samples = try TestSetFiles(at: data.root, options: options).samples
+        let samples = try TestSetFiles(ofDatasetAt: data.root, options: options).samples
         let root = data.root.standardizedPath + "/"
         return samples.enumerated().compactMap { index, sample in
             guard let video = sample.reference ?? sample.video, let caption = sample.prompt, !caption.isEmpty

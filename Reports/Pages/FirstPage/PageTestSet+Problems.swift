@@ -4,7 +4,7 @@ import Statistics
 // Findings that qualify the numbers: what failed, and what was not scored alike.
 extension PageTestSet {
     var problems: [Finding] {
-        [unfinished, stoppingFinding, misleadingInputs].compactMap(\.self) + doubts
+        [unfinished, stoppingFinding, misleadingInputs].compactMap(\.self) + inputProblems + doubts
             + [failures, shortage].compactMap(\.self)
     }
 

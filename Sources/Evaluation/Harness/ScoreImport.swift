@@ -18,6 +18,8 @@ package struct ScoreImport {
     private let table: ScoreTable
     private let metrics: [RatedMetric]
     private let file: String
+    /// By variant, if a pattern has named their factors.
+    private var labels: [String: VariantLabel] = [:]
 
     /// - Parameters:
     ///   - model: the name of the folder whose videos are the test set; nil for other test sets.
@@ -37,6 +39,30 @@ package struct ScoreImport {
             ratings, samples: testSet.samples, videos: videos, onlyModel: videos.isEmpty ? nil : model)
         metrics = try RatedMetric.all(in: ratings, lower: lower)
         try metrics.require(lower)
+    }
+
+    /// For scores of the videos that a pattern divides into variants, as `score` would.
+    ///
+    /// - Returns: nil unless the pattern fits several videos of a sample, and the rows name these. It is then a test set.
+    package init?(
+        _ file: String, options: InputOptions, pattern: String, in registry: TestSetRegistry, lower: [String]
+    )
+        throws
+    {
+        guard FieldPattern(pattern)?.namesVariants == true,
+            let scored = try? registry.importedModels([pattern], prompts: registry.inputOptions.prompts),
+            let rows = scored.finished?.table.rows, scored.samples.count < rows.count
+        else { return nil }
+        let ratings = try Ratings(file: file, options: options, settings: FieldPattern.factors(in: [pattern]))
+        let videos = rows.map(ScoreTable.Video.init)
+        guard ScoreTable.rows(of: ratings, name: videos) else { return nil }
+
+        testSet = scored
+        self.file = file
+        table = try ScoreTable(ratings, samples: scored.samples, videos: videos)
+        metrics = try RatedMetric.all(in: ratings, lower: lower)
+        try metrics.require(lower)
+        for row in rows { labels[row.model] = row.label }
     }
 
     /// The rows without a sample or a value.
@@ -92,9 +118,14 @@ package struct ScoreImport {
         let variants = table.entries.grouped(by: \.variantID).map { entries in
             let name = entries[0].variantID
             let indices = Set(entries.map(\.index)).sorted()
-            return Variant.imported(
+            var variant = Variant.imported(
                 name, settings: ["system": name, "scores": hash],
                 seeds: indices == [0] ? [] : indices.map(UInt64.init))
+            if let label = labels[name], !label.settings.isEmpty {
+                variant.model = label.model
+                variant.settings = label.settings
+            }
+            return variant
         }
         let scored = Set(table.entries.map(\.sample))
         let numberedSamples = testSet.samples.enumerated().filter { scored.contains($1.id) }

@@ -25,8 +25,12 @@ public struct InputOptions: Sendable, Hashable {
     package var naming: VideoRow.FormerNaming?
     /// A table that lies apart from a test set's files, and selects among them.
     package var table: String?
-    /// Whether a pattern gives the samples their ids, instead of their files.
+    /// Whether a pattern names the files, and gives the samples their ids.
     var hasPattern = false
+    /// Whether `--prompts` names a list for finished videos.
+    var hasPromptsOfVideos = false
+    /// The tables that `prompts` stands for, if they were found in the folder and not named by the user.
+    var foundTables: [String] = []
     /// A file with the prompts of a test set's input images. It takes precedence over those found beside them.
     package var prompts: String?
     /// What the user says about matching names with prompts; nil if nothing.
@@ -57,6 +61,27 @@ public struct InputOptions: Sendable, Hashable {
     }
 
     package var selectsFiles: Bool { !include.isEmpty || !exclude.isEmpty }
+
+    /// Whether the user has given a pattern or a table. A manifest that cannot be used may then be another program's.
+    var hasStatedLayout: Bool { hasPattern || hasPromptsOfVideos || prompts != nil }
+
+    /// For reading what lies around the videos that a pattern names.
+    var besidePattern: InputOptions {
+        var options = self
+        options.hasPattern = true
+        return options
+    }
+
+    /// Whether `--exclude` names a list or table itself. The manifest of an excluded folder is still read, so that the other samples
+    /// keep their ids.
+    func excludes(text path: String, below root: String) -> Bool {
+        let patterns = exclude.filter { Self.namesTexts($0) && $0.fileEnding == path.fileEnding }
+        return !patterns.isEmpty && patterns.contains(where: SelectedPath(path, below: root).matches)
+    }
+
+    private static func namesTexts(_ pattern: String) -> Bool {
+        FileKind(path: pattern) == .text || ManifestText.isTable(pattern)
+    }
 
     /// Whether a file is used.
     ///
@@ -117,7 +142,8 @@ public struct InputOptions: Sendable, Hashable {
     /// Notes about those patterns, which are probably misspelt.
     package func unusedPatterns(among samples: [Sample]) -> [String] {
         let absent = patterns(absentFrom: samples)
-        return [("--include", absent.include), ("--exclude", absent.exclude)].flatMap { option, patterns in
+        let exclusions = absent.exclude.filter { !Self.namesTexts($0) }
+        return [("--include", absent.include), ("--exclude", exclusions)].flatMap { option, patterns in
             patterns.map { "the pattern “\($0)” of \(option) matches no file" }
         }
     }

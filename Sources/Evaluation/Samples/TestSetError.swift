@@ -27,6 +27,8 @@ package enum TestSetError: Error, Sendable, Equatable {
     case unknownName(file: String, line: Int, kind: String, name: String, nearest: [String])
     case sameName(folder: String, id: String, files: [String])
     case nothingMatches(file: String, what: String, names: [String])
+    /// Only the user can say how the files are meant.
+    case question(InputQuestion)
     /// Names that cannot be matched, in full.
     case unmatched(String)
     /// Why samples of a data set cannot be used, one in each line.
@@ -104,6 +106,7 @@ extension TestSetError: UserFacingError, ReasonedError {
             "\(folder): \(files.joined(separator: " and ")) share the name “\(id)”; rename one"
         case .nothingMatches(let file, let what, let names):
             "\(file): no \(what) matches any of the videos; expected names such as \(Self.list(names))"
+        case .question(let question): question.description
         case .unmatched(let text): text
         case .incomplete(let testSet, let data, let samples, let findings):
             "\(data): \(findings.count) of the \(samples) samples of “\(testSet)” are unusable:\n"

@@ -8,6 +8,8 @@ package enum FileTrait: Sendable, Hashable {
     case unitRange, signedRange
     /// The order in which the axes of an array were read, such as `T×H×W×C`.
     case arrayLayout(String)
+    /// Of a generated video: its first frame does not resemble the input image.
+    case missesInput
     case other(String)
 }
 
@@ -24,6 +26,7 @@ extension FileTrait: CustomStringConvertible {
         case .unitRange: "values read as 0…1"
         case .signedRange: "values read as −1…1"
         case .arrayLayout(let axes): Self.layoutPrefix + axes
+        case .missesInput: "the first frame does not resemble the input image"
         case .other(let text): text
         }
     }
@@ -35,7 +38,7 @@ extension FileTrait {
     /// Whether it only says how a file was read, and leaves the meaning of its scores as it is.
     package var isRoutine: Bool {
         switch self {
-        case .setOfImages, .unitRange, .signedRange, .arrayLayout: true
+        case .setOfImages, .unitRange, .signedRange, .arrayLayout, .missesInput: true
         case .variableFrameRate, .whiteTransparency, .droppedTransparency, .other: false
         }
     }
@@ -50,7 +53,7 @@ extension FileTrait: Codable {
     private static let names: [FileTrait: String] = [
         .setOfImages: "set_of_images", .variableFrameRate: "variable_frame_rate",
         .whiteTransparency: "white_transparency", .droppedTransparency: "dropped_transparency",
-        .unitRange: "unit_range", .signedRange: "signed_range",
+        .unitRange: "unit_range", .signedRange: "signed_range", .missesInput: "misses_input",
     ]
 
     /// The inverse of `description`.

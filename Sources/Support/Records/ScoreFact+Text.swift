@@ -10,6 +10,14 @@ extension ScoreFact.Kind {
         case .alteredDataset: return "this is an incomplete or altered copy of the dataset"
         case .subset(let samples, let total):
             return "only \(samples) of \(CountText.text(total, "sample")) \(samples == 1 ? "is" : "are") used"
+        case .withoutPrompts(let samples, let total):
+            return
+                "\(samples) of \(CountText.text(total, "sample")) \(samples == 1 ? "has" : "have") no prompt"
+        case .filesWithoutRow(let count, let examples):
+            let files = CountText.text(count, "file has no row and is", "files have no row and are")
+            return
+                "\(files) skipped: \(examples.joined(separator: ", "))\(count > examples.count ? ", …" : "")"
+        case .missedInputs: return "no video\(owners) starts from its input image"
         case .condition(let text): return owners.isEmpty ? text : "\(text) (videos\(owners))"
         case .toyNetworks:
             return

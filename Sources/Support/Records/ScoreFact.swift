@@ -6,6 +6,10 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         case alteredDataset
         /// `--limit` or `--skip` chose them.
         case subset(samples: Int, total: Int)
+        /// So many samples of the test set are generated from empty text.
+        case withoutPrompts(samples: Int, total: Int)
+        /// So many files of its folder are no samples, because its tables have no row for them.
+        case filesWithoutRow(count: Int, examples: [String])
 
         /// Any other condition, in a few words without a capital or a full stop.
         case condition(String)
@@ -19,6 +23,8 @@ package struct ScoreFact: Sendable, Hashable, Codable {
 
         // The videos.
         case wrongStart
+        /// No first frame of a model resembles its input image.
+        case missedInputs
         case assumedRate(Double)
         /// The metric reads only so many frames of much longer videos.
         case unseenFrames(after: Int)
@@ -47,7 +53,7 @@ package struct ScoreFact: Sendable, Hashable, Codable {
                 assumedRate, unseenFrames, assumedStride,
                 assumedCut, shortReferences, otherStride, otherWindow, otherInputFrame, pairedByTime,
                 pairedByIndex, croppedReferences, separateReferences, unusedReferences, otherReferenceSize,
-                otherReferenceLength, otherReferenceRate
+                otherReferenceLength, otherReferenceRate, withoutPrompts, filesWithoutRow, missedInputs
         }
 
         package static let differentClips = Kind.condition("the variants have different reference clips")

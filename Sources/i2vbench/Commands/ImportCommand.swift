@@ -69,9 +69,7 @@ struct ImportCommand: ExampleCommand {
         let choice = try testSetOptions.choice(named: suite, data: data)
         var input = testSet.options
         input.sharesPatterns = true
-        let modelImport = ModelImport(
-            testSet: try testSetOptions.open(choice, annotations: annotations, input: input), comparison: rule
-        )
+        let modelImport = ModelImport(testSet: try open(choice, input: input), comparison: rule)
         let progress = messages.progress("videos")
         let outcome = try modelImport.run(
             name: name, videos: videos, rule: match, input: input,
@@ -83,6 +81,17 @@ struct ImportCommand: ExampleCommand {
             printToStandardError(.warning(warning))
         }
         if !outcome.isComplete { throw ExitStatus.partial.exit }
+    }
+
+    /// `--match` is meant for the videos. It applies to the test set's prompts too if reading them raises a question.
+    private func open(_ choice: TestSetOptions.Choice, input: InputOptions) throws -> any TestSet {
+        var matching = input
+        matching.match = SampleMatching.Choice(rawValue: match.rawValue)
+        do {
+            return try testSetOptions.open(choice, annotations: annotations, input: input)
+        } catch TestSetError.question where matching.match != nil {
+            return try testSetOptions.open(choice, annotations: annotations, input: matching)
+        }
     }
 
     /// A default folder is reserved for a test set of the user's own.
@@ -101,7 +110,8 @@ struct ImportScoresCommand: ExampleCommand {
             The table (CSV, JSON or JSONL) has the columns video, metric and value, or a column of numbers for each \
             metric. Two columns are optional: judge names the rater, and model names the model. Without \
             that, the model is the video's folder (SEINE for SEINE/1.mp4), the folder of --suite, or the name of the \
-            table. Videos are matched to samples as in `i2vbench import`; --column names this table's columns.
+            table. Videos are matched to samples as in `i2vbench import`; --column names this table's columns. If --suite is \
+            a pattern of videos with settings, such as 'grid/{sample}_g{guidance}/*.mp4', each row has the variant of its video.
 
             The videos need not be on this machine. If they are, name the table as a metric instead, as in \
             `i2vbench score A B --metrics flicker,scores.csv`.
@@ -135,6 +145,7 @@ struct ImportScoresCommand: ExampleCommand {
 
     @OptionGroup var testSetOptions: TestSetOptions
     @OptionGroup(title: TestSetArguments.title) var testSet: TestSetArguments
+    @OptionGroup(title: TestSetArguments.title) var prompts: PromptMatchOption
     @OptionGroup var reports: ReportOption
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
@@ -147,10 +158,16 @@ struct ImportScoresCommand: ExampleCommand {
         options.columns = testSet.options.columns
         var selection = testSet.options
         selection.columns = [:]
-        let scores = try ScoreImport(
-            file, options: options,
-            testSet: testSetOptions.open(choice, annotations: annotations, input: selection),
-            model: choice.id == "folder" ? folder : nil, lower: lower.map(ScoreOptions.list) ?? [])
+        selection.match = prompts.match
+        let lowerMetrics = lower.map(ScoreOptions.list) ?? []
+        var registry = try testSetOptions.registry()
+        registry.inputOptions = selection
+        let scores =
+            try ScoreImport(file, options: options, pattern: suite, in: registry, lower: lowerMetrics)
+            ?? ScoreImport(
+                file, options: options,
+                testSet: testSetOptions.open(choice, annotations: annotations, input: selection),
+                model: choice.id == "folder" ? folder : nil, lower: lowerMetrics)
 
         let found = try scores.run(
             in: out.map { ResultFolder($0) } ?? ResultFolder(name: file.fileName.withoutEnding, for: file),
@@ -164,6 +181,7 @@ struct ImportScoresCommand: ExampleCommand {
     private var recorded: RecordedCommand {
         let given: KeyValuePairs<String, String?> = [
             "--suite": suite, "--data": data, "--annotations": annotations, "--lower": lower, "--out": out,
+            "--match": prompts.match?.rawValue,
         ]
         let options = given.flatMap { [RecordedCommand.Option]($0.key, each: [$0.value]) }
         return RecordedCommand(

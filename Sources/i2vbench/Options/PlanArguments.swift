@@ -55,3 +55,11 @@ struct TestSetArguments: ParsableArguments {
     var given: PlanValues { files.given.replaced(by: prompts.given) }
     var options: InputOptions { given.configuration.input }
 }
+
+/// `--match` for the commands that match nothing but a test set's prompts with its files.
+struct PromptMatchOption: ParsableArguments {
+    @Option(help: "How to match the test set's prompts to its files. name: by file name. order: by position.")
+    var match: SampleMatching.Choice?
+}
+
+extension SampleMatching.Choice: ExpressibleByArgument {}

@@ -15,7 +15,7 @@ extension TestSetOptions {
         let testSetRegistry = try registry()
         let known = testSetRegistry.ids.spelt(like: name)
         let isDataset = try known.map { try testSetRegistry.definition($0).source == .dataset } ?? false
-        if known == nil, let data, PathKind(at: name) == .file {
+        if known == nil, let data, ManifestText.namesTables(name) {
             return Choice(id: "folder", files: data, table: name)
         }
         guard known != name, !isDataset, data == nil, PathKind(at: FieldPattern.root(ofTestSet: name)) != nil

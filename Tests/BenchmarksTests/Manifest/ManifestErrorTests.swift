@@ -104,7 +104,7 @@ struct ManifestErrorTests {
     @Test func files() throws {
         try expect("whatever", as: "list.docx", says: [".csv", ".yaml"])
         try expect("id,image\n1,dog\0.png\n", as: "zero.csv", says: ["other bytes"])
-        try expect("PAR1", as: "list.parquet", says: ["Parquet", "to_csv('list.csv'"])
+        try expect("PAR1", as: "list.parquet", says: ["Parquet", "list.jsonl"])
         let nowhere = folder.path + "/nowhere.csv"
         #expect(throws: TestSetError.unreadable(file: nowhere, reason: "no such file or folder")) {
             _ = try TestSetRegistry().testSet("folder", files: nowhere)

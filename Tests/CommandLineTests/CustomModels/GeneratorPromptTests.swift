@@ -1,5 +1,6 @@
 import Foundation
 import Media
+import Records
 import Store
 import TestSupport
 import Testing
@@ -27,16 +28,17 @@ struct GeneratorPromptTests {
         #expect((result.errors + result.output).ranges(of: text).count == 1)
     }
 
-    @Test(arguments: ["test_prompts.txt", "annotations.json", "list.csv"])
-    func aFileThatWasNotUsedIsNamed(_ name: String) throws {
-        try project.write(lines, to: "set/\(name)")
-        try expectWarning(echo + " set", "set/\(name) was not used")
-    }
+    @Test(arguments: ["", "dark: a\ngrey: b\nlight: c\n"])
+    func anUnusedListStopsTheSweepAndItsAdviceWorks(usedList: String) throws {
+        if !usedList.isEmpty { try project.write(usedList, to: "set/prompts.txt") }
+        try project.write(lines, to: "set/test_prompts.txt")
+        let errors = try project.run(line: echo + " set", status: 65).errors
+        #expect(try project.takeRequests() == [])
 
-    @Test func aSecondFileOfPromptsIsNamed() throws {
-        try project.write("dark: a\ngrey: b\nlight: c\n", to: "set/prompts.txt")
-        try project.write(lines, to: "set/prompts_extended.txt")
-        try expectWarning(echo + " set", "set/prompts_extended.txt was not used")
+        let advice = try #require(errors.firstMatch(of: #/add (--prompts .*?) \(/#)).1
+        try project.run(
+            echo.components(separatedBy: " ") + ["set"] + #require(ShellWords(parsing: String(advice))).words)
+        #expect(try project.takePrompts() == prompts)
     }
 
     @Test func linesInOrderNeedTheOption() throws {

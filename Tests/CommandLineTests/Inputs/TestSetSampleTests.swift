@@ -1,7 +1,9 @@
 import Foundation
 import I2VBenchKit
 import Media
+import Planning
 import Store
+import StoredWork
 import TestSupport
 import Testing
 
@@ -64,12 +66,17 @@ struct TestSetSampleTests {
                 .contains("it sits"))
     }
 
-    @Test func aRepeatedClipIsNamedIfEachFolderHasItsTable() throws {
+    @Test func aRepeatedClipThatATableAsksForIsRelated() throws {
         try write(scenes[0].frame(0), to: "set/fast/opening.png")
         try model.write((0..<3).map(scenes[0].frame), to: "set/fast/a_seed1.mkv")
         try model.write((0..<3).map(scenes[1].frame), to: "set/fast/a_seed2.mkv")
         try model.project.write("name,prompt\na,it runs\nopening,it runs", to: "set/fast/prompts.csv")
-        #expect(try run("sweep set \(options) --dry-run").output.contains("1 clip counts twice"))
+        #expect(try samples(of: "set").map(\.id) == ["fast/a_seed1", "fast/a_seed2", "fast/opening"])
+        let store = try Store(path: model.project.path("runs/out/store.sqlite"), access: .readOnly)
+        let groups =
+            try store.run(#require(store.runsByRequest().first)).decodedPlan().inputs.declaredGroups ?? [:]
+        #expect(groups["fast/opening"] != nil)
+        #expect(groups["fast/opening"] == groups["fast/a_seed1"])
     }
 
     @Test func anEditRedoesOnlyItsSampleAndMergeNamesIt() throws {
@@ -92,18 +99,21 @@ struct TestSetSampleTests {
                 "\(scenes[0].id).mkv"))
     }
 
-    @Test func theAdvisedTableMakesOneSampleOfAClip() throws {
-        func advisedTable(for testSet: String) throws -> String {
-            let warning = try run("sweep \(testSet) \(options) --dry-run --json").output
-            let advice = try #require(warning.firstMatch(of: #/header “(.*?)” and rows such as “(.*?)”/#))
-            return "\(advice.1)\n\(advice.2)".replacing("\\/", with: "/")
-        }
+    @Test func theAdviceMakesOneSampleOfAClip() throws {
         for number in 0..<4 { try write(scenes[0].frame(number), to: "frames/bear/000\(number).png") }
-        try model.project.write(advisedTable(for: "frames"), to: "frames/manifest.csv")
-        #expect(try samples(of: "frames").map(\.id) == ["bear"])
+        let ofFrames = try run("sweep frames \(options)", status: 65).errors
+        let pattern = try #require(ofFrames.firstMatch(of: #/give '(.*?)' as the test set/#)).1
+        // The project's path has spaces, at which commands are split here.
+        let relative = try #require(pattern.firstMatch(of: #/frames/.*/#)).output
+        #expect(try samples(of: String(relative)).map(\.id) == ["bear"])
 
+        let clips = try samples(of: "real").map(\.id)
         try write(scenes[0].frame(0), to: "real/stills/opening.png")
-        try model.project.write(advisedTable(for: "real"), to: "list.csv")
-        #expect(try samples(of: "list.csv").count == 1)
+        let ofClips = try run("sweep real \(options)", status: 65).errors
+        let exclusion = try #require(ofClips.firstMatch(of: #/--exclude '(.*?)'/#)).1
+        #expect(try samples(of: "real --exclude \(exclusion)", in: "runs/clips").map(\.id) == clips)
+        let table = try #require(ofClips.firstMatch(of: #/header “(.*?)” and rows such as “(.*?)”/#))
+        try model.project.write("\(table.1)\n\(table.2)", to: "list.csv")
+        #expect(try samples(of: "list.csv", in: "runs/listed").count == 1)
     }
 }

@@ -50,13 +50,8 @@ extension PlanResolver {
         sources.files?.select(samples.count)
         sources.notes += ((testSet as? DatasetTestSet)?.notes ?? []).map(Note.routine)
         sources.notes += patterns.unusedPatterns(among: finished.listed).map(Note.routine)
-        let mixesImagesAndVideos =
-            testSet.definition.source == .user && Set(samples.map(\.hasRealVideo)).count > 1
-        if mixesImagesAndVideos,
-            let warning = try reader(of: [], configuration).warningAboutRepeatedClips(among: samples)
-        {
-            sources.files?.note(.changingAll(warning, brief: "some clips are in the test set more than once"))
-            sources.warnings.append(warning)
+        if testSet.definition.source == .user, let files {
+            try relateRepeatedClips(in: &sources, at: files, registry, configuration)
         }
         sources.warnings += sources.matching.warnings.texts
         sources.generators = generators
@@ -64,6 +59,37 @@ extension PlanResolver {
         sources.testSetVideos = realVideos
         sources.scoresRealClips = configuration.scoresRealClips && testSet.definition.source != .procedural
         return sources
+    }
+
+    /// A clip that is there as a video and as an image must not count as two independent samples.
+    ///
+    /// - Throws: `TestSetError.question` unless the user has asked for both, with a pattern, a table or their prompts.
+    private func relateRepeatedClips(
+        in sources: inout RunSources, at path: String, _ registry: TestSetRegistry,
+        _ configuration: RunConfiguration
+    ) throws {
+        guard Set(sources.samples.map(\.hasRealVideo)).count > 1 else { return }
+        let clips = try reader(of: [], configuration).repeatedClips(among: sources.samples)
+        guard !clips.isEmpty else { return }
+        let isStated = PathKind(at: path) != .folder || configuration.annotations != nil
+        let unasked = clips.filter { !$0.image.hasPrompt || !$0.video.hasPrompt }
+        if !isStated, let question = unasked.question(aboutFolder: path) {
+            let tried = question.tried { changes in
+                var changed = registry
+                changed.inputOptions = registry.inputOptions.applying(changes)
+                return try changed.testSet(sources.testSet.id, files: changes.testSet ?? path).samples
+            }
+            throw TestSetError.question(tried)
+        }
+
+        for clip in clips {
+            let group = sources.groups[clip.video.id] ?? "clip \(clip.video.id)"
+            sources.groups[clip.video.id] = group
+            sources.groups[clip.image.id] = group
+        }
+        let count = CountText.text(clips.count, "image is", "images are")
+        sources.notes.append(
+            .routine("\(count) the first frame of a video in the test set; the two count as related samples"))
     }
 
     /// How an earlier version named these samples in the same results folder; nil if it has today's ids, or none.

@@ -114,9 +114,7 @@ extension RunSources {
     func ratings(in plan: RunPlan) throws -> (ratings: PlannedRatings, notes: [Note]) {
         var ratings = PlannedRatings()
         var notes: [Note] = []
-        let videos = finished.all.filter(\.hasSample).map {
-            ScoreTable.Video(model: $0.model, sample: $0.sample.id, index: $0.seed, file: $0.video)
-        }
+        let videos = finished.all.filter(\.hasSample).map(ScoreTable.Video.init)
         let models = plan.variants.filter { $0.kind != .reference }
         for metrics in selection.metrics.compactMap({ $0 as? RatedMetric }).grouped(by: \.table.file) {
             let table = try ScoreTable(

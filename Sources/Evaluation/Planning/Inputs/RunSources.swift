@@ -69,16 +69,37 @@ extension PlanResolver {
         registry.inputOptions.checksFrames = true
         registry.inputOptions.match = configuration.match
         registry.inputOptions.references = configuration.reference
-        switch configuration.task {
-        case .score(let videos, let prompts, let images):
-            return try sources(scoring: videos, prompts: prompts, images: images, registry, configuration)
-        case .generate(let id, let files):
-            return try sources(ofTestSet: id, files: files, registry, configuration)
+        var found =
+            switch configuration.task {
+            case .score(let videos, let prompts, let images):
+                try sources(scoring: videos, prompts: prompts, images: images, registry, configuration)
+            case .generate(let id, let files):
+                try sources(ofTestSet: id, files: files, registry, configuration)
+            }
+        found.notes += try notesOnMissedInputs(in: found, configuration)
+        return found
+    }
+
+    /// Names the models none of whose finished videos starts from its input image, unless their videos are only mixed up.
+    private func notesOnMissedInputs(in sources: RunSources, _ configuration: RunConfiguration) throws
+        -> [Note]
+    {
+        let rows = sources.finished.selected.rows
+        guard !rows.isEmpty else { return [] }
+        let reader = try reader(of: rows, configuration, showsProgress: false)
+        let testSet = sources.testSet.finished == nil ? sources.testSet : nil
+        let misnamed = sources.finished.models.filter { $0.wrongStarts != nil }.map(\.variant.id)
+        let missing = try rows.grouped(by: \.model).filter { videos in
+            try !misnamed.contains(videos[0].model) && reader.missesAllInputs(videos, of: testSet)
         }
+        return missing.map { .missedInputs(ofVariant: $0[0].model).at(.warning) }
     }
 
     /// Reads first frames with the user's crop and offset.
-    func reader(of rows: [VideoTable.Row], _ configuration: RunConfiguration) throws -> TableCheck.Reader {
+    func reader(of rows: [VideoTable.Row], _ configuration: RunConfiguration, showsProgress: Bool = true)
+        throws
+        -> TableCheck.Reader
+    {
         var selections: [String: FrameSelection] = [:]
         for row in rows.uniqued(by: \.model) { selections[row.model] = configuration.frameSelection(of: row) }
         var reader = TableCheck.Reader()
@@ -86,7 +107,8 @@ extension PlanResolver {
         reader.offset = { selections[$0]?.offset ?? 0 }
         let decoder = try host.guardedDecoder()
         let videos = Set(rows.map(\.video))
-        let counter = PlanningProgress.Counter("checking first frame", total: videos.count)
+        let counter =
+            showsProgress ? PlanningProgress.Counter("checking first frame", total: videos.count) : nil
         reader.decode = { path, content, read in
             defer { if videos.contains(path) { counter?.advance() } }
             guard let decoder else { return try read() }
@@ -95,5 +117,13 @@ extension PlanResolver {
             return try decoder.decode(path, content: content, read)
         }
         return reader
+    }
+}
+
+extension Note {
+    /// The first page states it, so tables need no footnote.
+    package static func missedInputs(ofVariant id: String) -> Note {
+        let text = ScoreFact.Kind.missedInputs.text(owners: id == Variant.unnamed ? "" : " of \(id)")
+        return .fact(ScoreFact(.missedInputs, variants: [id], metrics: [], note: text))
     }
 }

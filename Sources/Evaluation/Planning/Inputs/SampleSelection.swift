@@ -80,8 +80,11 @@ extension PlanResolver {
             // `fvd` stands for `fvd@i3d-tats` and `fvd@i3d-styleganv`, for example.
             var found = try MetricRegistry.ids(named: name).map(MetricRegistry.metric)
             if found.isEmpty, RatedMetric.isTable(name) {
-                found = try RatedMetric.all(
-                    in: Ratings(file: name, options: configuration.input), lower: configuration.lowerMetrics)
+                var words = configuration.folders
+                if case .score(let videos, _, _) = configuration.task { words += videos }
+                let table = try Ratings(
+                    file: name, options: configuration.input, settings: FieldPattern.factors(in: words))
+                found = try RatedMetric.all(in: table, lower: configuration.lowerMetrics)
             } else if found.isEmpty,
                 let customMetric = try programs.customMetric(name, timeLimit: configuration.timeLimit, host)
             {

@@ -28,7 +28,18 @@ extension StoredRun {
             notes.append(.fact(ScoreFact(.wrongStart, variants: variantIndices.map { plan.variants[$0].id })))
         }
         notes += factsOfSets.map(Note.fact)
-        return notes
+        return notes + missedInputs
+    }
+
+    /// For generated videos. The plan has the same fact for finished ones.
+    private var missedInputs: [Note] {
+        let generated = runVideos.filter {
+            $0.file != nil && plan.variants[$0.variantIndex].kind == .generated
+        }
+        let missing = generated.grouped(by: \.variantIndex).filter { videos in
+            videos.allSatisfy { $0.file?.traits.contains(.missesInput) == true }
+        }
+        return variants(of: Array(missing.joined())).map(Note.missedInputs(ofVariant:))
     }
 
     /// Those of the notes about the input files that change numbers.
@@ -81,7 +92,9 @@ extension StoredRun {
     private var fileTraits: [Note] {
         let files = runVideos.compactMap(\.file).uniqued(by: \.sha256)
         let timed = timedMetrics
-        return files.flatMap(\.traits).counted(areThinned: !timed.isEmpty).map { trait, count in
+        // A model may well redraw some of its inputs.
+        let traits = files.flatMap(\.traits).filter { $0 != .missesInput }
+        return traits.counted(areThinned: !timed.isEmpty).map { trait, count in
             let text = "\(count) of \(CountText.text(files.count, "video")): \(trait)"
             if trait.isRoutine { return .routine(text) }
             let metrics = trait == .variableFrameRate ? timed : nil

@@ -1,4 +1,5 @@
 import Benchmarks
+import Generators
 import Media
 import Planning
 import Store
@@ -9,7 +10,13 @@ import Synchronization
 /// prepared while the workers generate.
 final class InputImages {
     /// Its lock makes a worker wait for an image that is being prepared, instead of preparing it again.
-    private final class Entry: Sendable { let bytes = Mutex<[UInt8]?>(nil) }
+    private final class Entry: Sendable { let image = Mutex<Prepared?>(nil) }
+
+    private struct Prepared {
+        var png: [UInt8]
+        /// For the comparison with the first frames of its videos.
+        var grey: GreyImage
+    }
 
     private struct State {
         var entries: [String: Entry] = [:]
@@ -30,20 +37,32 @@ final class InputImages {
         self.decoder = decoder
     }
 
-    func png(of video: RunVideo) throws -> [UInt8] {
+    func png(of video: RunVideo) throws -> [UInt8] { try prepared(for: video).png }
+
+    /// Whether the first frame of a generated video has nothing to do with its input image.
+    func isMissed(by generated: GeneratedVideo, of video: RunVideo) -> Bool {
+        // A file that cannot be read any more fails when it is scored.
+        let frame =
+            generated.frames.first ?? generated.file.flatMap { try? VideoReader(path: $0.path).next() }
+        guard let frame, let input = try? prepared(for: video).grey else { return false }
+        return input.isUnlike(GreyImage(frame))
+    }
+
+    private func prepared(for video: RunVideo) throws -> Prepared {
         let entry = state.withLock { state in
             let entry = state.entries[video.sample] ?? Entry()
             state.entries[video.sample] = entry
             return entry
         }
-        return try entry.bytes.withLock { bytes in
-            if let bytes { return bytes }
+        return try entry.image.withLock { known in
+            if let known { return known }
             let sample = run.sample(video)
-            let png = PNGWriter.encode(
-                try decoder.firstFrame(of: sample.sample, in: run.resolved.testSet, hash: sample.imageHash))
-            bytes = png
-            keep(video.sample, size: png.count)
-            return png
+            let image = try decoder.firstFrame(
+                of: sample.sample, in: run.resolved.testSet, hash: sample.imageHash)
+            let prepared = Prepared(png: PNGWriter.encode(image), grey: GreyImage(image))
+            known = prepared
+            keep(video.sample, size: prepared.png.count)
+            return prepared
         }
     }
 

@@ -61,9 +61,10 @@ package struct VideoFiles {
     /// Writes a made video and records it.
     ///
     /// - Parameter peakMemory: of this process while it generated; nil for a custom model, which has memory of its own.
+    /// - Parameter traits: what was found in the video, besides the assumptions that it was read under.
     func keep(
         _ video: GeneratedVideo, of runVideo: RunVideo, at path: String, times: GenerationTimes,
-        peakMemory: Int?
+        peakMemory: Int?, traits: [FileTrait] = []
     ) throws {
         let begin = share.uptime()
         var file: VideoFile
@@ -78,7 +79,7 @@ package struct VideoFiles {
                 target, for: path, video.frames.count, video.frames[0].width, video.frames[0].height,
                 video.framesPerSecond)
         }
-        file.traits = video.assumptions.map(\.trait)
+        file.traits = video.assumptions.map(\.trait) + traits
         try finish(runVideo, video, file, times, writing: share.uptime() - begin, peakMemory: peakMemory)
     }
 

@@ -157,12 +157,14 @@ final class WorkerFeeder {
     private func store(
         _ delivered: DeliveredVideo, of runVideo: RunVideo, at path: String, _ generator: ExternalGenerator
     ) {
-        intake.storeLater(runVideo) { [files = intake.files] in
+        intake.storeLater(runVideo) { [files = intake.files, images] in
             var video = try generator.read(delivered)
             try files.run.store.save(generator.code)
             for assumption in video.assumptions { files.share.tellOnce(.warning(assumption.warning)) }
             video.seconds[ExternalGenerator.id] = delivered.times.generating
-            try files.keep(video, of: runVideo, at: path, times: delivered.times, peakMemory: nil)
+            let traits: [FileTrait] = images.isMissed(by: video, of: runVideo) ? [.missesInput] : []
+            try files.keep(
+                video, of: runVideo, at: path, times: delivered.times, peakMemory: nil, traits: traits)
         } cleanUp: {
             delivered.remove()
         }

@@ -188,8 +188,11 @@ struct FolderContents {
     /// - Parameters:
     ///   - findsFrames: whether folders of frames are looked for; else every picture stands for itself.
     ///   - leavesOutReal: whether real clips in folders such as `gt` are left out where there are other videos.
+    ///   - listed: the videos and folders of frames that the user's table names.
+    ///   - pattern: the user's, if it may name folders of frames.
     init(
-        _ folders: [FileTree.Folder], of tree: FileTree, findsFrames: Bool, leavesOutReal: Bool = false
+        _ folders: [FileTree.Folder], of tree: FileTree, findsFrames: Bool, leavesOutReal: Bool = false,
+        listed: Set<String> = [], pattern: FieldPattern? = nil
     ) {
         let listings = folders.map { folder in
             let animations = Self.animations(folder, in: tree)
@@ -198,11 +201,20 @@ struct FolderContents {
                 videos: folder.files.filter { FileKind(path: $0) == .video || animations.contains($0) },
                 pictures: folder.files.filter { FileKind(path: $0) == .image && !animations.contains($0) })
         }
-        let frames = findsFrames ? Self.frames(listings, of: tree) : [:]
+        func isListed(_ path: String) -> Bool { !listed.isEmpty && listed.contains(tree.absolute(path)) }
+        let stated = Self.statedFrames(listings, of: tree) { listing in
+            let path = String(listing.folder.dropLast())
+            // Without `{sample}`, a folder with videos is a model or a category.
+            let mayBeVideo = listing.videos.isEmpty || pattern?.fields.contains(FieldPattern.sample) == true
+            return isListed(path) || mayBeVideo && pattern?.readings(of: path).isEmpty == false
+        }
+        let frames = stated.merging(findsFrames ? Self.frames(listings, of: tree) : [:]) { named, _ in named }
         for listing in listings {
             let derived = FrameNames.derived(from: listing.videos.map(\.withoutEnding))
-            for name in listing.videos where !derived.contains(name.withoutEnding) {
+            // A video among stated frames is their preview.
+            for name in listing.videos where stated[listing.folder] == nil {
                 let path = listing.folder + name
+                if derived.contains(name.withoutEnding), !isListed(path) { continue }
                 videos += Self.videos(in: tree.absolute(path)).map { Item(path + $0, files: [path]) }
             }
             if let frames = frames[listing.folder] {
@@ -213,9 +225,19 @@ struct FolderContents {
             }
         }
         let shown = videos.filter {
-            !FolderKind.isFromVideos($0.path) && !(leavesOutReal && FolderKind.real.holds($0.path))
+            isListed($0.path)
+                || !FolderKind.isFromVideos($0.path) && !(leavesOutReal && FolderKind.real.holds($0.path))
         }
         if !shown.isEmpty { videos = shown }
+
+        // Of `a.png` and `a.jpg`, the table says which one is meant.
+        func withoutNamesakes(_ items: [Item]) -> [Item] {
+            let taken = Set(items.filter { isListed($0.path) }.map(\.id))
+            return items.filter { isListed($0.path) || !taken.contains($0.id) }
+        }
+        guard !listed.isEmpty else { return }
+        videos = withoutNamesakes(videos)
+        images = withoutNamesakes(images)
     }
 
     /// Replaces the videos by those that a pattern names.

@@ -32,9 +32,16 @@ package struct FolderScan {
     private(set) var pattern: InputPattern?
     /// The files of the samples that no manifest lists.
     private(set) var foundFiles: Set<String> = []
+    private var listed = ListedFiles()
+    /// Whether a file called `manifest` was read.
+    var hasManifest = false
 
     /// - Parameter root: for a test set, it may be a pattern.
-    package init(root given: String, purpose: Purpose, options: InputOptions = InputOptions()) throws {
+    /// - Parameter listing: finds the files that the user's tables name.
+    init(
+        root given: String, purpose: Purpose, options: InputOptions = InputOptions(),
+        listing: (FileTree) -> ListedFiles = { _ in ListedFiles() }
+    ) throws {
         let written = purpose == .inputs ? FieldPattern(testSet: given) : nil
         let root = written?.root ?? given
         self.purpose = purpose
@@ -48,15 +55,18 @@ package struct FolderScan {
         tree = try FileTree(root: root)
         counts = FileCounts(noun: purpose == .inputs ? "sample" : "video")
         if let written { pattern = try InputPattern(written, in: tree, &counts) }
+        listed = listing(tree)
         // Texts may name the samples, or hold their prompts.
         let hasTexts = !tree.files.allSatisfy { FileKind(path: $0).isMedia }
         let (free, issues) = try hasTexts ? addManifests() : (tree.folders, [])
+        let ofFolders = pattern?.namesFolders == true ? written : nil
         let contents = FolderContents(
-            free, of: tree, findsFrames: purpose != .inputs || pattern?.namesFolders == true,
-            leavesOutReal: purpose == .videos)
+            free, of: tree, findsFrames: purpose != .inputs || ofFolders != nil,
+            leavesOutReal: purpose == .videos, listed: listed.all, pattern: ofFolders)
         try collect(contents)
         if purpose == .inputs { joinReferences(areStated: pattern?.namesSampleFolders == true) }
-        FolderLocation.assignCategories(to: &samples, at: locations, isSelected: samples.map(isSelected))
+        let areWanted = samples.map { isSelected($0) && (listed.all.isEmpty || isListed($0)) }
+        FolderLocation.assignCategories(to: &samples, at: locations, isSelected: areWanted)
         if purpose == .videos { readConsistI2VOutputs() }
         guard !samples.isEmpty else {
             let archive = tree.files.first { ManifestText.archives.contains($0.fileEnding) }
@@ -80,7 +90,9 @@ package struct FolderScan {
             if hasTexts { try addTexts(in: free, issues) }
         } catch {
             // A list has too few lines if files are taken for samples.
-            if purpose == .inputs { try requireOneInput(among: samples) }
+            if purpose == .inputs {
+                try requireSamples(among: samples, described: join.remarks.describedFiles)
+            }
             throw error
         }
         join.apply(to: &samples, &counts)
@@ -113,8 +125,15 @@ package struct FolderScan {
         try addPrompts(folders)
         tell(try issues.filter { try !addPrompts(in: $0) })
         useNamedPrompts()
-        if purpose == .inputs { try addOnlyTables() }
+        if purpose == .videos { try addDescribingTables() }
     }
+
+    var hasListedFiles: Bool { !listed.all.isEmpty }
+
+    /// Whether the user's pattern or table names one of its files.
+    func isNamedByUser(_ sample: Sample) -> Bool { pattern?.reading(of: sample) != nil || isListed(sample) }
+
+    func isListed(_ sample: Sample) -> Bool { sample.files.contains(where: listed.all.contains) }
 
     func isSelected(_ sample: Sample) -> Bool {
         options.selects(sample.files.first ?? sample.id, below: tree.root)
@@ -167,12 +186,15 @@ package struct FolderScan {
         let hasOthers = samples.contains(where: isSelected)
         let chosen = plain.filter(isChosen)
         let inputs = unused.filter { FolderKind.input.holds($0.path) && isChosen($0) }
-        if pattern == nil, !hasOthers, let other = chosen.first, inputs.count >= chosen.count {
+        let ofRows = Set(unused.map(\.path).filter { listed.ofSamples.contains(tree.absolute($0)) })
+        if pattern == nil, ofRows.isEmpty, !hasOthers, let other = chosen.first, inputs.count >= chosen.count
+        {
             throw question(about: inputs[0].path, beside: other.path)
         }
         let takesAll = pattern != nil || chosen.isEmpty && !hasOthers
         let lone = unused.filter {
-            !FolderKind.isAboutVideos($0.path) || takesAll && (isChosen($0) || plain.isEmpty)
+            ofRows.contains($0.path) || !FolderKind.isAboutVideos($0.path)
+                || takesAll && (isChosen($0) || plain.isEmpty)
         }
         try requireDifferentNames(lone)
         for image in lone { append(image, id: image.id, image: image.path, video: nil) }
@@ -182,13 +204,13 @@ package struct FolderScan {
     /// - Parameter input: lies in a folder such as `images`.
     private func question(about input: String, beside other: String) -> TestSetError {
         let folder = input.split(separator: "/").first { FolderKind($0) == .input } ?? ""
-        return .unmatched(
-            """
-            \(tree.absolute(input)) and \(tree.absolute(other)) may each be an input image:
-              if the inputs are in “\(folder)”, add --include '\(folder)'
-              if they are the other images, add --exclude '\(folder)'
-              if every image is a sample, give '\(tree.root)/**' as the test set
-            """)
+        return .question(
+            InputQuestion(
+                "\(tree.absolute(input)) and \(tree.absolute(other)) may each be an input image",
+                answers: [
+                    .init(if: "the inputs are in “\(folder)”", [.include(String(folder))]),
+                    .init(if: "they are the other images", [.exclude(String(folder))]), everyFileIsASample,
+                ]))
     }
 
     private func isChosen(_ item: FolderContents.Item) -> Bool {
@@ -199,11 +221,12 @@ package struct FolderScan {
     private func requireDifferentNames(_ items: [FolderContents.Item]) throws {
         guard let twins = items.filter(isChosen).twins(by: \.id).first else { return }
         let files = twins.map { tree.absolute($0.path) }.sorted()
-        throw TestSetError.definition(
-            file: tree.root,
-            reason:
-                "\(files.joined(separator: " and ")) share the name “\(twins[0].id)”; rename one, or leave one kind out, "
-                + "as with --exclude '*.\(files[0].fileEnding)'")
+        throw TestSetError.question(
+            InputQuestion(
+                "\(tree.root): \(files.joined(separator: " and ")) share the name “\(twins[0].id)”",
+                answers: files.map(\.fileEnding).uniqued().map {
+                    .init(if: "the .\($0) files are no samples", [.exclude("*.\($0)")])
+                }, otherwise: "rename one"))
     }
 
     mutating func append(_ item: FolderContents.Item, id: String, image: String?, video: String?) {

@@ -10,6 +10,8 @@ extension FolderScan {
         var error: TestSetError
         /// A table that lists no files, but may have the names and prompts of the videos.
         var table: String?
+        /// Whether it is another program's manifest, about which there is nothing to tell.
+        var isForeign = false
     }
 
     /// Adds the samples of the outermost manifests. A manifest describes its folder and those below.
@@ -22,7 +24,10 @@ extension FolderScan {
         var free: [FileTree.Folder] = []
         let below = Self.indicesByFolder(below: tree.folders.map(\.path))
         var described: Set<Int> = []
-        for (index, folder) in tree.folders.enumerated() where !described.contains(index) {
+        for (index, var folder) in tree.folders.enumerated() where !described.contains(index) {
+            folder.files.removeAll { [path = folder.path] in
+                options.excludes(text: tree.absolute(path + $0), below: tree.root)
+            }
             guard let name = Manifest.name(among: folder.files) else {
                 free.append(folder)
                 for name in folder.files where name.fileEnding == ManifestText.parquet {
@@ -39,6 +44,11 @@ extension FolderScan {
                     : Manifest(
                         file: file, isComplete: false, listsResults: purpose == .videos, options: options)
                 if purpose != .inputs { try manifest.requireVideos() }
+                // It may list the previews of what the user has named.
+                if pattern != nil || hasListedFiles, !manifest.samples.contains(where: isNamedByUser) {
+                    free.append(folder)
+                    continue
+                }
                 for note in manifest.notes + (purpose == .references ? manifest.remarks.doubts : []) {
                     counts.note(note)
                 }
@@ -50,11 +60,22 @@ extension FolderScan {
                 if let error = manifest.absence {
                     issues.append(Issue(folder: folder.path, error: error))
                 }
-            } catch let error as TestSetError where name.hasPrefix("metadata") {
+            } catch let error as TestSetError
+                where !Manifest.isForThisProgram(name) || options.hasStatedLayout
+            {
                 free.append(folder)
-                issues.append(Issue(folder: folder.path, error: error, table: folder.path + name))
+                var issue = Issue(folder: folder.path, error: error, table: folder.path + name)
+                if case .missingColumn = error { issue.isForeign = Manifest.isForThisProgram(name) }
+                issues.append(issue)
+            } catch let error as TestSetError {
+                guard case .missingColumn = error else { throw error }
+                throw TestSetError.question(
+                    InputQuestion(
+                        error.description,
+                        answers: [.init(if: "the file is another program's", [.exclude(name)])]))
             }
         }
+        hasManifest = manifests.contains { Manifest.isForThisProgram($0.manifest.file.fileName) }
         for (folder, manifest) in manifests {
             // Names of several are told apart by their folders.
             let prefix = manifests.count > 1 ? folder : ""
@@ -93,7 +114,8 @@ extension FolderScan {
     }
 
     /// Says which files that might name or describe samples could not be used; those samples say why they have no prompt.
-    mutating func tell(_ issues: [Issue]) {
+    mutating func tell(_ all: [Issue]) {
+        let issues = all.filter { !$0.isForeign }
         let most = 3
         for issue in issues.prefix(most) { counts.note(.routine("\(issue.error)")) }
         if issues.count > most {
@@ -117,8 +139,9 @@ extension FolderScan {
             let stem = samples[index].file.map(tree.relative)?.withoutEnding ?? ""
             for file in Caption.endings.compactMap({ files["\(stem).\($0)"] }) {
                 do {
-                    guard let prompt = try Caption.prompt(in: tree.absolute(file)) else { continue }
+                    guard let prompt = try Caption.prompt(in: tree.absolute(file), options) else { continue }
                     samples[index].prompt = prompt
+                    join.remarks.describedFiles.insert(samples[index].file ?? "")
                 } catch let error as TestSetError {
                     try tell(error, [index])
                 }
@@ -132,8 +155,12 @@ extension FolderScan {
 
     /// Gives samples without a prompt those of a file `prompts`, or of a folder `prompts` with texts, in any folder above them.
     mutating func addPrompts(_ folders: [FileTree.Folder]) throws {
-        let indicesByFolder = Self.indicesByFolder(below: samples.map { $0.file.map(tree.relative) })
         let known = Set(folders.map(\.path))
+        // A folder of frames may have its prompt inside.
+        let paths = samples.map {
+            $0.file.map(tree.relative).map { known.contains($0 + "/") ? $0 + "/" : $0 }
+        }
+        let indicesByFolder = Self.indicesByFolder(below: paths)
         // The nearest prompts win.
         for folder in folders.sorted(by: { $0.path.utf8.count > $1.path.utf8.count }) {
             guard let (path, files) = prompts(in: folder, known),
@@ -207,77 +234,54 @@ extension FolderScan {
     mutating func useNamedPrompts() {
         guard let file = options.prompts else { return }
         let list = PromptSource(file: file, options: options).nameList(for: samples)
-        use([file] + [list].compactMap(\.self), in: tree.folders)
+        let files = (try? PromptFiles(file, options: options).all) ?? []
+        use(files + [list].compactMap(\.self), in: tree.folders)
     }
 
     /// Files that may hold prompts, and that no sample uses.
     var unusedTexts: [String] {
-        let endings = ["txt", "caption", ManifestText.parquet, "xlsx"] + ManifestText.extensions
-        let others = ["readme", "license", "licence", "requirements"]
-        let ofExcluded = Set(excluded.compactMap { $0.file.map(tree.relative)?.withoutEnding })
-        return tree.files.filter { path in
-            !used.contains(path) && endings.contains(path.fileEnding)
-                && !ofExcluded.contains(path.withoutEnding)
-                && !others.contains(path.fileName.withoutEnding.lowercased())
-        }.map(tree.absolute)
+        let ofExcluded = Set(excluded.compactMap { $0.file?.withoutEnding })
+        func isCaptionOfExcluded(_ file: String) -> Bool {
+            // A benchmark's table and its logo may both have the benchmark's name.
+            ofExcluded.contains(file.withoutEnding) && (try? Caption.prompt(in: file, options)) != nil
+        }
+        return tree.texts(options).filter { !used.contains(tree.relative($0)) && !isCaptionOfExcluded($0) }
     }
 
     /// Takes the prompts from a `metadata` table that names the videos without their paths. Returns whether it does.
     mutating func addPrompts(in issue: Issue) throws -> Bool {
-        guard let table = issue.table else { return false }
+        // A test set finds it like any other table.
+        guard purpose != .inputs, let table = issue.table else { return false }
         let below = samples.indices.filter {
-            samples[$0].prompt == nil && !join.hasRow(samples[$0])
-                && samples[$0].file?.hasPrefix(tree.absolute(issue.folder)) == true
+            samples[$0].prompt == nil && samples[$0].file?.hasPrefix(tree.absolute(issue.folder)) == true
         }
         let source = PromptSource(file: tree.absolute(table), options: options)
         guard !below.isEmpty else { return false }
-        if purpose == .inputs, try addNamedRows(of: source.file, to: below.map { samples[$0] }) {
-            return true
-        }
         guard source.names(below.map { samples[$0] }) else { return false }
         try read(source, for: below)
         used.insert(table)
         return true
     }
 
-    /// A test set without any prompts takes its rows from the only table in its folder, or from the only one in each subfolder, if
-    /// these name its files.
-    mutating func addOnlyTables() throws {
-        guard options.prompts == nil, samples.allSatisfy({ $0.prompt == nil && !join.hasRow($0) }) else {
-            return
+    /// Finished videos without any prompts take those of the only table, or set of like tables, that names them.
+    mutating func addDescribingTables() throws {
+        guard options.takesWholeRows, !options.hasPromptsOfVideos,
+            samples.allSatisfy({ $0.prompt == nil && $0.promptIssue == nil })
+        else { return }
+        let unused = unusedTexts.filter { ManifestText.extensions.contains($0.fileEnding) }
+        guard !unused.isEmpty else { return }
+        let tables = PromptCandidate.all(among: unused, in: tree, options: options).filter {
+            $0.kind == .table
         }
-        let tables = unusedTexts.filter { ManifestText.extensions.contains($0.fileEnding) }
-        let folders = tables.map { FileTree.folders(around: tree.relative($0)) }
-        let ownFolders = Set(folders.compactMap(\.last))
-        let areApart =
-            ownFolders.count == tables.count
-            && folders.allSatisfy { ownFolders.isDisjoint(with: $0.dropLast()) }
-        guard areApart else { return }
-
-        let below = Self.indicesByFolder(below: samples.map { $0.file.map(tree.relative) })
-        var read: [String] = []
-        for (table, around) in zip(tables, folders) {
-            let groupSamples =
-                tables.count == 1 ? samples : below[around[around.count - 1], default: []].map { samples[$0] }
-            if !groupSamples.isEmpty, try addNamedRows(of: table, to: groupSamples) { read.append(table) }
-        }
-        guard let first = read.first else { return }
-        counts.note(
-            .routine(
-                "the samples are described by \(first)"
-                    + (read.count > 1 ? " and \(read.count - 1) more" : "")))
-    }
-
-    private mutating func addNamedRows(of table: String, to samples: [Sample]) throws -> Bool {
+        guard tables.count == 1 else { return }
+        let source = PromptSource(file: tables[0].argument, options: tables[0].stated(in: options))
         do {
-            let read = try join.addNamedRows(of: [table], to: samples + excluded, in: tree, options)
-            guard !read.isEmpty else { return false }
-        } catch TestSetError.badField {
-            // Such a table may be anybody's. It is then listed as unused.
-            return false
+            try read(source, for: Array(samples.indices), besides: excluded)
+            used.formUnion(tables[0].files.map(tree.relative))
+            counts.explain("prompts are read from \(source.file)")
+        } catch let error as TestSetError {
+            try tell(error, Array(samples.indices))
         }
-        used.insert(tree.relative(table))
-        return true
     }
 
     /// - Returns: the path of the file or folder, and the files that it consists of.
@@ -287,7 +291,13 @@ extension FolderScan {
         if let list { return (folder.path + list, [folder.path + list]) }
         return Self.promptNames.lazy.map { folder.path + $0 }.filter { known.contains($0 + "/") }
             .map { path in (path, tree.files.filter { $0.hasPrefix(path + "/") }) }
-            .first { !$1.isEmpty && $1.allSatisfy(Caption.isText) }
+            .first { path, files in
+                // Tables in such a folder are found like any others.
+                files.allSatisfy {
+                    Caption.isText($0) && !options.excludes(text: tree.absolute($0), below: tree.root)
+                }
+                    && (try? PromptFiles(tree.absolute(path), options: options).captions.isEmpty) == false
+            }
     }
 
     /// Finished videos do without prompts that cannot be read; those for generation do not, unless the user names others.
@@ -303,11 +313,26 @@ extension FolderScan {
     }
 }
 
+extension FileTree {
+    /// The lists and tables that the user has not excluded.
+    func texts(_ options: InputOptions) -> [String] {
+        let endings =
+            ["txt", "caption", ManifestText.parquet, "xlsx", "xls", "ods"] + ManifestText.extensions
+        var exclusions = InputOptions()
+        exclusions.exclude = options.exclude
+        return files.filter { endings.contains($0.fileEnding) }.map(absolute).filter {
+            exclusions.selects($0, below: root)
+        }
+    }
+}
+
 extension Manifest {
     /// The manifest that a folder brings along. `manifest` is meant for this program; a `metadata` file may be anybody's.
     static func name(among names: [String]) -> String? {
         names.first(named: ["manifest", "metadata"], ManifestText.extensions)
     }
+
+    static func isForThisProgram(_ name: String) -> Bool { !name.lowercased().hasPrefix("metadata") }
 
     static func file(in folder: String) -> String? {
         FileDigests.current.see(folder)

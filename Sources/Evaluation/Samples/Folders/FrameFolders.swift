@@ -40,6 +40,19 @@ extension FolderContents {
         return Dictionary(found) { first, _ in first }
     }
 
+    /// The same for the folders that the user names, whatever lies in or around them.
+    static func statedFrames(_ listings: [Listing], of tree: FileTree, where isStated: (Listing) -> Bool)
+        -> [String: [String]]
+    {
+        var found: [String: [String]] = [:]
+        for listing in listings
+        where !listing.folder.isEmpty && listing.pictures.count > 1 && isStated(listing) {
+            let frames = FrameNames.split(listing.pictures).frames
+            if areFrames(frames, in: tree.absolute(listing.folder)) { found[listing.folder] = frames }
+        }
+        return found
+    }
+
     /// Whether frames lie in `frames`, `frames_cat` or the like, beside as many videos: then they are those videos' own.
     private static func areOfVideos(
         _ folders: [String], _ around: [String: (videos: Int, frames: Int)]
@@ -71,6 +84,24 @@ extension FolderContents {
         return zip(frames, frames.dropFirst()).contains { frame, next in
             (frame.width, frame.height) == (next.width, next.height)
                 && frame.meanAbsoluteDifference(to: next) < 40
+        }
+    }
+
+    /// Whether numbered pictures of one size show a scene that goes on. Photographs in one style are alike too, but no more like
+    /// their neighbours than like any other.
+    static func showOneScene(_ names: [String], in folder: String) -> Bool {
+        guard names.count > 2, areFrames(names, in: folder) else { return false }
+        return FileDigests.current.answer("one scene", about: folder) {
+            let frames = names.prefix(8).compactMap { try? VideoReader(path: folder + $0).next() }
+            guard frames.count > 2, Set(frames.map { [$0.width, $0.height] }).count == 1,
+                !frames.allSatisfy({ GreyImage($0).pattern.isPlain })
+            else { return false }
+            let steps = zip(frames, frames.dropFirst()).map { $0.meanAbsoluteDifference(to: $1) }
+            let leaps = zip(frames, frames.dropFirst(2)).map { $0.meanAbsoluteDifference(to: $1) }
+            let growing = leaps.indices.count { leaps[$0] > 0.55 * (steps[$0] + steps[$0 + 1]) }
+            // In 8-bit values: what noise and compression change in a static scene.
+            let noise = 2.0
+            return steps.allSatisfy { $0 < noise } || 4 * growing >= 3 * leaps.count
         }
     }
 
@@ -131,26 +162,63 @@ extension FolderContents {
 }
 
 extension FolderScan {
-    /// Numbered photographs look like frames by their names, so a test set keeps them as samples.
-    func warningAboutFrames(among samples: [Sample]) -> String? {
-        let folders = samples.filter { $0.video == nil && $0.reference == nil }.grouped {
-            $0.image?.parentFolder
-        }
+    /// Frames do not become samples unasked. They would count as independent, so that chance could look significant.
+    ///
+    /// - Parameter described: the files with a row or a caption of their own.
+    func requireNoFrames(among samples: [Sample], described: Set<String>) throws {
+        let images = samples.filter { $0.video == nil && $0.reference == nil && $0.group == nil }
+        let folders = images.grouped { $0.image?.parentFolder }
         let repeatedPrompts = Set(folders.twins { $0.map(\.prompt) }.map { $0[0].map(\.prompt) })
         let clips = folders.filter { images in
             // Photographs have prompts of their own. Frames may get those of clips that are numbered like them.
             let prompts = images.map(\.prompt)
             let haveOwnPrompts =
                 Set(prompts).count > 1 && !prompts.contains(nil) && !repeatedPrompts.contains(prompts)
-            let folder = (images[0].image?.parentFolder ?? "") + "/"
-            return images.count > 2 && images[0].group == nil && !haveOwnPrompts
-                && FolderContents.areFrames(images.compactMap(\.image?.fileName), in: folder)
+            let paths = images.compactMap(\.image)
+            return !haveOwnPrompts && !described.isSuperset(of: paths)
+                && FolderContents.showOneScene(paths.map(\.fileName), in: paths[0].parentFolder + "/")
         }
-        guard let example = clips.first?[0].image.map({ tree.relative($0).parentFolder }) else { return nil }
-        return
-            "\(clips.joined().count) images look like the frames of \(CountText.text(clips.count, "clip")), but each counts as an independent "
-            + "sample, so chance can look significant. To make a folder one sample, write \(tree.root)/manifest.csv with the "
-            + "header “video,prompt” and rows such as “\(example.isEmpty ? "." : example),its prompt”"
+        let paths = clips.compactMap { $0[0].image.map { tree.relative($0).parentFolder } }
+        guard let example = paths.first else { return }
+
+        let ofClips = Self.pattern(ofFolders: paths).map { answers(namingClips: "\(tree.root)/\($0)") } ?? []
+        throw TestSetError.question(
+            InputQuestion(
+                "\(clips.joined().count) images look like the frames of \(CountText.text(clips.count, "clip")), "
+                    + "such as those in \(tree.absolute(example))",
+                answers: ofClips + [everyFileIsASample],
+                otherwise: ofClips.isEmpty ? "put the frames of each clip into a subfolder" : nil))
+    }
+
+    /// Prompts are looked for only below the fixed beginning of a pattern, so the lists outside it are proposed with it.
+    private func answers(namingClips pattern: String) -> [InputQuestion.Answer] {
+        let start = FieldPattern.root(ofTestSet: pattern) + "/"
+        let lists = tree.texts(options).filter { file in
+            options.prompts == nil && !file.hasPrefix(start)
+                && (PromptCandidate.isNamedLikePrompts(file) || ManifestText.isTable(file))
+        }
+        let condition = "each folder is one clip"
+        let withPrompts = lists.prefix(3).map { list in
+            InputQuestion.Answer(
+                if: "\(condition), and the prompts are in \(tree.relative(list))",
+                [.testSet(pattern), .prompts(list)])
+        }
+        return withPrompts + [.init(if: condition, [.testSet(pattern)])]
+    }
+
+    /// `{category}/{sample}/frames/` for folders that differ at two levels; nil for the root itself.
+    private static func pattern(ofFolders paths: [String]) -> String? {
+        let byDepth = paths.map { $0.split(separator: "/") }.grouped(by: \.count)
+        guard let folders = byDepth.max(by: { $0.count < $1.count }), !folders[0].isEmpty else { return nil }
+        var names = folders[0].map(String.init)
+        let varying = names.indices.filter { level in Set(folders.map { $0[level] }).count > 1 }
+        let levels =
+            varying.isEmpty ? [names.lastIndex { FolderKind($0) == nil } ?? names.count - 1] : varying
+        let fields = [FieldPattern.sample, FieldPattern.category]
+        for (position, level) in levels.reversed().enumerated() {
+            names[level] = "{\(position < fields.count ? fields[position] : "folder\(level + 1)")}"
+        }
+        return names.joined(separator: "/") + "/"
     }
 
     /// Pictures without any video are the frames of one.

@@ -16,12 +16,16 @@ struct InputPattern {
         var candidates = media.map {
             (path: $0, readings: pattern.readings(of: pattern.endsInField ? $0.withoutEnding : $0))
         }
-        namesFolders = candidates.allSatisfy(\.readings.isEmpty)
-        if namesFolders {
-            let folders = tree.folders.dropFirst().map { String($0.path.dropLast()) }
-            candidates = folders.map { (path: $0, readings: pattern.readings(of: $0)) }
-        }
         candidates.removeAll(where: \.readings.isEmpty)
+        // `set/{sample}` also fits a logo beside the samples' folders.
+        let mayNameFolders = candidates.isEmpty || pattern.endsInField || pattern.text.hasSuffix("/")
+        let stems = Set(candidates.map(\.path.withoutEnding))
+        let folders = (mayNameFolders ? tree.folders.dropFirst() : []).map { String($0.path.dropLast()) }
+            .map { (path: $0, readings: pattern.readings(of: $0)) }.filter { !$0.readings.isEmpty }
+        namesFolders =
+            pattern.text.hasSuffix("/") && !folders.isEmpty
+            || folders.count { !stems.contains($0.path) } > candidates.count
+        if namesFolders { candidates = folders }
         guard !candidates.isEmpty else {
             let example = media.first.map { ", such as \(tree.absolute($0))" } ?? ""
             throw TestSetError.unmatched(

@@ -23,6 +23,8 @@ struct SampleFolders {
     let folders: [[File]]
     /// Whether all folders have numbers in their names.
     let areNumbered: Bool
+    /// Whether their names differ in nothing else.
+    private let areOnlyNumbered: Bool
 
     /// - Parameter locations: nil for a file that does not count.
     init(_ locations: [FolderLocation?]) {
@@ -31,6 +33,8 @@ struct SampleFolders {
         }
         let groups = placed.grouped(by: \.location.folders)
         areNumbered = groups.allSatisfy { $0[0].location.folders.last?.contains(where: \.isNumber) == true }
+        let names = groups.compactMap { $0[0].location.folders.last }
+        areOnlyNumbered = areNumbered && Set(names).count > 1 && Set(names.map(\.letters)).count == 1
         folders = groups.map { files in
             files.map {
                 File(
@@ -47,15 +51,29 @@ struct SampleFolders {
         return rest.first.map("_-. ".contains) ?? true ? "*" + rest : name
     }
 
+    /// Those at the most frequent depth. Some samples may have a subfolder with further files.
+    private var mainFolders: [[File]] {
+        let levels = folders.grouped(by: \.[0].depth).sorted { $0[0][0].depth < $1[0][0].depth }
+        return levels.max { $0.count < $1.count } ?? []
+    }
+
+    /// The files whose names recur in most folders; empty unless most files do.
+    private var recurring: [File] {
+        let folders = mainFolders
+        let roles = folders.flatMap { $0.uniqued(by: \.role) }.twins(by: \.role)
+        let recurring = Array(roles.filter { 2 * $0.count > folders.count }.joined())
+        return 2 * recurring.count >= folders.joined().count ? recurring : []
+    }
+
+    /// As in `01/0.png` and `02/0.png`. Nothing says whether the folders or the files count the samples.
+    var repeatNamesInNumberedFolders: Bool { areOnlyNumbered && !recurring.isEmpty }
+
     /// Whether the same names recur in most folders, or numbered folders have an image and a video at most.
     var looksLikeSamples: Bool {
-        // Some samples may have a subfolder with further files.
-        let levels = folders.grouped(by: \.[0].depth).sorted { $0[0][0].depth < $1[0][0].depth }
-        let folders = levels.max { $0.count < $1.count } ?? []
-        let roles = folders.flatMap { $0.uniqued(by: \.role) }.twins(by: \.role)
-        let recurring = roles.filter { 2 * $0.count > folders.count }.joined()
-        let areAlike = !recurring.isEmpty && 2 * recurring.count >= folders.joined().count
-        if areAlike, recurring.contains(where: { !$0.isCounted }) { return true }
+        let folders = mainFolders
+        let recurring = recurring
+        let areAlike = !recurring.isEmpty
+        if recurring.contains(where: { !$0.isCounted }) { return true }
         guard areNumbered else { return false }
         // More numbered images are a category's samples, or frames.
         if areAlike { return folders.allSatisfy { $0.count <= 2 } }
@@ -78,7 +96,8 @@ extension FolderScan {
         unwanted.exclude = options.exclude
 
         for folder in found.folders {
-            let images = folder.map(\.index).filter { samples[$0].video == nil && isSelected(samples[$0]) }
+            var images = folder.map(\.index).filter { samples[$0].video == nil && isSelected(samples[$0]) }
+            if images.count > 1 { images = images.filter { isListed(samples[$0]) } }
             let videos = folder.map(\.index).filter {
                 samples[$0].video != nil && unwanted.selects(samples[$0].file ?? "", below: tree.root)
             }
@@ -99,20 +118,44 @@ extension FolderScan {
         locations = kept.map { locations[$0] }
     }
 
-    /// Files that may be one sample's, such as its first and its last frame, do not become samples unasked.
+    /// Stops before files become samples that are probably none: frames, last frames, and further files of one sample. The user's
+    /// pattern settles it.
     ///
-    /// - Parameter described: the samples with their prompts. Different prompts tell files apart.
-    /// - Throws: `TestSetError` with the option or pattern for each reading.
-    func requireOneInput(among described: [Sample]) throws {
+    /// - Parameter prompted: the samples with their prompts. Different prompts tell files apart.
+    /// - Parameter described: the files with a row or a caption of their own.
+    /// - Throws: `TestSetError.question` with the option or pattern for each reading.
+    func requireSamples(among prompted: [Sample], described: Set<String>) throws {
         guard pattern == nil else { return }
-        let samples = scanned(among: described)
+        let samples = prompted.filter { foundFiles.contains($0.file ?? "") }.uniqued(by: \.file)
+        guard !described.isSuperset(of: samples.compactMap(\.file)) else { return }
+        try requireNoFrames(among: samples, described: described)
+        try requireFirstFrames(among: samples)
+        try requireOneInput(among: samples, described: described)
+    }
+
+    var everyFileIsASample: InputQuestion.Answer {
+        .init(if: "every file is a sample", [.testSet("\(tree.root)/**")])
+    }
+
+    private func requireOneInput(among samples: [Sample], described: Set<String>) throws {
         let paths = samples.map { tree.relative($0.file ?? "") }
+        let found = SampleFolders(paths.map(FolderLocation.init(path:)))
+        func prompts(_ files: [SampleFolders.File]) -> [String] {
+            files.compactMap { samples[$0.index].prompt }
+        }
+        // A list that is meant for the folders also fits the numbers of their files.
+        let areNumbersUnclear = found.repeatNamesInNumberedFolders
+        let repeatedPrompts = Set(
+            areNumbersUnclear ? found.folders.map(prompts).twins(by: \.self).map(\.[0]) : [])
         func areUntold(_ files: [SampleFolders.File]) -> Bool {
-            files.count > 1 && Set(files.compactMap { samples[$0.index].prompt }).count < 2
+            guard files.count > 1, !described.isSuperset(of: files.compactMap { samples[$0.index].file })
+            else {
+                return false
+            }
+            return Set(prompts(files)).count < 2 || repeatedPrompts.contains(prompts(files))
         }
 
-        let found = SampleFolders(paths.map(FolderLocation.init(path:)))
-        var doubtful = found.looksLikeSamples ? found.folders.filter(areUntold) : []
+        var doubtful = found.looksLikeSamples || areNumbersUnclear ? found.folders.filter(areUntold) : []
         // Without any sign of a sample, `drawn/cat.png` and `filmed/cat.png` are in categories.
         let hasSigns =
             found.areNumbered
@@ -131,42 +174,44 @@ extension FolderScan {
         let choices = (images.isEmpty ? files : images).sorted {
             Self.inputSuffix(of: $0.role) != nil && Self.inputSuffix(of: $1.role) == nil
         }
-        let lines = choices.prefix(4).map { choice in
-            let others = choices.filter { $0.index != choice.index }.map { "--exclude '\($0.role)'" }
-            // A further `--include` would add files instead.
-            let option =
-                options.include.isEmpty || others.isEmpty
-                ? "--include '\(choice.role)'" : others.joined(separator: " ")
-            return "  if \(paths[choice.index].fileName) is the input, add \(option)"
+        func pattern(_ file: SampleFolders.File) -> String {
+            // A bare number would also fit the folder of that number.
+            let name = paths[file.index].fileName
+            return Int(name.withoutEnding) != nil && (areNumbersUnclear || file.role != "*")
+                ? name : file.role
         }
-        throw question(about: files.prefix(4).map { paths[$0.index] }, readings: lines)
+        let answers = choices.prefix(4).map { choice in
+            let others = choices.filter { $0.index != choice.index }.map {
+                InputQuestion.Change.exclude(pattern($0))
+            }
+            // A further `--include` would add files instead.
+            return InputQuestion.Answer(
+                if: "\(paths[choice.index].fileName) is the input",
+                options.include.isEmpty || others.isEmpty ? [.include(pattern(choice))] : others)
+        }
+        throw question(about: files.prefix(4).map { paths[$0.index] }, answers)
     }
 
     /// Last frames do not become samples unasked, unless they have prompts of their own.
-    func requireFirstFrames(among described: [Sample]) throws {
-        let samples = scanned(among: described)
-        guard pattern == nil, 2 * Set(samples.compactMap(\.prompt)).count <= samples.count,
+    private func requireFirstFrames(among samples: [Sample]) throws {
+        guard 2 * Set(samples.compactMap(\.prompt)).count <= samples.count,
             let frames = FramePairs(samples.map { tree.relative($0.file ?? "") })
         else { return }
 
-        let selection = frames.pairs.map { pair in
-            options.include.isEmpty ? "--include '\(pair.first.pattern)'" : "--exclude '\(pair.last.pattern)'"
+        let selection = frames.pairs.map { pair -> InputQuestion.Change in
+            options.include.isEmpty ? .include(pair.first.pattern) : .exclude(pair.last.pattern)
         }
         let example = frames.pairs[0]
-        let reading =
-            "  if \(example.first.path.fileName) is the input, add \(selection.uniqued().joined(separator: " "))"
-        throw question(about: [example.first.path, example.last.path], readings: [reading])
+        throw question(
+            about: [example.first.path, example.last.path],
+            [.init(if: "\(example.first.path.fileName) is the input", selection.uniqued())])
     }
 
-    private func scanned(among described: [Sample]) -> [Sample] {
-        described.filter { foundFiles.contains($0.file ?? "") }.uniqued(by: \.file)
-    }
-
-    private func question(about paths: [String], readings: [String]) -> TestSetError {
-        let lines =
-            ["\(paths.map(tree.absolute).joined(separator: ", ")) may belong to one sample:"] + readings
-            + ["  if every file is a sample, give '\(tree.root)/**' as the test set"]
-        return .unmatched(lines.joined(separator: "\n"))
+    private func question(about paths: [String], _ answers: [InputQuestion.Answer]) -> TestSetError {
+        .question(
+            InputQuestion(
+                "\(paths.map(tree.absolute).joined(separator: ", ")) may belong to one sample",
+                answers: answers + [everyFileIsASample]))
     }
 
     /// `first_frame` of `cat_first_frame`; nil unless the name says that the file is an input.

@@ -51,31 +51,61 @@ struct SuspectFiles {
         return folder
     }
 
-    /// At most one note for each kind.
-    var notes: [Note] {
+    private struct Doubt {
+        /// Such as `3 of the 9 scored videos may be …`.
+        var brief: String
+        var examples: [String]
+        /// For `--exclude`.
+        var patterns: [String]
+
+        var text: String { "\(brief), such as \(examples.joined(separator: " and "))" }
+    }
+
+    /// Those for which other videos are the evidence. One unusual video alone may well be a sample.
+    private var strongDoubts: [Doubt] {
         [
-            note(models.map(groundTruth), "ground truth or inputs, not generated videos"),
-            note(models.map(parts), "parts or temporary copies of other videos"),
-            note(models.map(unfinishedCopies), "unfinished copies of longer videos"),
-            note(
-                models.map(contactSheets),
-                "contact sheets, or are otherwise unlike the other videos of their model"),
+            doubt(models.map(groundTruth), "ground truth or inputs, not generated videos"),
+            doubt(models.map(parts), "parts or temporary copies of other videos"),
+            doubt(models.map(unfinishedCopies), "unfinished copies of longer videos"),
         ].compactMap(\.self)
     }
 
-    private func note(_ findings: [Finding], _ kind: String) -> Note? {
-        let indices = findings.flatMap(\.indices).sorted()
-        guard !indices.isEmpty else { return nil }
-        let examples = indices.prefix(2).map { models.count > 1 ? videos[$0].path : videos[$0].shown }
-        let options = options(excluding: indices, findings.flatMap(\.patterns).uniqued())
-        let doubt = "\(indices.count) of the \(videos.count) scored videos may be \(kind)"
-        return .changingAll(
-            "\(doubt), such as \(examples.joined(separator: " and ")); to skip them, add \(options)",
-            brief: doubt)
+    /// For videos that the user has not chosen; nil without a strong doubt.
+    var question: InputQuestion? {
+        let doubts = strongDoubts
+        guard !doubts.isEmpty else { return nil }
+        return InputQuestion(
+            doubts.map(\.text).joined(separator: "; "),
+            answers: [
+                .init(if: "they are no samples", doubts.flatMap(\.patterns).uniqued().map { .exclude($0) }),
+                .init(if: "every video is a sample", [.include("*")]),
+            ])
     }
 
-    /// Options that exclude the videos and no other video.
-    private func options(excluding indices: [Int], _ candidates: [String]) -> String {
+    /// At most one note for each kind.
+    var notes: [Note] {
+        let ofSheets = doubt(
+            models.map(contactSheets),
+            "contact sheets, or are otherwise unlike the other videos of their model")
+        return (strongDoubts + [ofSheets].compactMap(\.self)).map { doubt in
+            let shown = doubt.patterns.prefix(Self.mostPatterns).map { "--exclude \($0.inSingleQuotes)" }
+            let options =
+                shown.joined(separator: " ") + (doubt.patterns.count > shown.count ? " and so on" : "")
+            return .changingAll("\(doubt.text); to skip them, add \(options)", brief: doubt.brief)
+        }
+    }
+
+    private func doubt(_ findings: [Finding], _ kind: String) -> Doubt? {
+        let indices = findings.flatMap(\.indices).sorted()
+        guard !indices.isEmpty else { return nil }
+        return Doubt(
+            brief: "\(indices.count) of the \(videos.count) scored videos may be \(kind)",
+            examples: indices.prefix(2).map { models.count > 1 ? videos[$0].path : videos[$0].shown },
+            patterns: patterns(excluding: indices, findings.flatMap(\.patterns).uniqued()))
+    }
+
+    /// Patterns that exclude the videos and no other video.
+    private func patterns(excluding indices: [Int], _ candidates: [String]) -> [String] {
         let paths = videos.map { SelectedPath($0.path, below: $0.root) }
         let suspects = Set(indices)
         var remaining = suspects
@@ -86,9 +116,7 @@ struct SuspectFiles {
             chosen.append(pattern)
             remaining.subtract(matched)
         }
-        chosen += remaining.sorted().map { videos[$0].path }
-        let shown = chosen.prefix(Self.mostPatterns).map { "--exclude '\($0.replacing("'", with: "'\\''"))'" }
-        return shown.joined(separator: " ") + (chosen.count > Self.mostPatterns ? " and so on" : "")
+        return chosen + remaining.sorted().map { videos[$0].path }
     }
 
     private static let mostCandidates = 24

@@ -1,19 +1,44 @@
 import Files
+import Records
 
 /// The user's own input images or videos, from a folder or a manifest, with their prompts.
 package struct TestSetFiles: Sendable {
     package private(set) var samples: [Sample] = []
     package private(set) var counts = FileCounts(noun: "sample")
-    /// What the user must know before videos are generated: empty prompts, and prompt files that were not used. The notes
-    /// of `counts` include them.
+    /// What the user must know before videos are generated, such as empty prompts. The notes of `counts` include them.
     package private(set) var warnings: [String] = []
     /// The patterns that select among the finished videos beside it.
     package private(set) var videoPatterns = InputOptions()
+    /// The lists and tables in its folder that were not read.
+    private(set) var unusedTexts: [String] = []
+    /// The images or videos that are no samples, because the tables have no row for them. Below the folder.
+    private(set) var unlistedFiles: [String] = []
+    /// Whether a file called `manifest` in its folder was read.
+    private(set) var hasManifest = false
+    private var hasUnusedInputs = false
     private var excluded: [Sample] = []
     private var remarks = TableRemarks()
 
-    /// - Throws: `TestSetError` with the file and line.
-    package init(at path: String, options given: InputOptions) throws {
+    /// - Throws: `TestSetError` with the file and line. The answers to a question have been tried.
+    package init(at path: String, options: InputOptions) throws {
+        do {
+            self = try PromptSearch(at: path, options: options).explainedTestSet()
+        } catch TestSetError.question(let question) {
+            let tried = question.tried { changes in
+                let search = PromptSearch(at: changes.testSet ?? path, options: options.applying(changes))
+                return try search.explainedTestSet().samples
+            }
+            throw TestSetError.question(tried)
+        }
+    }
+
+    /// For the folder of a public dataset, which takes no options that could answer a question about its other lists.
+    package init(ofDatasetAt path: String, options: InputOptions) throws {
+        self = try PromptSearch(at: path, options: options).testSet()
+    }
+
+    /// Reads the prompts that the options name, and those in the usual places.
+    init(reading path: String, options given: InputOptions) throws {
         var options = given
         options.hasPattern = FieldPattern(testSet: path) != nil
         var scan = try read(path, &options)
@@ -21,7 +46,7 @@ package struct TestSetFiles: Sendable {
         if options.sharesPatterns, !absent.include.isEmpty, absent.include == options.include {
             var all = given
             all.include = []
-            self = try TestSetFiles(at: path, options: all)
+            self = try TestSetFiles(reading: path, options: all)
             videoPatterns.include = options.include
             return
         }
@@ -31,28 +56,42 @@ package struct TestSetFiles: Sendable {
         do {
             if let file = options.prompts { try addPrompts(from: file, &scan, options) }
         } catch {
-            try scan?.requireOneInput(among: samples)
+            try scan?.requireSamples(among: samples, described: remarks.describedFiles)
             throw error
         }
-        if var scan {
-            try scan.requireFirstFrames(among: samples)
-            try scan.requireOneInput(among: samples)
-            // A row replaces the category of a folder, but not that of the user's pattern.
-            try scan.pattern?.name(&samples) { _ in false }
-            if remarks.hasColumns { scan.use(samples.flatMap(\.files), in: scan.tree.folders) }
-            counts.see(scan.tree, using: scan.used)
-            if let warning = scan.warningAboutFrames(among: samples) { remarks.warnings.append(warning) }
-        }
+        if var scan { try finish(&scan, options) }
 
-        warnings = remarks.warnings + promptWarnings(at: path, unused: scan?.unusedTexts ?? [], options)
+        let facts = [noteOnUnlistedFiles(at: path), noteOnMissingPrompts(at: path, options)].compactMap(
+            \.self)
+        warnings = remarks.warnings
         if !options.columns.isEmpty, !remarks.hasColumns {
             warnings.append(
                 "--column has no effect, because no table with columns was read; name one with --prompts")
         }
-        for note in (remarks.notes + warnings).map(Note.routine) + remarks.doubts { counts.note(note) }
-        warnings += remarks.doubts.texts
+        for note in (remarks.notes + warnings).map(Note.routine) + facts + remarks.doubts {
+            counts.note(note)
+        }
+        warnings += (facts + remarks.doubts).texts
         samples.settleArrayRanges(of: \.video)
         samples.settleArrayRanges(of: \.reference)
+    }
+
+    /// Those without a prompt, unless their rows have none.
+    var samplesWithoutRow: [Sample] {
+        samples.filter {
+            !$0.hasPrompt && !(remarks.definesSamples && remarks.describedFiles.contains($0.file ?? ""))
+        }
+    }
+
+    /// Whether a further table could give it prompts or samples.
+    var mayLackPrompts: Bool { !samplesWithoutRow.isEmpty || !unlistedFiles.isEmpty || hasUnusedInputs }
+
+    /// Whether every row was found by its name, and no two tables disagree.
+    var hasCertainRows: Bool { !remarks.isUncertain }
+
+    mutating func noteDescription(by tables: [String]) {
+        let others = tables.count > 1 ? " and \(tables.count - 1) more" : ""
+        counts.note(.routine("the samples are described by \(tables[0])\(others)"))
     }
 
     /// - Parameter options: a table that does not have the exact names of the files becomes their `prompts`.
@@ -67,7 +106,11 @@ package struct TestSetFiles: Sendable {
                 throw TestSetError.definition(
                     file: path, reason: "expected the folder with the files of \(table)")
             }
-            if try select(rowsOf: table, in: FileTree(root: path), options.besidePrompts) { return nil }
+            if PathKind(at: table) == .file,
+                try select(rowsOf: table, in: FileTree(root: path), options.besidePrompts)
+            {
+                return nil
+            }
             guard options.prompts == nil else {
                 throw TestSetError.definition(
                     file: table, reason: "no column has the names of the files in \(path)")
@@ -83,12 +126,53 @@ package struct TestSetFiles: Sendable {
             excluded = options.select(from: &samples, below: path.parentFolder, &counts)
             return nil
         }
-        let scan = try FolderScan(root: path, purpose: .inputs, options: options.besidePrompts)
+        let scan = try FolderScan(root: path, purpose: .inputs, options: options.besidePrompts) {
+            [options] tree in
+            ListedFiles(in: tree, options: options)
+        }
         samples = scan.samples
         counts = scan.counts
         excluded = scan.excluded
         remarks = scan.join.remarks
+        hasManifest = scan.hasManifest
         return scan
+    }
+
+    /// Settles which files of a folder are samples, now that their prompts are known, and counts them.
+    private mutating func finish(_ scan: inout FolderScan, _ options: InputOptions) throws {
+        var rowless: [Sample] = []
+        if remarks.definesSamples || options.prompts != nil && options.prompts == options.table {
+            let found = scan.foundFiles.subtracting(remarks.describedFiles)
+            func hasNoRow(_ sample: Sample) -> Bool {
+                sample.prompt == nil && found.contains(sample.file ?? "")
+            }
+            rowless = samples.filter(hasNoRow)
+            samples.removeAll(where: hasNoRow)
+            counts.samples -= rowless.count
+            scan.used.subtract(rowless.flatMap(\.files).map(scan.tree.relative))
+        }
+        guard !samples.isEmpty else {
+            throw TestSetError.empty(file: scan.tree.root, expected: "a file that has a row in its table")
+        }
+        try scan.requireSamples(among: samples, described: remarks.describedFiles)
+        // A row replaces the category of a folder, but not that of the user's pattern.
+        try scan.pattern?.name(&samples) { _ in false }
+        if remarks.hasColumns { scan.use(samples.flatMap(\.files), in: scan.tree.folders) }
+        counts.see(scan.tree, using: scan.used)
+        unusedTexts = scan.unusedTexts
+
+        let tree = scan.tree
+        let unused = tree.files.filter { path in
+            FileKind(path: path).isMedia && !scan.used.contains(path) && !FolderKind.isFromVideos(path)
+                && options.selects(tree.absolute(path), below: tree.root)
+                && scan.pattern?.fits(tree.absolute(path)) != false
+        }
+        hasUnusedInputs = unused.contains(where: FolderKind.input.holds)
+        guard remarks.definesSamples, options.table == nil, !scan.hasManifest else { return }
+        let kinds = Set((samples + rowless).map { FileKind(path: $0.file ?? "") })
+        unlistedFiles = unused.filter {
+            kinds.contains(FileKind(path: $0)) && !remarks.furtherFiles.contains($0.fileName)
+        }
     }
 
     /// Returns false if no column has the names of the files.
@@ -117,35 +201,21 @@ package struct TestSetFiles: Sendable {
     private mutating func addPrompts(from file: String, _ scan: inout FolderScan?, _ options: InputOptions)
         throws
     {
-        if let pattern = FieldPattern(testSet: file) { return try addPrompts(at: pattern, &scan, options) }
+        if let pattern = FieldPattern(file), options.foundTables.isEmpty {
+            return try addPrompts(at: pattern, &scan, options)
+        }
         let source = try PromptSource(named: file, by: options.match, options: options)
         if source.meansFileNames {
-            for index in samples.indices {
-                samples[index].prompt = PromptSource.prompt(inNameOf: samples[index])
-            }
+            samples = samples.withPromptsInNames
             return
         }
         var join = TableJoin()
-        do {
-            try join.add(source, to: samples, besides: excluded, in: scan?.tree)
-        } catch TestSetError.unmatched(let text)
-            where options.table == nil && scan?.warningAboutFrames(among: samples) != nil
-        {
-            throw TestSetError.unmatched(
-                "\(text). If its rows name folders of frames, give \(file) as the test set, and the folder with --data"
-            )
-        }
+        try join.add(source, to: samples, besides: excluded, in: scan?.tree)
         remarks.add(join.remarks)
-        if file == options.table, let tree = scan?.tree {
-            let unlisted = samples.filter { !join.hasRow($0) }
-            scan?.used.subtract(unlisted.flatMap(\.files).map(tree.relative))
-            counts.samples -= unlisted.count
-            samples = samples.filter(join.hasRow)
-        }
         join.apply(to: &samples, &counts)
     }
 
-    /// The paths have fields or wildcards, as in `tasks/{category}/{sample}/task.txt` or `lists/*.csv`.
+    /// The paths have fields, as in `tasks/{category}/{sample}/task.txt`.
     private mutating func addPrompts(
         at pattern: FieldPattern, _ scan: inout FolderScan?, _ options: InputOptions
     ) throws {
@@ -160,18 +230,20 @@ package struct TestSetFiles: Sendable {
             let ownSamples = indices.map { samples[$0] }
             guard let file = files.first else { continue }
             guard files.count == 1 else {
-                let tables = try join.addNamedRows(
-                    of: files, to: ownSamples + excluded, in: scan?.tree, options)
-                guard !tables.isEmpty else {
+                let wildcard = pattern.filled(with: values[indices[0]].mapValues(PathPattern.escaped))
+                let source = PromptSource(file: wildcard, by: options.match, options: options)
+                guard try !pattern.fields.contains(FieldPattern.sample) || source.files.captions.isEmpty
+                else {
                     throw TestSetError.severalPromptFiles(files, fitting: pattern.text)
                 }
-                read += tables
+                try join.add(source, to: ownSamples, besides: excluded, in: scan?.tree)
+                read += files
                 continue
             }
 
             let source = PromptSource(file: file, by: options.match, options: options)
             if let prompt = try pattern.fields.contains(FieldPattern.sample)
-                ? Caption.prompt(in: file)
+                ? Caption.prompt(in: file, options)
                 : source.sharedPrompt(of: ownSamples, isOfCategory: file.fileEnding == "txt")
             {
                 for index in indices { samples[index].prompt = prompt }
@@ -187,57 +259,48 @@ package struct TestSetFiles: Sendable {
         remarks.add(join.remarks)
         join.apply(to: &samples, &counts)
     }
+}
 
-    private func promptWarnings(at path: String, unused: [String], _ options: InputOptions) -> [String] {
-        let silent = samples.filter { ($0.prompt ?? "").trimmed.isEmpty }
-        // Where all samples have a prompt, only a file that is named like prompts deserves a warning.
-        let candidates = unused.filter { !silent.isEmpty || Self.isNamedLikePrompts($0) }
-            .sorted { Self.isNamedLikePrompts($0) && !Self.isNamedLikePrompts($1) }
-        let files =
-            candidates.prefix(3).joined(separator: ", ")
-            + (candidates.count > 3 ? " and \(candidates.count - 3) more" : "")
-        let unusedAdvice =
-            "\(files) \(candidates.count == 1 ? "was" : "were") not used; to take the prompts from a file, "
-            + "name it with --prompts"
-            + Self.advice(onTablesAmong: candidates, below: FieldPattern.root(ofTestSet: path))
-        guard let first = silent.first else {
-            return options.needsPrompts && !candidates.isEmpty ? [unusedAdvice] : []
-        }
-        let lack =
-            "\(path): \(silent.count) of \(samples.count) samples \(silent.count == 1 ? "has" : "have") no prompt, "
-            + "such as \(first.id)"
-        guard options.needsPrompts else { return silent.count < samples.count ? [lack] : [] }
-        let usualAdvice =
-            first.id.fileName.split { " _-".contains($0) }.count { $0.allSatisfy(\.isLetter) } >= 3
-            ? "if the file names are the prompts, add --prompts \(InputOptions.promptsInFileNames)"
-            : "add prompts with --prompts FILE"
-        var advice = first.promptIssue ?? (candidates.isEmpty ? usualAdvice : unusedAdvice)
-        if first.promptIssue == nil, remarks.hasColumns, candidates.isEmpty, silent.count == samples.count {
+// What the user is told before the first video. The first page states the facts, so tables need no footnote about them.
+extension TestSetFiles {
+    private func noteOnUnlistedFiles(at path: String) -> Note? {
+        guard !unlistedFiles.isEmpty else { return nil }
+        let kind = ScoreFact.Kind.filesWithoutRow(
+            count: unlistedFiles.count, examples: Array(unlistedFiles.prefix(3)))
+        return .fact(ScoreFact(kind, metrics: [], note: "\(path): \(kind.text())"))
+    }
+
+    private func noteOnMissingPrompts(at path: String, _ options: InputOptions) -> Note? {
+        let silent = samples.filter { !$0.hasPrompt }
+        guard let first = silent.first else { return nil }
+        let kind = ScoreFact.Kind.withoutPrompts(samples: silent.count, total: samples.count)
+        let lack = "\(path): \(kind.text()), such as \(first.id)"
+        guard options.needsPrompts else { return silent.count < samples.count ? .routine(lack) : nil }
+
+        var advice = "add prompts with --prompts FILE"
+        if let issue = first.promptIssue {
+            advice = issue
+        } else if remarks.hasColumns, silent.count == samples.count {
             advice = "name their column with --column prompt=HEADER, or \(advice)"
-        } else if first.promptIssue == nil, remarks.hasColumns, options.table == nil,
-            PathKind(at: path) == .folder,
-            let table = options.prompts
-        {
-            advice = "to use only the listed samples, give \(table) as the test set, with --data \(path)"
+        } else if first.id.fileName.split(whereSeparator: " _-".contains).count(where: {
+            $0.allSatisfy(\.isLetter)
+        }) >= 3 {
+            let outcome = InputQuestion.outcome(of: samples.withPromptsInNames)
+            advice =
+                "if the file names are the prompts, add --prompts \(InputOptions.promptsInFileNames) (\(outcome))"
         }
-        return ["\(lack), and will be generated from empty text; \(advice)"]
+        return .fact(
+            ScoreFact(kind, metrics: [], note: "\(lack), and will be generated from empty text; \(advice)"))
     }
+}
 
-    /// The pattern for the largest group of tables with one ending and depth; empty if there are no two such tables.
-    private static func advice(onTablesAmong files: [String], below root: String) -> String {
-        let outer = root.split(separator: "/").count
-        let patterns = files.filter(ManifestText.isTable).map { file in
-            let depth = max(1, file.split(separator: "/").count - outer)
-            let start = root.hasSuffix("/") ? String(root.dropLast()) : root
-            return start + String(repeating: "/*", count: depth) + "." + file.fileEnding
+extension [Sample] {
+    fileprivate var withPromptsInNames: [Sample] {
+        map { sample in
+            var prompted = sample
+            prompted.prompt = PromptSource.prompt(inNameOf: sample)
+            return prompted
         }
-        guard let alike = patterns.twins(by: \.self).max(by: { $0.count < $1.count }) else { return "" }
-        return "; if the rows of \(alike.count) tables name the samples, add --prompts '\(alike[0])'"
-    }
-
-    private static func isNamedLikePrompts(_ path: String) -> Bool {
-        let name = path.fileName.lowercased()
-        return name.contains("prompt") || name.contains("caption")
     }
 }
 

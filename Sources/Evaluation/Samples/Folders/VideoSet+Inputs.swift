@@ -72,10 +72,11 @@ extension VideoSet {
 
     /// Returns why the file does not fit these videos; nil if it does.
     private mutating func add(prompts inputSource: InputSource) throws -> TestSetError? {
-        let file = inputSource.found[0]
-        guard inputSource.found.count == 1 else {
+        let isOneFile = inputSource.found.count == 1
+        guard isOneFile || !inputSource.isOfOneSample else {
             throw TestSetError.severalPromptFiles(inputSource.found, fitting: inputSource.path)
         }
+        let file = isOneFile ? inputSource.found[0] : inputSource.path
         let source = try PromptSource(named: file, by: given.choice, options: options)
         if let list = VBenchPrompts(file: file) {
             try list.give(to: &samples, counts: &counts)
@@ -83,7 +84,7 @@ extension VideoSet {
         }
         do {
             if inputSource.isOfOneSample {
-                let prompt = try Caption.prompt(in: file)
+                let prompt = try Caption.prompt(in: file, options)
                 for index in inputSource.indices { samples[index].prompt = prompt }
             } else if source.meansFileNames {
                 for (index, video) in samples.enumerated() {

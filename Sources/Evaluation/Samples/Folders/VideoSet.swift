@@ -44,8 +44,28 @@ package struct VideoSet: Sendable {
         categories: [String] = [], by choice: SampleMatching.Choice? = nil,
         options: InputOptions = InputOptions()
     ) throws {
+        func read(_ options: InputOptions) throws -> VideoSet {
+            try VideoSet(
+                reading: words, prompts: prompts, images: images, categories: categories, by: choice,
+                options: options)
+        }
+        do {
+            self = try read(options)
+        } catch TestSetError.question(let question) where !question.isTried {
+            let tried = question.tried(counting: "video") {
+                try read(options.applying($0)).table.rows.map(\.sample)
+            }
+            throw TestSetError.question(tried)
+        }
+    }
+
+    private init(
+        reading words: [String], prompts: String?, images: String?, categories: [String],
+        by choice: SampleMatching.Choice?, options: InputOptions
+    ) throws {
         var options = options
         options.takesWholeRows = true
+        options.hasPromptsOfVideos = prompts != nil
         let given = InputSamples(prompts: prompts, images: images, by: choice, options: options)
         var folders =
             try ModelVideoFolder.named(words, given: given)
@@ -70,7 +90,16 @@ package struct VideoSet: Sendable {
         let videos = folders.map { $0.videos.compactMap(\.video) }
         let all = folders.flatMap { $0.videos + $0.given.excluded }
         for note in options.unusedPatterns(among: all) { counts.note(.routine(note)) }
-        for note in SuspectFiles(videos).notes { counts.note(note) }
+        let suspects = SuspectFiles(videos)
+        // Patterns, manifests and single files say which videos are meant.
+        let areFolders = words.allSatisfy { PathKind(at: VideoArgument($0).path) == .folder }
+        let areListed =
+            all.allSatisfy { $0.row.origins[.sample] == .stated }
+            || words.contains { Manifest.file(in: $0) != nil }
+        if areFolders, !areListed, !options.selectsFiles, let question = suspects.question {
+            throw TestSetError.question(question)
+        }
+        for note in suspects.notes { counts.note(note) }
     }
 
     /// - Parameters:

@@ -137,6 +137,23 @@ struct SeededName: Hashable {
         part.prefix(word.count).lowercased() == "seed" && SeededName("x/\(part)").stem == "x"
     }
 
+    /// The number at the very end of a name, with or without the word `seed`, whatever comes before it.
+    static func trailing(_ name: String) -> (stem: String, seed: Int)? {
+        let letters = Array(name.utf8)
+        let first = end(letters, before: letters.count, isDigit)
+        var stem = end(letters, before: first)
+        if text(letters[..<stem].suffix(word.count)).lowercased() == "seed" {
+            stem = end(letters, before: stem - word.count)
+        }
+        guard stem > 0, stem < first, isMark(letters[stem]), let seed = number(text(letters[first...])) else {
+            return nil
+        }
+        return (text(letters[..<stem]), seed)
+    }
+
+    /// Whether a part of a sample's own name would be taken for a seed, as in `apple_seed_1` or `seed_001`.
+    static func isMistakable(_ name: String) -> Bool { spelled(Array("x_\(name)".utf8)) != nil }
+
     /// `cat_seed7`, `cat-seed-7_out` and the like.
     private static func spelled(_ letters: [UInt8]) -> SeededName? {
         guard letters.count > word.count else { return nil }

@@ -140,23 +140,44 @@ extension SampleMatching.Failure {
                 default: "put them into subfolders with the same names, or list them in a manifest"
                 }
             return "\(source): \(list) \(others.count == 2 ? "both" : "all") match \(short(name)); \(advice)"
-        case .numbering(let name, let same, let neighbour):
-            return
-                "\(source): \(name) may belong to \(same) (same number) or \(neighbour) (same position); "
-                + "add --match name or --match order"
+        case .numbering: return "\(problem(source, use, owner: owner)); add --match name or --match order"
         case .nothing(let names):
-            let called = names.map { "\(short($0)), …" }
+            let problem = problem(source, use, owner: owner)
+            guard use != .models, use != .joined, names.count == 2 else { return problem }
+            return "\(problem); rename them, or add --match order if there are equally many"
+        }
+    }
+
+    /// The same for prompts, with the options that may settle it.
+    func question(_ source: String, owner: String) -> InputQuestion {
+        let byOrder = InputQuestion.Answer(
+            if: "prompts and \(owner)s are in the same order", [.match(.order)])
+        switch self {
+        case .ambiguous: return InputQuestion(text(source, .prompts, owner: owner), answers: [])
+        case .numbering:
+            return InputQuestion(
+                problem(source, .prompts, owner: owner),
+                answers: [.init(if: "equal numbers belong together", [.match(.name)]), byOrder])
+        case .nothing:
+            return InputQuestion(
+                problem(source, .prompts, owner: owner), answers: [byOrder],
+                otherwise: "write a name and a prompt in each line")
+        }
+    }
+
+    /// What is wrong, where `--match` may settle it.
+    private func problem(_ source: String, _ use: SampleMatching.Use, owner: String) -> String {
+        switch self {
+        case .ambiguous: return text(source, use, owner: owner)
+        case .numbering(let name, let same, let neighbour):
+            return "\(source): \(name) may belong to \(same) (same number) or \(neighbour) (same position)"
+        case .nothing(let names):
+            let called = names.map { "\($0.prefix(80)), …" }
             guard use != .models, use != .joined, names.count == 2 else {
                 return "\(source): no names in common, such as \(called.joined(separator: " and "))"
             }
-            let advice =
-                use == .prompts
-                ? "write a name and a prompt in each line, or, if prompts and \(owner)s are in the same "
-                    + "order, add --match order"
-                : "rename them, or add --match order if there are equally many"
-            return
-                "\(source): no \(use.noun) has the name of \(owner == "image" ? "an" : "a") \(owner); \(owner)s are called \(called[0]), "
-                + "\(use.noun)s \(called[1]); \(advice)"
+            return "\(source): no \(use.noun) has the name of \(owner == "image" ? "an" : "a") \(owner); "
+                + "\(owner)s are called \(called[0]), \(use.noun)s \(called[1])"
         }
     }
 }

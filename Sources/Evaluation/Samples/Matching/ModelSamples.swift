@@ -95,6 +95,15 @@ struct ModelSamples {
                 if let seed = found.row.seed, !ignoresSeeds { video.assign(sample: sample, seed: seed) }
                 video.group = found.group
                 video.isStated = true
+            } else if let listed = found.row.listedName.map({ FileName($0).leaf }),
+                SeededName.isMistakable(listed),
+                case let file = FileName(found.id), let (stem, seed) = SeededName.trailing(file.leaf),
+                stem == listed
+            {
+                // The row's name is whole, and only the rest is a seed.
+                video.assign(sample: (file.folders + [stem]).joined(separator: "/"), seed: seed)
+                video.sampleID = video.sample
+                video.isStated = true
             } else if let seeded = reading.seeded[index], let seed = seeded.seed {
                 video.assign(sample: seeded.sample, seed: seed)
                 if !seeded.isGuessed { video.name = name }

@@ -170,6 +170,12 @@ extension VideoMatch {
                 rows[index].namedSeed = ignoresSeeds ? nil : video.row.seed
                 rows[index].seed = video.row.seed ?? 0
             }
+        } else if rule != .order, rule != .prompt, let named = samplesNamedLikeSeeds(of: model.videos) {
+            for (index, (id, seed)) in named.enumerated() {
+                rows[index].sample.link(.sample, to: id, .name)
+                rows[index].namedSeed = seed
+                rows[index].seed = seed
+            }
         } else if let error = match(&rows, by: rule, source: source) {
             let reading = SeedReading(model)
             if reading.guess != nil,
@@ -186,6 +192,21 @@ extension VideoMatch {
         }
         noteUnusedInputs(of: rows)
         table.rows += rows
+    }
+
+    /// In `apple_seed_1_seed0`, the test set says where the sample's name ends. nil unless some samples have such names, and all
+    /// videos have a sample's name and a seed.
+    private func samplesNamedLikeSeeds(of videos: [Sample]) -> [(id: String, seed: Int)]? {
+        guard samples.contains(where: { SeededName.isMistakable($0.id.fileName) }) else { return nil }
+        let samplesByName = Dictionary(grouping: samples, by: \.id.fileName)
+        let named = videos.compactMap { video -> (id: String, seed: Int)? in
+            let name = FileName(video.matchingNames[0].text).leaf
+            guard samplesByName[name] == nil, let (stem, seed) = SeededName.trailing(name),
+                let namesakes = samplesByName[stem], namesakes.count == 1
+            else { return nil }
+            return (namesakes[0].id, seed)
+        }
+        return named.count == videos.count ? named : nil
     }
 
     /// By video; nil if no manifest states them.

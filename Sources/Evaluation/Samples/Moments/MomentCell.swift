@@ -45,7 +45,8 @@ extension ManifestValue {
     /// The pairs in `[100, 149]`, `[[0, 4], [9, 12]]`, `{"start": 0, "end": 4}`, the same as texts, or `12.5-15`.
     ///
     /// - Parameter areFrames: whether a colon divides a pair, as in `100:149`. Otherwise it belongs to a time.
-    func pairs(areFrames: Bool = false) -> [[String]] {
+    /// - Parameter areSpans: whether the cell is known to hold a pair. Otherwise `1,5` without brackets is one number.
+    func pairs(areFrames: Bool = false, areSpans: Bool = false) -> [[String]] {
         switch self {
         case .list(let values):
             let texts = values.compactMap(\.singleText)
@@ -57,14 +58,26 @@ extension ManifestValue {
             return edges.count == 2 ? [edges] : []
         case .text(let text):
             guard let first = text.first, first.isNumber || "[(".contains(first) else { return [] }
-            let separators = areFrames ? ":[(,; '\"–->" : "[(,; '\"–->"
+            let mayBeOneNumber = first.isNumber && !areSpans
             let groups = text.split { "])".contains($0) }.map {
-                $0.split(whereSeparator: separators.contains)
+                Self.edges(in: $0, areFrames: areFrames, mayBeOneNumber: mayBeOneNumber)
             }
             let pairs = groups.filter { !$0.isEmpty }
-            return pairs.allSatisfy { $0.count == 2 } ? pairs.map { $0.map(String.init) } : []
+            return pairs.allSatisfy { $0.count == 2 } ? pairs : []
         case .null, .literal: return []
         }
+    }
+
+    /// A comma between digits divides a pair only if nothing else does, so `1,5-2,5` has two edges.
+    private static func edges(in text: Substring, areFrames: Bool, mayBeOneNumber: Bool) -> [String] {
+        let separators = areFrames ? ":[(; '\"–->" : "[(; '\"–->"
+        let words = text.split(whereSeparator: separators.contains).map { $0.split(separator: ",") }
+            .filter { !$0.isEmpty }
+        guard words.count == 1 else { return words.map { $0.joined(separator: ",") } }
+        // In `1.5,2.5` and `0:12,0:15`, the comma cannot be a decimal mark.
+        let hasOtherMarks = words[0].allSatisfy { $0.contains(".") || $0.contains(":") }
+        return mayBeOneNumber && !hasOtherMarks
+            ? [words[0].joined(separator: ",")] : words[0].map(String.init)
     }
 
     private var listedPairs: [[String]] {

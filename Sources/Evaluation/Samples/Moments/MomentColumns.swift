@@ -13,6 +13,11 @@ struct MomentColumns {
         func cell(in record: ManifestRecord) -> ManifestValue? {
             record.field([ManifestColumns.normalized(header)])?.value
         }
+
+        func pairs(in cell: ManifestValue) -> [[String]] {
+            let areFrames = (unit ?? words.unit) == .frames
+            return cell.pairs(areFrames: areFrames, areSpans: isStated && part == .span || words.namesSpan)
+        }
     }
 
     /// A span, a start, an end, or the latter two.
@@ -84,7 +89,7 @@ struct MomentColumns {
         var edges: [MomentHeader.Part: String] = [:]
         for column in columns {
             guard let cell = column.cell(in: record) else { continue }
-            let pairs = column.part == .span ? cell.pairs(areFrames: column.unit == .frames) : []
+            let pairs = column.part == .span ? column.pairs(in: cell) : []
             if let pair = pairs.first {
                 edges = [.start: pair[0], .end: pair[1]]
                 // Nothing says which of them the prompt describes.
@@ -146,7 +151,7 @@ extension MomentColumns {
         let cells = rows.compactMap(column.cell)
 
         let spans = cells.count { cell in
-            let edges = cell.pairs(areFrames: words.unit == .frames).first?.compactMap(MomentCell.init) ?? []
+            let edges = column.pairs(in: cell).first?.compactMap(MomentCell.init) ?? []
             return edges.count == 2 && edges[0].value < edges[1].value
         }
         let texts = cells.compactMap(\.singleText)
@@ -200,7 +205,7 @@ extension MomentColumns {
                 ?? column.words.unit
         }
         if let unit = column.words.unit { return unit }
-        let texts = cells.compactMap { column.part == .span ? $0.pairs().first?[1] : $0.singleText }
+        let texts = cells.compactMap { column.part == .span ? column.pairs(in: $0).first?[1] : $0.singleText }
         return !texts.isEmpty && texts.allSatisfy { MomentCell($0)?.isTime == true } ? .seconds : nil
     }
 

@@ -88,6 +88,11 @@ struct MomentHeader {
     /// Whether its words are about nothing but the row's clip, unlike those of `audio_start_time`.
     var isAboutClip: Bool { !isVague && subject.allSatisfy(Self.clipWords.contains) }
 
+    /// Whether it says that each cell has a start and an end, as `time_range` does.
+    var namesSpan: Bool {
+        part == nil && subject.contains(where: ["range", "span", "segment", "segments", "interval"].contains)
+    }
+
     var isAboutSize: Bool { subject.contains(where: Self.sizeWords.contains) }
 
     /// `start_time`, `startTime` and `starttime` have the same words.

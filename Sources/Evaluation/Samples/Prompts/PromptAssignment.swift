@@ -146,13 +146,21 @@ struct PromptAssignment {
 
     private static func unclear(_ assignments: [PromptAssignment], file: String) -> TestSetError {
         let columns = assignments.compactMap(\.reading.column)
-        let reason =
-            columns.count > 1
-            ? "the columns \(TestSetError.list(columns)) both match the videos' names, but give them different "
-                + "prompts; choose one with --key-column"
-            : "the column \(TestSetError.list(columns)) may hold the videos' names, or the rows may be in the "
-                + "order of the videos; add --key-column with its name, or --match order"
-        return .definition(file: file, reason: reason)
+        let ofColumns = columns.map {
+            InputQuestion.Answer(if: "the names are in “\($0)”", [.column(.key, $0)])
+        }
+        guard columns.count > 1 else {
+            return .question(
+                InputQuestion(
+                    "\(file): the column \(TestSetError.list(columns)) may hold the videos' names",
+                    answers: ofColumns + [
+                        .init(if: "the rows are in the order of the videos", [.match(.order)])
+                    ]))
+        }
+        return .question(
+            InputQuestion(
+                "\(file): the columns \(TestSetError.list(columns)) both match the videos' names, but give them different prompts",
+                answers: ofColumns))
     }
 
     private static func error(
@@ -161,10 +169,10 @@ struct PromptAssignment {
     ) -> TestSetError {
         let columns = readings.compactMap(\.column)
         guard let column = reading.column, columns.count > 1 else {
-            return .unmatched(failure.text(file, .prompts, owner: noun))
+            return .question(failure.question(file, owner: noun))
         }
-        return .unmatched(
-            failure.text("\(file), column “\(column)”", .prompts, owner: noun)
-                + ". --key-column chooses another column")
+        var question = failure.question("\(file), column “\(column)”", owner: noun)
+        question.remedy = "choose the column with the names with --key-column"
+        return .question(question)
     }
 }

@@ -2,29 +2,29 @@ import Files
 import Records
 
 extension PromptReading {
-    /// Reads a table as the test set of finished videos, which are named after its files or its samples, such as `film@100`.
+    /// Reads tables as the test set of finished videos, which are named after its files or its samples, such as `film@100`.
     /// Its entries have the videos' ids. nil if no column has such names.
     ///
     /// - Throws: `TestSetError` for a fault in a row that a video has.
-    init?(rowsOf file: String, naming videos: [Sample], options: InputOptions) throws {
-        let names = videos.map { video in
-            let id = FileKind(path: video.id).isMedia ? video.id.withoutEnding : video.id
-            return SampleIDs.split(FileName.withoutSeed(id))
-        }
-        let index = FileIndex(Set(names.map(\.name)).sorted().map { "\(Self.root)/\($0)" }, below: Self.root)
-        guard let table = try TestSetTable(ifReadable: file, naming: index, options: options) else {
-            return nil
-        }
+    init?(rowsOf files: [String], naming videos: [Sample], options: InputOptions) throws {
+        let choices = videos.map(Self.possibleNames)
+        let paths = Set(choices.joined().map { Self.path(of: $0.name) }).sorted()
+        let tables = try TestSetTable.all(in: files, naming: paths, below: Self.root, options: options)
+        guard let first = tables.first else { return nil }
         self.init(.videos)
-        promptColumn = table.roles.promptColumn.map(ManifestColumns.normalized)
+        promptColumn = first.roles.promptColumn.map(ManifestColumns.normalized)
 
-        let records = table.roles.renamed(table.rows.map(\.record))
-        let rowsByFile = Dictionary(grouping: table.rows.indices) { table.rows[$0].file }
+        let rows = tables.flatMap(\.rows)
+        let records = tables.flatMap { $0.roles.renamed($0.rows.map(\.record)) }
+        let rowsByFile = Dictionary(grouping: rows.indices) { rows[$0].file }
+        let names = choices.map { names in
+            names.first { rowsByFile[Self.path(of: $0.name)] != nil } ?? names[0]
+        }
         var firstOfSeveral: [String] = []
         for indices in videos.indices.grouped(by: { names[$0].name }) {
             let name = names[indices[0]].name
-            var entries = try rowsByFile["\(Self.root)/\(name)", default: []].map { row in
-                try Self.entry(records[row], moment: table.rows[row].moment, of: name.fileName)
+            var entries = try rowsByFile[Self.path(of: name), default: []].map { row in
+                try Self.entry(records[row], moment: rows[row].moment, of: name.fileName)
             }
             if entries.allSatisfy({ $0.moment == nil }) {
                 entries = entries.uniqued { [$0.prompt, $0.image] }
@@ -39,7 +39,7 @@ extension PromptReading {
                 guard let position = known.firstIndex(of: suffix) else { continue }
                 var entry = entries[position]
                 entry.name = videos[video].id
-                add(entry, file: file, line: entry.record?.line ?? 1)
+                add(entry, file: entry.record?.file ?? first.file, line: entry.record?.line ?? 1)
             }
         }
         guard !entries.isEmpty else { return nil }
@@ -51,6 +51,15 @@ extension PromptReading {
 
     /// Stands for the folder of the videos.
     private static let root = "/videos"
+
+    private static func path(of name: String) -> String { "\(root)/\(name)" }
+
+    /// What a row may call a video. The whole name comes first, because the table knows better than a guess about seeds.
+    private static func possibleNames(of video: Sample) -> [(name: String, suffix: String)] {
+        let id = FileKind(path: video.id).isMedia ? video.id.withoutEnding : video.id
+        let names = [id, SeededName.trailing(id)?.stem, FileName.withoutSeed(id)]
+        return names.compactMap(\.self).uniqued().map(SampleIDs.split)
+    }
 
     private static func entry(_ record: ManifestRecord, moment: ListedMoment?, of name: String) throws
         -> PromptTable.Entry

@@ -72,6 +72,19 @@ struct PromptReading {
         }
     }
 
+    /// Adds the rows of a further table, read in the same way.
+    mutating func add(_ other: PromptReading, of file: String) {
+        guard kind != .none else { return entries += other.entries }
+        for (index, entry) in other.entries.enumerated() {
+            add(entry, file: file, line: entry.record?.line ?? 1)
+            if let conflict = other.conflicts[index], let position = positions[Array((entry.name ?? "").utf8)]
+            {
+                conflicts[position] = conflict
+            }
+        }
+        repeatsMoments = repeatsMoments || other.repeatsMoments
+    }
+
     private static let idWords: Set<String> = [
         "id", "ids", "uid", "uuid", "idx", "index", "key", "name", "file", "filename", "path", "video",
         "videoid",
@@ -105,18 +118,23 @@ struct PromptReading {
         let others = table.columns.indices.filter { !promptColumns.contains($0) }.map { table.columns[$0] }
         let ids = others.first { [.videos, .ids, .likelyIDs].contains(kind(of: $0, isAlone: false)) }
         let hasHeader = records.count == table.lines.count
-        let rows = table.lines.indices.map { row -> PromptTable.Entry? in
-            guard let prompt = promptColumns.lazy.compactMap({ table.columns[$0].cells[row] }).first else {
-                return nil
-            }
-            return .init(
-                prompt: prompt, image: images?.cells[row], record: hasHeader ? records[row] : nil,
-                id: ids?.cells[row], moment: hasHeader ? moments[row] : nil)
+        let rows = table.lines.indices.map { row in
+            PromptTable.Entry(
+                prompt: promptColumns.lazy.compactMap { table.columns[$0].cells[row] }.first ?? "",
+                image: images?.cells[row], record: hasHeader ? records[row] : nil, id: ids?.cells[row],
+                moment: hasHeader ? moments[row] : nil)
         }
         func reading(_ column: ColumnTable.Column, _ kind: Kind) -> PromptReading {
             var reading = PromptReading(kind, column: column.header)
-            for case (let row, var entry?) in rows.enumerated() {
+            let prompted = Set(
+                zip(rows, column.cells).compactMap { row, name in row.prompt.isEmpty ? nil : name })
+            guard !prompted.isEmpty else { return reading }
+            for (row, var entry) in rows.enumerated() {
                 entry.name = column.cells[row]
+                // A row with an empty prompt still says that its file is a sample.
+                if entry.prompt.isEmpty, entry.record == nil || entry.name.map(prompted.contains) == true {
+                    continue
+                }
                 reading.add(entry, file: table.file, line: table.lines[row])
             }
             return reading
@@ -136,7 +154,7 @@ struct PromptReading {
             keyed.insert(reading(mixed, .videos), at: 0)
         }
         var unkeyed = PromptReading(.none)
-        unkeyed.entries = rows.compactMap(\.self)
+        unkeyed.entries = rows.filter { !$0.prompt.isEmpty }
         return keyed.filter { !$0.entries.isEmpty }.sorted { $0.kind < $1.kind }
             + [unkeyed]
     }

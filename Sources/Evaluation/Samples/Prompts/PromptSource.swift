@@ -1,13 +1,13 @@
 import Files
 import Foundation
 
-/// A file of prompts: by name, or a prompt a line.
+/// The one reader of prompts, for test sets and finished videos: a file, a folder or a wildcard, by name or with a prompt a line.
 ///
 /// Line n of `prompts.txt` belongs to the file that line n of `videos.txt` or `images.txt` beside it names. Without such a
 /// list, lines that name no video are the names of the videos, or belong to numbered ones in their order.
 struct PromptSource {
     let file: String
-    private let choice: SampleMatching.Choice?
+    let choice: SampleMatching.Choice?
     let options: InputOptions
 
     init(file: String, by choice: SampleMatching.Choice? = nil, options: InputOptions) {
@@ -18,7 +18,10 @@ struct PromptSource {
 
     /// What the user gave as `--prompts`. Throws: `TestSetError.unreadable` if there is no such file.
     init(named file: String, by choice: SampleMatching.Choice?, options: InputOptions) throws {
-        guard PathKind(at: file) != nil || file == InputOptions.promptsInFileNames else {
+        guard
+            PathKind(at: file) != nil || file == InputOptions.promptsInFileNames
+                || PromptFiles.isWildcard(file)
+        else {
             throw TestSetError.unreadable(file: file, reason: "no such file")
         }
         self.init(file: file, by: choice, options: options)
@@ -26,11 +29,16 @@ struct PromptSource {
 
     var meansFileNames: Bool { file == InputOptions.promptsInFileNames && PathKind(at: file) == nil }
 
+    var files: PromptFiles { get throws { try PromptFiles(file, options: options) } }
+
+    /// Whether it is one text file, whose lines may be plain prompts.
+    private var isList: Bool { file.fileEnding == "txt" && !PromptFiles.isWildcard(file) }
+
     /// The list beside a text file that names the file of each line; nil if there is none.
     func nameList(for samples: [Sample]) -> String? {
         let areImages = samples.allSatisfy { $0.video == nil }
         let lists = (areImages ? ["images.txt", "image.txt"] : []) + ["videos.txt"]
-        guard file.fileEnding == "txt", !lists.contains(file.fileName) else { return nil }
+        guard isList, !lists.contains(file.fileName) else { return nil }
         return lists.map(file.resolving).first { PathKind(at: $0) != nil }
     }
 
@@ -49,17 +57,47 @@ struct PromptSource {
         return (name.contains(" ") ? name : name.replacing("_", with: " ")).trimmed
     }
 
-    /// Gives some of the samples their prompts.
+    /// Gives some finished videos their prompts.
     ///
     /// - Parameter excluded: videos that the user has left out. The file may still have a line for each of them.
-    /// - Parameter matched: is called with the position of each sample that has a row.
-    /// - Throws: `TestSetError` when none can be given.
-    func give(
-        to samples: inout [Sample], _ indices: [Int], besides excluded: [Sample] = [],
-        matched: (Int, PromptTable.Entry, PromptReading) -> Void = { _, _, _ in }
-    ) throws
+    /// - Throws: `TestSetError` when none can be given. The answers to a question have been tried.
+    func give(to videos: inout [Sample], _ indices: [Int], besides excluded: [Sample] = []) throws
         -> MatchReport
     {
+        do {
+            return try give(to: &videos, indices, besides: excluded, isTestSet: false)
+        } catch TestSetError.question(let question) {
+            let all = indices.map { videos[$0] }
+            let tried = question.tried(counting: Self.noun(for: all)) { changes in
+                var changed = options
+                changed.match = choice
+                changed = changed.applying(changes)
+                var trial = all.filter { changed.selects($0.file ?? $0.id, below: ".") }
+                let source = PromptSource(file: file, by: changed.match, options: changed)
+                _ = try source.give(to: &trial, Array(trial.indices), besides: excluded, isTestSet: false)
+                return trial
+            }
+            throw TestSetError.question(tried)
+        }
+    }
+
+    /// The same for the samples of a test set, which tries the answers itself.
+    ///
+    /// - Parameter matched: is called with the position of each sample that has a row.
+    func give(
+        toInputs samples: inout [Sample], besides excluded: [Sample],
+        matched: (Int, PromptTable.Entry, PromptReading) -> Void
+    ) throws -> MatchReport {
+        let report = try give(
+            to: &samples, Array(samples.indices), besides: excluded, isTestSet: true, matched: matched)
+        try requireNoListAsCaption(of: samples)
+        return report
+    }
+
+    private func give(
+        to samples: inout [Sample], _ indices: [Int], besides excluded: [Sample], isTestSet: Bool,
+        matched: (Int, PromptTable.Entry, PromptReading) -> Void = { _, _, _ in }
+    ) throws -> MatchReport {
         var videos = indices.map { samples[$0] }
         let assignment: PromptAssignment
         do {
@@ -69,7 +107,7 @@ struct PromptSource {
             guard !excluded.isEmpty, let whole = try? assign(to: videos) else { throw error }
             assignment = whole
         }
-        try requireUseOfAllLines(assignment, by: videos, besides: excluded)
+        try requireUseOfLines(assignment, by: videos, besides: excluded, isTestSet: isTestSet)
         let reading = assignment.reading
         let rows = assignment.matching.pairs.map(\.1)
         let areRowsShared = Set(rows).count < rows.count
@@ -117,6 +155,13 @@ struct PromptSource {
                     entry.complete(&samples[index], from: file, origin: origin)
                 }
             } else if partners.count > 1, samples[index].prompt == nil {
+                guard !isTestSet else {
+                    throw TestSetError.definition(
+                        file: file,
+                        reason:
+                            "several prompts fit \(samples[index].id); write its whole name beside one of them"
+                    )
+                }
                 samples[index].promptIssue = "\(file): several prompts fit this \(Self.noun(for: videos))"
             }
         }
@@ -132,35 +177,12 @@ struct PromptSource {
         return report
     }
 
-    /// A test set's files may contain some lines of a list by chance, such as its headings. Finished videos may simply be missing.
-    private func requireUseOfAllLines(
-        _ assignment: PromptAssignment, by samples: [Sample], besides excluded: [Sample]
-    ) throws {
-        guard !options.takesWholeRows, options.needsPrompts, choice == nil, assignment.reading.kind == .none,
-            assignment.matching.rule != .order
-        else { return }
-        func unusedLine(_ found: PromptAssignment) -> String? {
-            let prompts = found.reading.entries.map(\.prompt)
-            let used = Set(found.matching.pairs.map { prompts[$0.1] })
-            return prompts.first { !$0.isEmpty && !used.contains($0) }
-        }
-        guard let line = unusedLine(assignment) else { return }
-        if !excluded.isEmpty, let whole = try? assign(to: (samples + excluded).uniqued(by: \.id)),
-            unusedLine(whole) == nil
-        {
-            return
-        }
-        throw TestSetError.unmatched(
-            """
-            \(file): some lines occur in the names of the files, but others do not, such as “\(line.prefix(60))”:
-              if the files are named after their prompts, add --match name
-              otherwise write each line as “NAME: PROMPT”, where NAME is a file or a category
-            """)
-    }
-
     /// The one line of `cat/prompt.txt`, which holds for all videos of that folder, as on a project page. nil for other files,
-    /// and if the line names one of the videos.
+    /// and if the line names one of the videos. A record such as `cat/prompt.json` may have it in a field.
     func sharedPrompt(of videos: [Sample], isOfCategory: Bool = false) -> String? {
+        if ManifestText.isTable(file), file.fileName.withoutEnding.lowercased() == "prompt" {
+            return try? Caption.prompt(in: file, options)
+        }
         guard videos.count > 1, file.fileName.lowercased() == "prompt.txt" || isOfCategory,
             let lines = try? Self.lines(file),
             (try? namesVideos(videos)) == false
@@ -175,7 +197,7 @@ struct PromptSource {
         return assignment.reading.column != nil
     }
 
-    private func assign(to samples: [Sample]) throws -> PromptAssignment {
+    func assign(to samples: [Sample]) throws -> PromptAssignment {
         if let list = nameList(for: samples), try !namesVideos(samples) {
             let names = try Self.lines(list)
             let prompts = try Self.lines(file)
@@ -191,7 +213,7 @@ struct PromptSource {
         }
         do {
             return try assignRows(to: samples)
-        } catch let error as TestSetError where file.fileEnding == "txt" {
+        } catch let error as TestSetError where isList {
             guard try !namesVideos(samples), try !Self.lines(file).allSatisfy(Self.beginsWithName) else {
                 throw error
             }
@@ -214,11 +236,22 @@ struct PromptSource {
         }
         guard options.takesWholeRows, choice != .order else { return try similar.get() }
         let tellsRowsApart = found?.reading.repeatsMoments == true || found?.reading.conflict != nil
-        if let found, found.count == videos.count, !tellsRowsApart { return found }
-        guard let named = try PromptReading(rowsOf: file, naming: videos, options: options) else {
+        let tables = try files.tables
+        let isComplete = found?.count == videos.count && !tellsRowsApart
+        if let found, isComplete, found.matching.rule == .name, tables.count <= 1 { return found }
+        guard let named = try PromptReading(rowsOf: tables, naming: videos, options: options) else {
             return try similar.get()
         }
-        if let found, named.entries.count < found.count + (tellsRowsApart ? 0 : 1) { return found }
+        if let found {
+            // With equally many rows, similar names keep what they also say about seeds, unless whole names contradict them.
+            let prompts = Dictionary(named.entries.map { ($0.name, $0.prompt) }) { first, _ in first }
+            let isContradicted = found.matching.pairs.contains { video, row in
+                guard let prompt = prompts[videos[video].id], !prompt.isEmpty else { return false }
+                return prompt != found.reading.entries[row].prompt
+            }
+            let winsTie = tellsRowsApart || isContradicted || tables.count > 1
+            if named.entries.count < found.count + (winsTie ? 0 : 1) { return found }
+        }
         return try best(of: [named], for: videos, by: choice)
     }
 
@@ -231,18 +264,7 @@ struct PromptSource {
                 of: [PromptReading(lines: [lines.joined(separator: "\n")])], for: samples, by: choice)
         }
         lines.removeAll(where: PromptLine.isComment)
-        if choice == nil,
-            let (heading, text) = zip(lines, lines.dropFirst()).first(where: {
-                $0.0.hasSuffix(":") && !$0.1.isEmpty
-            })
-        {
-            throw TestSetError.unmatched(
-                """
-                \(file): “\(heading.prefix(60))” may be a heading or a prompt:
-                  if it names a file or a category, join it with its prompt, as in “\(heading.prefix(60)) \(text.prefix(60))”
-                  if every line is a prompt, add --match order, or --match name for files that are named after them
-                """)
-        }
+        try requireNoHeadings(in: lines)
         // A blank line stands for a video without a prompt only if there is a line for every video.
         if lines.count != samples.count { lines.removeAll(where: \.isEmpty) }
         do {
@@ -253,21 +275,21 @@ struct PromptSource {
             // With a line for each sample, only the order is in doubt, and the error says so.
             if lines.count == Set(matches.map(\.sample)).count { throw error }
             let noun = Self.noun(for: samples)
-            throw TestSetError.definition(
-                file: file,
-                reason: "has \(CountText.text(lines.count, "line")) for "
-                    + "\(CountText.text(samples.count, noun)); expected one line per \(noun): its prompt, or "
-                    + "its name and its prompt" + Self.adviceOnChoosing(lines.count, of: samples))
+            throw TestSetError.question(
+                InputQuestion(
+                    "\(file): has \(CountText.text(lines.count, "line")) for \(CountText.text(samples.count, noun)); "
+                        + "expected one line per \(noun): its prompt, or its name and its prompt",
+                    answers: Self.answers(choosing: lines.count, of: samples)))
         }
     }
 
     /// Several files may belong to each line, such as `cat_frame1` and `cat_frame9`. Empty unless their endings suggest that.
-    private static func adviceOnChoosing(_ count: Int, of samples: [Sample]) -> String {
+    private static func answers(choosing count: Int, of samples: [Sample]) -> [InputQuestion.Answer] {
         let endings = samples.compactMap { $0.id.fileName.firstMatch(of: #/[_.-][^_.-]+$/#)?.output }
         guard count > 1, let ending = endings.grouped(by: \.self).first(where: { $0.count == count })?.first
-        else { return "" }
-        return
-            ". If the lines belong to the files that end in “\(ending)”, in their order, add --include '*\(ending)' --match order"
+        else { return [] }
+        let condition = "the lines belong to the files that end in “\(ending)”, in their order"
+        return [.init(if: condition, [.include("*\(ending)"), .match(.order)])]
     }
 
     private func best(of readings: [PromptReading], for samples: [Sample], by choice: SampleMatching.Choice?)
@@ -315,7 +337,7 @@ struct PromptSource {
                     + (column.isEmpty ? "the column without a header" : "the column “\(column)”")
             ]
         }
-        guard file.fileEnding == "txt", reading.kind == .none || reading.kind == .images,
+        guard isList, reading.kind == .none || reading.kind == .images,
             !reading.entries.contains(where: { $0.prompt.contains("\n") })
         else { return [] }
         let lines = try Self.lines(file)
@@ -361,29 +383,6 @@ struct PromptSource {
             .map { $0.trimmingCharacters(in: .whitespaces) }
         while lines.last?.isEmpty == true { lines.removeLast() }
         return lines
-    }
-}
-
-/// The prompt of one video in a file of its own.
-enum Caption {
-    /// Of texts that are nothing but the prompt, and of records with more.
-    static let endings = ["txt", "caption", "json", "yaml", "yml"]
-
-    static func isText(_ path: String) -> Bool { endings.contains(path.fileEnding) }
-
-    /// nil for a record without a prompt. Throws: `TestSetError` for a text that cannot be read.
-    static func prompt(in file: String) throws -> String? {
-        guard ManifestText.extensions.contains(file.fileEnding) else {
-            // In UTF-16 and with blank lines, a file is longer than its prompt. The prompt itself is checked later.
-            try ManifestText.requireSize(of: file, atMost: 20 * Limits.promptBytes)
-            return try ManifestText.read(file).trimmingCharacters(in: .whitespacesAndNewlines)
-        }
-        // Programs write many other records beside videos, and large ones of what is seen in them.
-        let size = try? FileManager.default.attributesOfItem(atPath: file)[.size] as? Int
-        guard let size, size < 1 << 20, case .record(let record)? = try? ManifestDocument(file: file).root,
-            case .text(let prompt)? = record.field(ManifestColumns.prompt)?.value
-        else { return nil }
-        return prompt
     }
 }
 

@@ -16,7 +16,9 @@ package struct PromptTable: Sendable {
         /// Gives a finished video the rest of the row.
         func complete(_ video: inout Sample, from file: String, origin: VideoRow.Origin) {
             func existing(_ path: String?) -> String? {
-                path.map { Manifest.resolved($0, in: file) }.flatMap { PathKind(at: $0) == nil ? nil : $0 }
+                path.map { Manifest.resolved($0, in: record?.file ?? file) }.flatMap {
+                    PathKind(at: $0) == nil ? nil : $0
+                }
             }
             video.row.origins[.prompt] = origin
             video.row.imageName = image
@@ -48,24 +50,67 @@ package struct PromptTable: Sendable {
     private(set) var readings = [PromptReading(.ids)]
 
     /// Reads a mapping of names to prompts: `.txt` with both in each line, a table or list of records with a name and a prompt
-    /// column, a JSON or YAML mapping, or a folder with a text for each name.
+    /// column, or a JSON or YAML mapping. A folder or a wildcard stands for several such tables, or for a text for each name.
     ///
     /// Throws: `TestSetError` naming file and line.
     package init(file: String, options: InputOptions = InputOptions()) throws {
+        let files = try PromptFiles(file, options: options)
+        if files.tables.isEmpty {
+            self.file = file
+            for caption in files.captions {
+                guard let prompt = try Caption.prompt(in: caption, options) else { continue }
+                readings[0].append(files.name(ofCaption: caption), prompt)
+            }
+        } else {
+            self = try Self.joining(files.tables, options)
+        }
+        try requireEntries()
+    }
+
+    private init(single file: String, _ options: InputOptions) throws {
         self.file = file
         let text = file.fileEnding == "txt" ? try ManifestText.read(file) : nil
-        if PathKind(at: file) == .folder {
-            let tree = try FileTree(root: file)
-            for path in tree.files where Caption.isText(path) {
-                if let prompt = try Caption.prompt(in: tree.absolute(path)) {
-                    readings[0].append(path.withoutEnding, prompt)
-                }
-            }
-        } else if let text, PublishedLists.lines(text, file: file) == nil {
+        if let text, PublishedLists.lines(text, file: file) == nil {
             try readLines(text)
         } else {
             try readDocument(try ManifestDocument(file: file), options)
         }
+        try requireEntries()
+    }
+
+    /// Tables without prompts may lie among the others.
+    private static func joining(_ files: [String], _ options: InputOptions) throws -> PromptTable {
+        var parts: [PromptTable] = []
+        var lack: TestSetError?
+        for file in files {
+            do {
+                parts.append(try PromptTable(single: file, options))
+            } catch let error as TestSetError {
+                switch error {
+                case .missingColumn, .empty, .badField: lack = lack ?? error
+                default: throw error
+                }
+            }
+        }
+        guard let first = parts.indices.max(by: { parts[$0].readings.count < parts[$1].readings.count })
+        else {
+            throw lack ?? TestSetError.empty(file: files[0], expected: "at least one prompt")
+        }
+        var whole = parts.remove(at: first)
+        for part in parts {
+            for (index, reading) in whole.readings.enumerated() {
+                guard
+                    let alike = part.readings.first(where: {
+                        $0.column == reading.column && $0.kind == reading.kind
+                    })
+                else { continue }
+                whole.readings[index].add(alike, of: part.file)
+            }
+        }
+        return whole
+    }
+
+    private func requireEntries() throws {
         guard !readings[0].entries.isEmpty else {
             throw TestSetError.empty(file: file, expected: "at least one prompt")
         }
@@ -124,9 +169,14 @@ package struct PromptTable: Sendable {
         }
         switch document.root {
         case .record(let record)
-        where try PublishedLists.columns(record) == nil && record.sampleList == nil:
-            for field in record.fields where field.value != .null {
+        where try record.tableRows() == nil && record.sampleList == nil:
+            for field in record.fields {
                 switch field.value {
+                case .null:
+                    // It is a sample without a prompt. An empty record tells that from an empty text.
+                    let row = ManifestRecord(file: file, line: field.line, fields: [])
+                    readings[0].add(
+                        Entry(name: field.name, prompt: "", record: row), file: file, line: field.line)
                 case .text(let prompt):
                     readings[0].add(Entry(name: field.name, prompt: prompt), file: file, line: field.line)
                 case .record(let entry):

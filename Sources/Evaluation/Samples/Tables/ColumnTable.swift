@@ -32,6 +32,12 @@ struct ColumnTable {
             name == "label" && mostly { $0.contains(" ") } && 2 * Set(cells).count > cells.count
         }
 
+        /// Whether it has sentences under a header such as `description`.
+        var isDescription: Bool {
+            isNamed(withOneOf: ColumnTable.textWords) && !isNamed(withOneOf: ColumnTable.otherTextWords)
+                && holdsSentences
+        }
+
         /// nil unless only its sentences suggest that it has the prompts.
         var warningAsPrompt: String? {
             guard hasHeader, !isNamed(withOneOf: ColumnTable.promptWords.union(ColumnTable.textWords)) else {
@@ -96,7 +102,7 @@ struct ColumnTable {
     }
 
     /// At least three words, or some characters of a script without spaces.
-    private static func isSentence(_ whole: String) -> Bool {
+    static func isSentence(_ whole: String) -> Bool {
         guard !FileKind(path: whole).isMedia else { return false }
         let text = whole.prefix(500)
         return text.split(separator: " ").count { $0.contains(where: \.isLetter) } >= 3
@@ -125,11 +131,20 @@ struct ColumnTable {
     private static let promptWords: Set<String> = ["prompt", "prompts", "caption", "captions"]
     private static let textWords: Set<String> = ["sentence", "text", "description", "instruction"]
     /// Headers of texts that are not what the video shows.
-    private static let otherTextWords: Set<String> = [
+    static let otherTextWords: Set<String> = [
         "negative", "neg", "n", "note", "notes", "comment", "comments", "remark", "remarks", "license",
         "licence", "error", "reason", "source", "author", "category", "class", "label", "model", "system",
         "credit", "credits", "copyright", "attribution", "photographer", "artist", "creator",
     ]
+
+    /// Whether a header has a word such as `prompt`, and is not that of a negative one.
+    static func isPromptHeader(_ header: String) -> Bool {
+        Column(header: header, cells: []).isNamed(withOneOf: promptWords) && !isNegative(header)
+    }
+
+    static func isNegative(_ header: String) -> Bool {
+        Column(header: header, cells: []).isNamed(withOneOf: ["negative", "neg", "n"])
+    }
 
     /// The places of the columns with prompts, in order of precedence; empty if there is none.
     ///
@@ -169,11 +184,11 @@ struct ColumnTable {
         }
         if tiers[0].isEmpty, tiers[1].isEmpty { found = (found + labels).sorted() }
         guard found.count == 1 else {
-            throw TestSetError.definition(
-                file: file,
-                reason:
-                    "the columns \(TestSetError.list(found.map { columns[$0].header })) may each hold the "
-                    + "prompts; choose one with --prompt-column")
+            let headers = found.map { columns[$0].header }
+            throw TestSetError.question(
+                InputQuestion(
+                    "\(file): the columns \(TestSetError.list(headers)) may each hold the prompts",
+                    answers: headers.map { .init(if: "they are in “\($0)”", [.column(.prompt, $0)]) }))
         }
         return found
     }

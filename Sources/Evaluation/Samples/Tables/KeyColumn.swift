@@ -83,7 +83,11 @@ struct KeyColumn {
             let found = index.bestMatches(
                 of: cell, category: category, among: folders, prefersImages: prefersImages,
                 row: table.columns.compactMap { $0.cells[row] })
-            if found.count > 1, FileKind(path: cell).isMedia { ofAmbiguousNames[[cell, category]] = found }
+            if found.count > 1,
+                FileKind(path: cell).isMedia || !FileIndex.continues(found[0].path, name: cell)
+            {
+                ofAmbiguousNames[[cell, category]] = found
+            }
             return found
         }
         func note(_ problem: String, in row: Int) {
@@ -104,15 +108,18 @@ struct KeyColumn {
             if paths.count > 1 { note("“\(names[0])” may be \(paths[0]) or \(paths[1])", in: owners[0]) }
             if names.count > 1 { note("\(paths[0]) may be “\(names[0])” or “\(names[1])”", in: owners[0]) }
             for row in owners { files[row] = paths[0] }
-            if FileIndex.words(inNameOf: paths[0]).count > FileIndex.words(inNameOf: names[0]).count {
-                needsNumbers = true
-            }
+            if FileIndex.continues(paths[0], name: names[0]) { needsNumbers = true }
         }
     }
 }
 
 extension FileIndex {
-    fileprivate static func words(inNameOf path: String) -> [Substring] {
+    /// Whether a file's name has more words than the name that has found it, so that the numbers of the row have chosen it.
+    fileprivate static func continues(_ path: String, name: String) -> Bool {
+        words(inNameOf: path).count > words(inNameOf: name).count
+    }
+
+    private static func words(inNameOf path: String) -> [Substring] {
         var name = path.replacingASCII("\\", with: "/").fileName
         // A converted file may have two extensions.
         for _ in 0..<2 where FileKind(path: name).isMedia { name = name.withoutEnding }

@@ -103,6 +103,7 @@ package struct Manifest: Sendable {
             }
         } else {
             remarks = TableRemarks(roles, moments: momentColumns, placement)
+            remarks.describedFiles = Set(samples.compactMap(\.file))
             try ids.tellApart(&samples, writtenPaths: writtenPaths, as: options.naming)
             SourceVideoGroup.join(&samples)
         }

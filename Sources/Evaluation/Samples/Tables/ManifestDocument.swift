@@ -42,7 +42,7 @@ package struct ManifestDocument: Sendable {
         case .list(let values):
             return try values.map { PublishedLists.pair($0, file: file) ?? $0 }.records("sample", file)
         case .record(let record):
-            if let records = try PublishedLists.columns(record) { return records }
+            if let records = try record.tableRows() { return records }
             guard case .list(let values)? = record.sampleList?.value else {
                 // ActivityNet and YouCook2 have their videos under `database`, beside a version and a taxonomy.
                 if case .record(let videos)? = record.field(["database"])?.value,
@@ -233,7 +233,6 @@ package enum ManifestText {
 
     /// How to convert such a table.
     static func refusal(of file: String) -> TestSetError {
-        let name = file.fileName
         guard !archives.contains(file.fileEnding) else {
             return .definition(
                 file: file, reason: "archives are not supported; unpack it and give the folder")
@@ -241,9 +240,7 @@ package enum ManifestText {
         return .definition(
             file: file,
             reason: file.fileEnding == parquet
-                ? "Parquet is not supported. Convert the file, for example with `python3 -c "
-                    + "\"import pandas; pandas.read_parquet('\(name)').to_csv('\(name.withoutEnding).csv', "
-                    + "index=False)\"` in its folder"
+                ? ParquetConversion.advice(for: file)
                 : "spreadsheets are not supported; save the table as CSV in UTF-8 and give that file")
     }
 

@@ -155,11 +155,11 @@ extension ManifestRoles {
         for role in [ColumnRole.image, .video] {
             let found = candidates(for: role)
             guard found.count < 2 else {
-                throw TestSetError.definition(
-                    file: table.file,
-                    reason:
-                        "the columns \(TestSetError.list(found.map(\.header))) each hold \(role)s; choose one with --column \(role)=HEADER"
-                )
+                let headers = found.map(\.header)
+                throw TestSetError.question(
+                    InputQuestion(
+                        "\(table.file): the columns \(TestSetError.list(headers)) each hold \(role)s",
+                        answers: headers.map { .init(if: "“\($0)” is meant", [.column(role, $0)]) }))
             }
             if let column = found.first { assign(role, to: column) }
         }

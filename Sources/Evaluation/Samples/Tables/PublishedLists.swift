@@ -48,6 +48,7 @@ enum PublishedLists {
     static func columns(_ record: ManifestRecord) throws -> [ManifestRecord]? {
         var columns: [(name: String, values: [ManifestValue])] = []
         var settings = columns
+        var others = columns
         for field in record.fields {
             guard case .list(let values) = field.value else { continue }
             let name = field.column
@@ -59,6 +60,8 @@ enum PublishedLists {
                 if !values.isEmpty { settings.append((column, values)) }
             } else if ManifestColumns.known.contains(column) {
                 columns.append((column, values))
+            } else {
+                others.append((field.name, values))
             }
         }
         let files = ManifestColumns.image + ManifestColumns.video
@@ -74,6 +77,7 @@ enum PublishedLists {
                 reason: "expected lists of one length, found \(names.values.count) × \(names.name) and "
                     + "\(odd.values.count) × \(odd.name)")
         }
+        columns += others.filter { $0.values.count == names.values.count }
         return names.values.indices.map { row in
             ManifestRecord(
                 file: record.file, line: record.line,

@@ -31,11 +31,12 @@ package struct Ratings: Sendable {
     private static let absent = ["", "na", "n/a", "nan", "null", "none", "-", "–"]
 
     /// - Parameter options: the roles that the user states for columns.
+    /// - Parameter settings: the factors of the videos' patterns. A column of such a name is no metric.
     /// - Throws: `TestSetError` with the line and the column.
-    package init(file: String, options: InputOptions = InputOptions()) throws {
+    package init(file: String, options: InputOptions = InputOptions(), settings: [String] = []) throws {
         self.file = file
         let records = try Self.records(in: file, options)
-        let columns = Self.columnsWithNumbers(in: records)
+        let columns = Self.columnsWithNumbers(in: records, besides: settings)
         let cells = try records.flatMap { record in
             try Self.cells(in: record, of: columns).map { (record, $0) }
         }
@@ -93,8 +94,11 @@ package struct Ratings: Sendable {
     }
 
     /// The headers of the columns that may be metrics. A few cells of text in one of them are mistakes.
-    private static func columnsWithNumbers(in records: [ManifestRecord]) -> [String] {
-        let others = Set(video + judge + ManifestColumns.model + index)
+    private static func columnsWithNumbers(in records: [ManifestRecord], besides settings: [String])
+        -> [String]
+    {
+        let others = Set(
+            video + judge + ManifestColumns.model + index + settings.map(ManifestColumns.normalized))
         let fields = records.flatMap(\.fields).filter { !$0.name.isEmpty && !others.contains($0.column) }
         return fields.grouped(by: \.column).compactMap { cells in
             let texts = cells.compactMap { cell -> String? in

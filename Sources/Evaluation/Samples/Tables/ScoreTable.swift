@@ -4,7 +4,7 @@ import Foundation
 /// The ratings of a table, matched with the samples of a test set as in `VideoMatch`.
 package struct ScoreTable: Sendable {
     package struct Entry: Sendable, Hashable {
-        /// What the table says, else the model of the video, its folder, or the table's name.
+        /// That of the video that the row names, else what the table says, the row's folder, or the table's name.
         package var variantID: String
         package var sample: String
         /// Number of the video among those of its sample, starting at 0.
@@ -30,6 +30,10 @@ package struct ScoreTable: Sendable {
             self.index = index
             self.file = file
         }
+
+        package init(_ row: VideoTable.Row) {
+            self.init(model: row.model, sample: row.sample.id, index: row.seed, file: row.video)
+        }
     }
 
     package private(set) var entries: [Entry] = []
@@ -40,25 +44,23 @@ package struct ScoreTable: Sendable {
     package init(_ table: Ratings, samples: [Sample], videos: [Video] = [], onlyModel: String? = nil) throws {
         let file = table.file
         let ratings = Self.withEqualSpellings(table, among: samples)
-        let byPath = Dictionary(videos.map { ($0.file.standardizedPath, $0) }) { first, _ in first }
         let bySample = Dictionary(grouping: videos, by: \.sample)
-        func known(_ video: String) -> Video? { byPath[file.resolving(video).standardizedPath] }
+        let named = NamedVideos(videos, table: file, areOfOneModel: onlyModel != nil)
 
         // The videos of one folder are one model's.
-        let matches = Set(ratings.map(\.video)).filter { known($0) == nil }.sorted().grouped(
-            by: \.parentFolder
-        ).map {
+        let unknown = Set(ratings.filter { named.video(of: $0) == nil }.map(\.video))
+        let matches = unknown.sorted().grouped(by: \.parentFolder).map {
             VideoMatch(names: $0, in: file, of: samples)
         }
         let rows = Dictionary(uniqueKeysWithValues: matches.flatMap(\.matched).map { ($0.video, $0) })
         var unmatched = Dictionary(grouping: matches.flatMap(\.strays), by: \.file)
         func video(of rating: Ratings.Rating) -> Video? {
-            if let found = known(rating.video) { return found }
+            if let found = named.video(of: rating) { return found }
             guard let row = rows[rating.video] else { return nil }
             let model =
                 Self.folder(of: rating.video, above: row.sample) ?? onlyModel ?? file.fileName.withoutEnding
             return Video(
-                model: model, sample: row.sample.id, index: rating.index ?? row.seed,
+                model: rating.model ?? model, sample: row.sample.id, index: rating.index ?? row.seed,
                 file: file.resolving(rating.video))
         }
 
@@ -73,7 +75,7 @@ package struct ScoreTable: Sendable {
                 continue
             }
             var entry = Entry(
-                variantID: rating.model ?? video.model, sample: video.sample, index: video.index,
+                variantID: video.model, sample: video.sample, index: video.index,
                 metric: rating.metric,
                 judge: rating.judge, value: 0)
             if let other = lines.updateValue(rating.line, forKey: entry) {
@@ -112,5 +114,57 @@ package struct ScoreTable: Sendable {
             folders.removeLast(sampleFolders.count)
         }
         return folders.last.map(String.init)
+    }
+}
+
+extension ScoreTable {
+    /// Whether most rows name one of these videos.
+    package static func rows(of table: Ratings, name videos: [Video]) -> Bool {
+        let named = NamedVideos(videos, table: table.file, areOfOneModel: false)
+        return 2 * table.all.count { named.video(of: $0) != nil } > table.all.count
+    }
+
+    /// Finds the video that a row names by its path, by the end of its path, or by a folder that holds no other video.
+    private struct NamedVideos {
+        private let table: String
+        private let areOfOneModel: Bool
+        private let models: [String]
+        private let byPath: [String: Video]
+        private var index = FileIndex(endings: FileName.videoEndings.union(["gif", "png", "webp"]))
+
+        /// - Parameter areOfOneModel: if so, rows may name other models' videos of the same samples. Only paths are then certain.
+        init(_ videos: [Video], table: String, areOfOneModel: Bool) {
+            self.table = table
+            self.areOfOneModel = areOfOneModel
+            models = videos.map(\.model).uniqued()
+            byPath = Dictionary(videos.map { ($0.file.standardizedPath, $0) }) { first, _ in first }
+            guard !areOfOneModel else { return }
+
+            var holders: [String: [String]] = [:]
+            for path in byPath.keys {
+                for name in sequence(first: path, next: \.parentFolder).prefix(while: { $0.count > 1 }) {
+                    holders[name, default: []].append(path)
+                }
+            }
+            for (name, paths) in holders where paths.count == 1 {
+                index.add(paths[0], absolute: name, root: "/")
+            }
+        }
+
+        func video(of rating: Ratings.Rating) -> Video? {
+            // A column `model` that knows none of the variants says something else, such as the checkpoint of a grid search.
+            let isOfVariants = areOfOneModel || rating.model.map { models.spelt(like: $0) != nil } == true
+            if var video = byPath[table.resolving(rating.video).standardizedPath] {
+                if isOfVariants, let model = rating.model { video.model = model }
+                return video
+            }
+            let matches = index.matches(of: rating.video)
+            let rank = matches.map(\.rank).max()
+            let paths = Set(matches.filter { $0.rank == rank }.map(\.path))
+            guard paths.count == 1, let video = paths.first.flatMap({ byPath[$0] }),
+                rating.model == nil || !isOfVariants || rating.model == video.model
+            else { return nil }
+            return video
+        }
     }
 }

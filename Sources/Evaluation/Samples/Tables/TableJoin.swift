@@ -24,32 +24,40 @@ struct TableJoin {
     /// Reads tables whose cells are the names of the samples' files, like the parts of one table.
     ///
     /// - Parameter tree: the folder of the samples; nil for those of a manifest.
-    /// - Returns: the files that were such tables.
-    mutating func addNamedRows(
+    /// - Returns: whether any of the files was such a table.
+    private mutating func addNamedRows(
         of files: [String], to samples: [Sample], in tree: FileTree?, _ options: InputOptions
-    ) throws -> [String] {
+    ) throws -> Bool {
         var owners: [String: Sample] = [:]
         for sample in samples {
             let isNamedByFile =
                 options.hasPattern || sample.id.fileName == sample.file?.fileName.withoutEnding
-            guard isNamedByFile, sample.moment == nil else { return [] }
+            guard isNamedByFile, sample.moment == nil else { return false }
             for path in sample.files { owners[path] = sample }
         }
-        let index = FileIndex(owners.keys.sorted(), below: tree?.root ?? files[0].parentFolder)
-
-        var found: [Sample] = []
-        var read: [String] = []
-        for file in files {
-            guard var table = try TestSetTable(ifReadable: file, naming: index, options: options),
-                table.describesSamples, !table.mayBeShifted(among: samples.count)
-            else { continue }
-            try table.locateFiles(in: self.index(of: tree) ?? index, keepsIDs: false, options)
-            found += try table.samples(of: owners)
-            remarks.add(table.remarks)
-            read.append(file)
+        let paths = owners.keys.sorted()
+        let root = tree?.root ?? files[0].parentFolder
+        let tables = try TestSetTable.all(in: files, naming: paths, below: root, options: options).filter {
+            $0.describesSamples && (files.count > 1 || !$0.mayBeShifted(among: samples.count))
         }
-        for rows in found.grouped(by: \.id) { described[rows[0].id] = Self.named(rows, as: options.naming) }
-        return read
+        guard !tables.isEmpty else { return false }
+        let index = self.index(of: tree) ?? FileIndex(paths, below: root)
+
+        // The rows of one sample in one table.
+        var parts: [[Sample]] = []
+        for var table in tables {
+            try table.locateFiles(in: index, keepsIDs: false, options)
+            parts += try table.samples(of: owners).grouped(by: \.id)
+            remarks.add(table.remarks)
+        }
+        for ofSample in parts.grouped(by: \.[0].id) {
+            let different = ofSample.uniqued { rows in Set(rows.map { [$0.prompt, $0.video] }) }
+            if different.count > 1 { remarks.isUncertain = true }
+            let rows = Array(different.joined())
+            described[rows[0].id] = Self.named(rows, as: options.naming)
+            remarks.describedFiles.formUnion(rows.compactMap(\.file))
+        }
+        return true
     }
 
     /// Gives the rows of one sample different ids. Equal rows count once, unless they are moments.
@@ -76,31 +84,38 @@ struct TableJoin {
     mutating func add(
         _ source: PromptSource, to samples: [Sample], besides excluded: [Sample], in tree: FileTree?
     ) throws {
+        let tables = try source.files.tables
         do {
-            let read = try addNamedRows(of: [source.file], to: samples + excluded, in: tree, source.options)
-            guard read.isEmpty else { return }
+            if !tables.isEmpty, try addNamedRows(of: tables, to: samples + excluded, in: tree, source.options)
+            {
+                return
+            }
         } catch TestSetError.badField {
             // The matcher needs only the prompts, and the warning below names the cell.
         }
 
         var prompted = samples
         var entries: [Int: PromptTable.Entry] = [:]
-        var key: String?
-        let report = try source.give(to: &prompted, Array(samples.indices), besides: excluded) {
-            index, entry, reading in
+        var reading: PromptReading?
+        let report = try source.give(toInputs: &prompted, besides: excluded) { index, entry, matchedReading in
             entries[index] = entry
-            key = reading.column
+            reading = matchedReading
         }
-        if let text = report.text, source.file == source.options.table, report.rule?.isExact == false {
-            // The rows of another split may have the same numbers.
-            let problem = "no row has the name of a file, so check this guess: \(text)"
-            if source.options.match == .name {
-                throw TestSetError.definition(file: source.file, reason: "no row has the name of a file")
-            }
-            remarks.warnings.append(problem)
-        } else if let text = report.text {
-            remarks.notes.append(text)
+        let key = reading?.column
+        if let text = report.text { remarks.notes.append(text) }
+        if report.rule?.isExact != true || reading?.kind == PromptReading.Kind.none {
+            remarks.isUncertain = true
         }
+        // A mapping of names to prompts has no columns, and is a table all the same.
+        if reading?.kind != PromptReading.Kind.none, tables.contains(where: ManifestText.isTable),
+            prompted.contains(where: \.hasPrompt)
+        {
+            remarks.definesSamples = true
+        }
+        // The column may be a field of the samples' own records.
+        if tables.isEmpty, source.options.promptColumn != nil { remarks.hasColumns = true }
+        remarks.describedFiles.formUnion(
+            entries.filter { $1.prompt.isEmpty }.keys.compactMap { samples[$0].file })
         for index in samples.indices where entries[index] != nil || prompted[index] != samples[index] {
             described[samples[index].id] = [prompted[index]]
         }

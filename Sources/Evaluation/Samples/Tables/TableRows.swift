@@ -120,7 +120,7 @@ extension ManifestRecord {
 
     fileprivate func oneForEachPair(in column: String) -> [ManifestRecord] {
         guard let index = fields.firstIndex(where: { $0.column == column }),
-            case let pairs = fields[index].value.pairs(), pairs.count > 1
+            case let pairs = fields[index].value.pairs(areSpans: true), pairs.count > 1
         else { return [self] }
         return pairs.uniqued().map { pair in
             var record = self
@@ -179,13 +179,16 @@ extension FileIndex {
         }
     }
 
-    /// The images and videos of a folder, and its subfolders that may hold the frames of one video.
-    init(_ tree: FileTree) {
-        let frames = tree.folders.dropFirst().filter {
+    init(_ tree: FileTree) { self.init(tree.possibleSamples, below: tree.root) }
+}
+
+extension FileTree {
+    /// Its images and videos, and its subfolders that may hold the frames of one video.
+    var possibleSamples: [String] {
+        let frames = folders.dropFirst().filter {
             $0.files.lazy.filter { FileKind(path: $0) == .image }.prefix(2).count == 2
         }
-        let paths =
-            tree.files.filter { FileKind(path: $0).isMedia } + frames.map { String($0.path.dropLast()) }
-        self.init(paths.map(tree.absolute), below: tree.root)
+        let paths = files.filter { FileKind(path: $0).isMedia } + frames.map { String($0.path.dropLast()) }
+        return paths.map(absolute)
     }
 }

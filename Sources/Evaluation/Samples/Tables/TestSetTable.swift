@@ -11,7 +11,15 @@ struct TableRemarks: Sendable {
     /// Warnings that say which scores they affect.
     var doubts: [Note] = []
     /// Whether any table with columns was read.
-    private(set) var hasColumns = false
+    var hasColumns = false
+    /// Whether a table with prompts was read. Files without a row are then no samples.
+    var definesSamples = false
+    /// Whether rows were matched with files by anything but their names, or two tables give one file different prompts.
+    var isUncertain = false
+    /// The files that have a row or a caption of their own.
+    var describedFiles: Set<String> = []
+    /// The names of the files in unused columns, such as masks or last frames.
+    private(set) var furtherFiles: Set<String> = []
     /// By the note that describes the columns of a table: their headers.
     private var describedHeaders: [String: [String]] = [:]
 
@@ -30,6 +38,9 @@ struct TableRemarks: Sendable {
         warnings = roles.warnings
         doubts = placement?.warnings ?? []
         hasColumns = true
+        definesSamples = roles.column(of: .prompt) != nil
+        let cells = roles.columnsWithoutRole.filter(\.holdsFiles).flatMap(\.cells)
+        furtherFiles = Set(cells.compactMap { $0?.fileName })
     }
 
     /// Of tables with equal headers, only the first is described.
@@ -44,6 +55,10 @@ struct TableRemarks: Sendable {
         warnings += other.warnings
         doubts += other.doubts
         hasColumns = hasColumns || other.hasColumns
+        definesSamples = definesSamples || other.definesSamples
+        isUncertain = isUncertain || other.isUncertain
+        describedFiles.formUnion(other.describedFiles)
+        furtherFiles.formUnion(other.furtherFiles)
     }
 }
 
@@ -124,6 +139,15 @@ struct TestSetTable {
     private mutating func readMoments() throws {
         momentColumns = try MomentColumns(roles, records: rows.map(\.record))
         for index in rows.indices { rows[index].moment = momentColumns?.moment(in: rows[index].record) }
+    }
+
+    /// For the rows that state none.
+    mutating func setDefaultCategory(_ category: String) {
+        guard roles.column(of: .category) == nil else { return }
+        for (index, row) in rows.enumerated() {
+            rows[index].record.fields.append(
+                .init(name: ColumnRole.category.rawValue, line: row.record.line, value: .text(category)))
+        }
     }
 
     /// Gives the samples that were made of its rows the paths of their moments.

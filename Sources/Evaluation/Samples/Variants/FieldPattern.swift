@@ -93,6 +93,14 @@ package struct FieldPattern: Sendable {
         }.uniqued()
     }
 
+    /// The factors of the patterns among the words that name finished videos.
+    package static func factors(in words: [String]) -> [String] {
+        words.compactMap { FieldPattern(VideoArgument($0).path) }.flatMap(\.factors).uniqued()
+    }
+
+    /// Whether it can tell variants apart.
+    package var namesVariants: Bool { fields.contains(Self.model) || !factors.isEmpty }
+
     /// The fields that say what was varied.
     var factors: [String] {
         fields.filter { ![Self.model, Self.sample, Self.seed, Self.category].contains($0) }

@@ -41,9 +41,16 @@ struct PatternMatches {
         tree = try FileTree(
             root: pattern.root, entersResults: pattern.glob.dropFirst(pattern.root.count).contains("/videos"))
 
-        videos = allVideos()
-        let files = matchingFiles(among: videos)
-        let folders = pattern.fields.contains(FieldPattern.sample) ? [] : matchingFolders(around: videos)
+        let namesSamples = pattern.fields.contains(FieldPattern.sample)
+        videos = allVideos(takingFramesOf: nil)
+        var files = matchingFiles(among: videos)
+        let folders = namesSamples ? [] : matchingFolders(around: videos)
+        // Unless the pattern names video files, the folders of frames that fit are meant, even beside a preview.
+        let areFrames = files.allSatisfy { !FileKind(path: $0.videos[0].path).isMedia }
+        if areFrames, folders.isEmpty, !FileKind(path: pattern.text).isMedia {
+            videos = allVideos(takingFramesOf: pattern)
+            files = matchingFiles(among: videos)
+        }
         namesFolders = folders.flatMap(\.videos).count > files.count
         candidates = namesFolders ? folders : files
         guard !candidates.isEmpty else {
@@ -94,9 +101,9 @@ struct PatternMatches {
     func path(of match: Match) -> String { tree.absolute(match.path) }
 
     /// The user says which files are meant, so none is left out for a name such as `depth` or `gt`.
-    private func allVideos() -> [FolderContents.Item] {
+    private func allVideos(takingFramesOf stated: FieldPattern?) -> [FolderContents.Item] {
         let findsFrames = !FileKind(path: pattern.text).isMedia
-        let usual = FolderContents(tree.folders, of: tree, findsFrames: findsFrames).videos
+        let usual = FolderContents(tree.folders, of: tree, findsFrames: findsFrames, pattern: stated).videos
         let known = Set(usual.flatMap(\.files))
         let others = tree.files.filter { FileKind(path: $0) == .video && !known.contains($0) }
         let copies = foldersOfReports
@@ -202,7 +209,7 @@ extension FolderScan {
     {
         purpose = .videos
         self.tree = tree
-        self.options = options
+        self.options = options.besidePattern
         counts = FileCounts(noun: "video")
 
         let above = Set(videos.flatMap { FileTree.folders(around: $0.path) })

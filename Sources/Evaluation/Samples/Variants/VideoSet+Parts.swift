@@ -48,7 +48,7 @@ extension VideoSet {
     }
 
     private mutating func scan(_ part: VariantFolders.Part) throws -> [Sample] {
-        let scan = try FolderScan(root: part.path, purpose: .videos, options: options)
+        let scan = try FolderScan(root: part.path, purpose: .videos, options: options.besidePattern)
         excluded += scan.excluded
         counts.add(scan.counts)
         return scan.samples

@@ -208,7 +208,7 @@ extension PlanFileReader {
         var data = fields?.text("data")
         var annotations = fields?.text("annotations")
         let root = FieldPattern.root(ofTestSet: path(id))
-        if !testSetRegistry.ids.contains(id), data == nil || PathKind(at: root) == .file, !id.isEmpty,
+        if !testSetRegistry.ids.contains(id), !id.isEmpty, data == nil || ManifestText.namesTables(path(id)),
             PathKind(at: root) != nil || root != path(id),
             testSetRegistry.ids.spelt(like: id).map(isDataset) != true
         {

@@ -27,10 +27,11 @@ extension PlanOverrides {
         var planned = entries.map(testSetRegistry.definition(of:))
         if !planned.contains(where: { [.dataset, .user].contains($0?.source) }) {
             // Without a dataset, `--data` is the folder of the plan's tables.
-            for (index, entry) in entries.enumerated()
-            where FileKind(path: entry["test_set"]?.string ?? "") == .text
-                || ManifestText.isTable(entry["test_set"]?.string ?? "")
-            {
+            for (index, entry) in entries.enumerated() {
+                guard let name = entry["test_set"]?.string,
+                    FileKind(path: name) == .text || ManifestText.isTable(name)
+                        || ManifestText.namesTables(name)
+                else { continue }
                 planned[index] = try testSetRegistry.definition("folder")
             }
         }

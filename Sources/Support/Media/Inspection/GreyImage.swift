@@ -120,6 +120,18 @@ package struct GreyImage: Sendable {
             frame.distance(from: pattern, inBestOf: betweenBars, refines: refines))
     }
 
+    /// Whether no view of this image resembles a frame. A plain image says nothing about that.
+    package func isUnlike(_ frame: GreyImage) -> Bool {
+        guard !pattern.isPlain,
+            frame.pattern.distance(toNearestOf: patterns(fittedTo: frame.aspectRatio))
+                > ImagePattern.unrelatedDistance
+        else { return false }
+        return distanceOfAnyView(from: frame, refines: true) > Self.unrelatedView
+    }
+
+    /// Among hundreds of views, one fits an unrelated image somewhat by chance. It stays beyond this, a correlation of 0.75.
+    package static let unrelatedView: Float = 0.7
+
     private struct Fit {
         var window: Window
         var distance: Float

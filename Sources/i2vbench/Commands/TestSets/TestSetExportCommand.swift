@@ -34,12 +34,15 @@ extension TestSetCommand {
         @OptionGroup var workers: ThreadOption
         @OptionGroup var testSetOptions: TestSetOptions
         @OptionGroup(title: TestSetArguments.title) var testSet: TestSetArguments
+        @OptionGroup(title: TestSetArguments.title) var prompts: PromptMatchOption
         @OptionGroup(title: "Messages") var messages: OutputOptions
 
         func run() throws {
+            var input = testSet.options
+            input.match = prompts.match
             let opened = try testSetOptions.open(
                 testSetOptions.choice(named: suite, data: data), annotations: annotations,
-                input: testSet.options)
+                input: input)
             let progress = messages.progress("images")
             try Compute.$current.withValue(Compute(threads: workers.count)) {
                 try InputExport(testSet: opened).write(to: output) { progress.update(done: $0, of: $1) }

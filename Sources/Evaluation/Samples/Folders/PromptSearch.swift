@@ -1,0 +1,231 @@
+import Files
+import Records
+
+/// Looks at the tables and lists in a test set's folder that the usual places have left unused.
+///
+/// If exactly one table, or one set of like tables, names the files, it describes the samples. Any other file that may hold their
+/// prompts stops the command. Both are decided by reading the folder as `--prompts` would.
+struct PromptSearch {
+    private let path: String
+    private let options: InputOptions
+    /// The test set without the search.
+    private let usual: Result<TestSetFiles, any Error>
+    private var root = ""
+    private var candidates: [PromptCandidate] = []
+
+    /// Each candidate costs a few readings of the folder.
+    private static let mostCandidates = 12
+
+    init(at path: String, options: InputOptions) {
+        self.path = path
+        self.options = options
+        usual = Result { try TestSetFiles(reading: path, options: options) }
+
+        let folder = FieldPattern.root(ofTestSet: path)
+        guard options.prompts == nil, options.table == nil, PathKind(at: folder) == .folder,
+            !ResultsLocation.holdsResults(folder)
+        else { return }
+        let found = try? usual.get()
+        let unused = found.map { found in
+            found.unusedTexts.filter { found.mayLackPrompts || PromptCandidate.isNamedLikePrompts($0) }
+        }
+        guard unused != [], let tree = try? FileTree(root: folder), !isSettledByManifest(in: tree) else {
+            return
+        }
+        root = tree.root
+        candidates = PromptCandidate.all(among: unused ?? tree.texts(options), in: tree, options: options)
+    }
+
+    /// A file called `manifest` is the user's word, unless it has none of the columns. Its faults must not be bypassed either.
+    private func isSettledByManifest(in tree: FileTree) -> Bool {
+        let names = tree.folders.compactMap { Manifest.name(among: $0.files) }
+        guard names.contains(where: Manifest.isForThisProgram) else { return false }
+        switch usual {
+        case .success(let found): return found.hasManifest && found.samples.contains(where: \.hasPrompt)
+        case .failure(TestSetError.question): return false
+        case .failure: return true
+        }
+    }
+
+    /// - Throws: `TestSetError.question`, with answers that have not been tried yet, if a list of prompts stays unused.
+    func explainedTestSet() throws -> TestSetFiles {
+        if let described = try describedTestSet() {
+            try requireUse(
+                of: candidates.filter { Set($0.files).isSubset(of: described.unusedTexts) }, beside: described
+            )
+            return described
+        }
+        guard case .success(let found) = usual else {
+            let tables = candidates.filter { $0.kind == .table }
+            if tables.flatMap(\.files).count > 1 { try requireUse(of: tables, beside: nil) }
+            return try usual.get()
+        }
+        let hasAllPrompts = found.samplesWithoutRow.isEmpty
+        let doubted = candidates.filter {
+            !hasAllPrompts || $0.files.contains(where: PromptCandidate.isNamedLikePrompts)
+        }
+        try requireUse(of: doubted, beside: found)
+        return found
+    }
+
+    /// The same without that check, for a dataset, whose definition says what its files are.
+    func testSet() throws -> TestSetFiles { try describedTestSet() ?? usual.get() }
+}
+
+// MARK: - The table that describes the folder
+
+extension PromptSearch {
+    /// nil unless exactly one of the strongest candidates adds to the usual reading.
+    private func describedTestSet() throws -> TestSetFiles? {
+        guard let kind = candidates.first?.kind, kind != .other else { return nil }
+        let strongest = candidates.filter { $0.kind == kind }
+        let known = ((try? usual.get())?.samples ?? []).filter(\.hasPrompt)
+        if kind == .labels, strongest.count > 1 || !known.isEmpty { return nil }
+        if kind == .guessedTable, candidates.contains(where: { $0.kind > kind && $0.claimsPrompts }) {
+            return nil
+        }
+
+        var readings: [TestSetFiles] = []
+        for candidate in strongest.prefix(Self.mostCandidates) {
+            do {
+                var found = try TestSetFiles(reading: path, options: candidate.stated(in: options))
+                found.noteDescription(by: candidate.files)
+                if found.hasCertainRows, kind == .labels || Self.adds(found.samples, to: known) {
+                    readings.append(found)
+                }
+            } catch let error as TestSetError {
+                if strongest.count == 1, known.isEmpty, isReported(error, of: candidate) { throw error }
+            }
+        }
+        return readings.uniqued { $0.samples.map(\.inputs) }.count == 1 ? readings[0] : nil
+    }
+
+    /// Whether some samples have gained a prompt, and none has lost its own.
+    private static func adds(_ samples: [Sample], to known: [Sample]) -> Bool {
+        let prompts = Set(samples.filter(\.hasPrompt).map(\.fileAndPrompt))
+        return prompts.isStrictSuperset(of: known.map(\.fileAndPrompt))
+    }
+
+    /// A table without prompts may be anybody's, so only a question about its moments counts.
+    private func isReported(_ error: TestSetError, of candidate: PromptCandidate) -> Bool {
+        if case .unclearColumns = error { return true }
+        switch usual {
+        case .success, .failure(TestSetError.question): return candidate.kind != .labels
+        case .failure: return false
+        }
+    }
+}
+
+// MARK: - Lists that stay unused
+
+extension PromptSearch {
+    /// - Parameter found: nil if the folder cannot be read without one of the candidates.
+    private func requireUse(of doubted: [PromptCandidate], beside found: TestSetFiles?) throws {
+        let samples = found?.samples ?? []
+        let known = Set(samples.filter(\.hasPrompt).map(\.fileAndPrompt))
+        let prompts = Set(samples.filter(\.hasPrompt).compactMap(\.prompt?.trimmed))
+        let hasAllPrompts = found?.samplesWithoutRow.isEmpty == true
+        let describedEndings = Set(candidates.filter { $0.kind == .table }.flatMap(\.files).map(\.fileEnding))
+
+        /// One of several like tables may be damaged, so that its files seem to have no rows.
+        func mayBeLostPart(_ candidate: PromptCandidate) -> Bool {
+            found?.unlistedFiles.isEmpty == false && describedEndings.contains(candidate.files[0].fileEnding)
+        }
+        let suspects = doubted.filter { candidate in
+            let isRival =
+                candidate.kind == .table
+                || candidate.files.contains(where: PromptCandidate.isNamedLikePrompts)
+            return (!hasAllPrompts || isRival || mayBeLostPart(candidate)) && mayHoldPrompts(candidate)
+        }
+
+        var unused: [PromptCandidate] = []
+        var answers: [InputQuestion.Answer] = []
+        var obstacle: String?
+        for candidate in suspects.prefix(Self.mostCandidates) where !candidate.repeats(prompts) {
+            let claimsPrompts = candidate.claimsPrompts
+            func addsPrompts(_ reading: InputQuestion.Trials.Reading) -> Bool {
+                let given = reading.samples.filter(\.hasPrompt)
+                let sentences = given.compactMap(\.prompt).count(where: ColumnTable.isSentence)
+                return (claimsPrompts || 2 * sentences > given.count)
+                    && !Set(given.map(\.fileAndPrompt)).isSubset(of: known)
+            }
+            let trials = trials(of: possibleAnswers(for: candidate))
+            var working = trials.readings.filter(addsPrompts)
+            if working.isEmpty, claimsPrompts, known.isEmpty {
+                working = self.trials(of: answersForSingleFolders(of: samples, candidate)).readings.filter(
+                    addsPrompts)
+            }
+            let isNeeded =
+                known.isEmpty || (!hasAllPrompts || mayBeLostPart(candidate)) && candidate.isUnreadable
+            guard !working.isEmpty || isNeeded && claimsPrompts else { continue }
+            unused.append(candidate)
+            answers += working.map(\.answer)
+            if working.isEmpty { obstacle = obstacle ?? trials.failure }
+        }
+        guard !unused.isEmpty else { return }
+
+        let names = unused.map(\.argument).joined(separator: ", ")
+        let pronoun = unused.flatMap(\.files).count == 1 ? "it has" : "they have"
+        let exclusions = unused.map { InputQuestion.Change.exclude(pattern(excluding: $0)) }
+        answers.append(.init(if: "\(pronoun) no prompts for these samples", exclusions))
+        let problem = "\(names) may hold the prompts, but would not be used"
+        throw TestSetError.question(
+            InputQuestion(obstacle.map { "\(problem): \($0)" } ?? problem, answers: answers))
+    }
+
+    private func trials(of answers: [InputQuestion.Answer]) -> InputQuestion.Trials {
+        InputQuestion.Trials(of: answers) { changes in
+            try TestSetFiles(reading: changes.testSet ?? path, options: options.applying(changes)).samples
+        }
+    }
+
+    /// A download may have each sample in several folders: as an image, as a clip and as a mask. A list then fits only one at a time.
+    private func answersForSingleFolders(of samples: [Sample], _ candidate: PromptCandidate) -> [InputQuestion
+        .Answer]
+    {
+        let images = samples.filter { $0.video == nil }
+        let folders = (images.isEmpty ? samples : images).compactMap { $0.file?.parentFolder }.uniqued()
+        let spansFolders = Set(samples.map { $0.file?.parentFolder }).count > 1
+        guard spansFolders, folders.count <= Self.mostCandidates, FieldPattern(testSet: path) == nil else {
+            return []
+        }
+        let list = candidate.argument.trimmingPrefix(root + "/")
+        return folders.filter { $0 != root }.map { folder in
+            .init(
+                if: "the inputs are in \(folder.trimmingPrefix(root + "/")), and the prompts in \(list)",
+                [.testSet(folder), .prompts(candidate.argument)])
+        }
+    }
+
+    private func mayHoldPrompts(_ candidate: PromptCandidate) -> Bool {
+        let name = String(candidate.argument.trimmingPrefix(root))
+        if candidate.kind == .other, PromptCandidate.isNamedLikeOtherText(name) { return false }
+        return candidate.claimsPrompts || candidate.hasSentences
+    }
+
+    private func possibleAnswers(for candidate: PromptCandidate) -> [InputQuestion.Answer] {
+        func answer(_ argument: String, _ more: [InputQuestion.Change] = []) -> InputQuestion.Answer {
+            .init(
+                if: "the prompts are in \(argument.trimmingPrefix(root + "/"))", [.prompts(argument)] + more)
+        }
+        let whole = answer(candidate.argument)
+        guard candidate.files.count > 1 else { return [whole] }
+        guard candidate.kind == .other else { return [whole] + candidate.files.prefix(3).map { answer($0) } }
+
+        let ofFields = candidate.fieldsWithSentences.prefix(3).map {
+            answer(candidate.argument, [.column(.prompt, $0)])
+        }
+        let isListForEachFolder =
+            candidate.files[0].fileEnding == "txt" && candidate.argument.count { $0 == "*" } == 1
+        let byCategory = candidate.argument.replacing("*", with: "{\(FieldPattern.category)}")
+        return [whole] + ofFields + (isListForEachFolder ? [answer(byCategory)] : [])
+    }
+
+    private func pattern(excluding candidate: PromptCandidate) -> String {
+        String(candidate.argument.trimmingPrefix(root + "/"))
+    }
+}
+
+extension Sample {
+    fileprivate var fileAndPrompt: [String?] { [files.first, prompt?.trimmed] }
+}

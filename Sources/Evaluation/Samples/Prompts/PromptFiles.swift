@@ -1,0 +1,98 @@
+import Files
+import Hashing
+import Records
+
+/// The files that a source of prompts consists of. A folder and a wildcard mean the same: the parts of one table, or a caption for
+/// each name.
+struct PromptFiles {
+    /// A single file counts as a table, whatever its form.
+    private(set) var tables: [String] = []
+    private(set) var captions: [String] = []
+    /// The captions are named by their paths below it.
+    private var root = ""
+
+    /// - Throws: `TestSetError` for a folder that cannot be listed, and for a wildcard that fits nothing.
+    init(_ path: String, options: InputOptions) throws {
+        let files: [String]
+        if path == options.prompts, !options.foundTables.isEmpty {
+            tables = options.foundTables
+            return
+        } else if PathKind(at: path) == .folder {
+            let tree = try FileTree(root: path)
+            root = tree.root + "/"
+            files = tree.files.map(tree.absolute)
+        } else if Self.isWildcard(path) {
+            files = try PathPattern.paths(path)
+            root = Self.commonFolder(of: files)
+        } else {
+            tables = [path]
+            return
+        }
+
+        for file in files {
+            let isRecord = ManifestText.isTable(file)
+            if Caption.isText(file), try !isRecord || Caption.prompt(in: file, options) != nil {
+                captions.append(file)
+            } else if isRecord {
+                tables.append(file)
+            }
+        }
+        // A README may lie among tables, and a configuration among captions.
+        if captions.count > tables.count { tables = [] } else { captions = [] }
+    }
+
+    var all: [String] { tables + captions }
+
+    func name(ofCaption file: String) -> String { String(file.trimmingPrefix(root)).withoutEnding }
+
+    static func isWildcard(_ path: String) -> Bool {
+        PathPattern.hasWildcards(path) && PathKind(at: path) == nil
+    }
+
+    /// With its final slash.
+    static func commonFolder(of files: [String]) -> String {
+        var folders = files[0].split(separator: "/", omittingEmptySubsequences: false).dropLast()
+        for file in files {
+            let own = file.split(separator: "/", omittingEmptySubsequences: false).dropLast()
+            folders = folders.prefix(zip(folders, own).prefix { $0 == $1 }.count)
+        }
+        return folders.map { $0 + "/" }.joined()
+    }
+}
+
+extension ManifestText {
+    /// Whether a path that is given with `--data` is a file, or a folder or wildcard of tables.
+    package static func namesTables(_ path: String) -> Bool {
+        (try? PromptFiles(path, options: InputOptions()).tables.first).flatMap(PathKind.init(at:)) == .file
+    }
+}
+
+/// The prompt of one video in a file of its own.
+enum Caption {
+    /// Of texts that are nothing but the prompt, and of records with more.
+    static let endings = ["txt", "caption", "json", "yaml", "yml"]
+
+    static func isText(_ path: String) -> Bool { endings.contains(path.fileEnding) }
+
+    /// nil for a record without a prompt. Throws: `TestSetError` for a text that cannot be read.
+    static func prompt(in file: String, _ options: InputOptions) throws -> String? {
+        guard ManifestText.extensions.contains(file.fileEnding) else {
+            // In UTF-16 and with blank lines, a file is longer than its prompt. The prompt itself is checked later.
+            try ManifestText.requireSize(of: file, atMost: 20 * Limits.promptBytes)
+            return try ManifestText.read(file).trimmed
+        }
+        let stated = [options.promptColumn.map(ManifestColumns.normalized)].compactMap(\.self)
+        guard case .text(let prompt)? = record(in: file)?.field(stated + ManifestColumns.prompt)?.value else {
+            return nil
+        }
+        return prompt
+    }
+
+    static func record(in file: String) -> ManifestRecord? {
+        // Programs write many other records beside videos, and large ones of what is seen in them.
+        guard let size = FileStamp(path: file)?.size, size < 1 << 20,
+            case .record(let record)? = try? ManifestDocument(file: file).root
+        else { return nil }
+        return record
+    }
+}
