@@ -106,7 +106,7 @@ struct GeneratorPromptTests {
     @Test(.withReports) func theDryRunShowsWhatTheGeneratorGets() throws {
         try project.write("a dark box slides", to: "set/dark.txt")
         let command = echo + " set --limit 1 --negative-prompt blurry --seeds 12000000000000000001"
-        let shown = try project.run(line: command + " --dry-run").output
+        let shown = try project.run(line: command + " --dry-run --verbose").output
         try project.run(line: command)
         let request = try #require(try project.takeRequests().first)
         #expect(

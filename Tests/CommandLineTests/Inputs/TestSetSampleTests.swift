@@ -62,7 +62,8 @@ struct TestSetSampleTests {
             "seeds: random\nprompts: [it runs, it sits]\nn_prompts: ['']\npath_to_first_frames: [a.png, b.png]",
             to: "lists/default.yaml")
         #expect(
-            try run("\(command) lists/default.yaml --weights demo --metrics flicker --dry-run").output
+            try run("\(command) lists/default.yaml --weights demo --metrics flicker --dry-run --verbose")
+                .output
                 .contains("it sits"))
     }
 
