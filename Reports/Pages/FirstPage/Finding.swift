@@ -7,8 +7,8 @@ package struct Finding {
         case unfinished
         /// How far a run with a stopping rule has gone.
         case stopping
-        /// Videos may be scored beside other inputs or references than their own.
-        case defect
+        /// Prompts are missing, or videos may be scored beside other inputs or references than their own.
+        case inputs
         /// Videos have a defect, or the models were not scored in the same way.
         case doubt
         /// Videos failed or are missing.
@@ -84,7 +84,7 @@ package struct Finding {
 
     var part: Part {
         switch kind {
-        case .unfinished, .stopping, .doubt, .failures, .defect: .problems
+        case .unfinished, .stopping, .doubt, .failures, .inputs: .problems
         case .reproduction: .reproduction
         case .effect, .identical, .equivalent, .undecided: .answers
         case .interaction: .interactions

@@ -10,25 +10,25 @@ extension PageTestSet {
         switch fact.kind {
         case .withoutPrompts(let samples, let total) where samples == total:
             return Finding(
-                kind: .defect, title: "The test set has no prompts.",
+                kind: .inputs, title: "The test set has no prompts.",
                 text: "The videos were generated from empty text.")
         case .withoutPrompts:
             return Finding(
-                kind: .defect, title: "\(fact.kind.text()).",
+                kind: .inputs, title: "\(fact.kind.text()).",
                 text: "Their videos were generated from empty text.")
         case .filesWithoutRow(let count, let examples):
             let files = CountText.text(count, "file has", "files have")
             let others = count > examples.count ? " and \(count - examples.count) more" : ""
             let names = examples.map { Phrase.abridged($0, to: 60) }.joined(separator: ", ")
             return Finding(
-                kind: .defect, title: "\(files) no row in the test set's table.",
+                kind: .inputs, title: "\(files) no row in the test set's table.",
                 text: "Skipped: \(names)\(others).")
         case .missedInputs:
             let models = variants.filter { fact.variants.contains($0.id) }.map { labels[$0.id] }
             guard !models.isEmpty else { return nil }
             let owners = fact.variants == [Variant.unnamed] ? "" : " of \(Phrase.list(models, last: "or"))"
             return Finding(
-                kind: .defect, title: "No video\(owners) starts from its input image.",
+                kind: .inputs, title: "No video\(owners) starts from its input image.",
                 text: "Check the colours, and that the model was given the images.")
         default: return nil
         }

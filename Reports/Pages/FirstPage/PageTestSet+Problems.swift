@@ -81,7 +81,7 @@ extension PageTestSet {
     }
 
     private var misleadingInputs: Finding? {
-        problem(.defect, "Some scores mislead.", warnings { if case .found = $0 { true } else { false } })
+        problem(.inputs, "Some scores mislead.", warnings { if case .found = $0 { true } else { false } })
     }
 
     /// A line for the formats, and one for each defect or other difference between the variants.

@@ -20,7 +20,7 @@ struct ResultScreen {
     var announced: Set<Note.Topic> = []
 
     /// The remarks and the legend say these in full.
-    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .defect]
+    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .inputs]
 
     var text: String {
         let tables = runs.map {
