@@ -155,11 +155,11 @@ package final class FileDigests: Sendable {
     }
 
     /// The answer to a question about a file or folder, which is looked for once for each state of it.
-    package func answer(_ question: String, about path: String, find: () -> Bool) -> Bool {
-        guard let stamp = FileStamp(path: path) else { return find() }
+    package func answer(_ question: String, about path: String, find: () throws -> Bool) rethrows -> Bool {
+        guard let stamp = FileStamp(path: path) else { return try find() }
         state.withLock { _ = $0.seen.insert(stamp) }
-        return known(FileStamp(path: "\(stamp.path)?\(question)", text: stamp.text)) {
-            find() ? "yes" : "no"
+        return try known(FileStamp(path: "\(stamp.path)?\(question)", text: stamp.text)) {
+            try find() ? "yes" : "no"
         } == "yes"
     }
 

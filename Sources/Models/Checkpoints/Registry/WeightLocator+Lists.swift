@@ -168,6 +168,13 @@ extension WeightLocator {
         if let official, official.isData { return Self.dataFile(official, at: path) != nil }
         if OfficialFile.named((path as NSString).lastPathComponent).contains(where: \.isData) { return false }
         guard let file = try candidate(for: network, official: official, at: path) else { return false }
+        // A plan asks this many times for each checkpoint of a training.
+        return try FileDigests.current.answer("supplies \(network)", about: file) {
+            try has(network, official: official, inFile: file)
+        }
+    }
+
+    private func has(_ network: String, official: OfficialFile?, inFile file: String) throws -> Bool {
         let checkpoint = try open(file)
         let contents = NetworkOutline.found(in: checkpoint)
         if !contents.isEmpty { return contents.contains { $0.networks.contains(network) } }

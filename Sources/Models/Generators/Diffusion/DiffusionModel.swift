@@ -164,9 +164,10 @@ package final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
         }
     }
 
-    /// Frees the networks of a large model, on the GPU as well. They are loaded again when needed.
+    /// Frees the networks, on the GPU as well. They are loaded again when needed. A small model keeps them unless it is a
+    /// checkpoint of the user's, of which a sweep may have many.
     package func release() {
-        guard isLarge else { return }
+        guard isLarge || training != nil else { return }
         unetPart.release()
         autoencoderPart.release()
         textEncoderPart.release()
