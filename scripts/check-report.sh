@@ -42,7 +42,7 @@ check_pictures() {
 # The main table has a column for the full model, and one for each of the three removals.
 check_ablation() {
     local removals lines
-    removals="$(grep --max-count=1 '^| Metric ' "$folder/report.md" | grep --only-matching 'w/o' | wc -l)"
+    removals="$(awk '/^\| Metric / && !seen++ { count = gsub("w/o", "") } END { print count + 0 }' "$folder/report.md")"
     ((removals == 3)) || complain "the main table has $removals removals, expected 3"
     lines="$(wc -l <"$folder/report.md")"
     ((lines <= 100)) || complain "the first page has $lines lines, expected at most 100"

@@ -252,12 +252,14 @@ import Testing
     @Test func reportCheck() throws {
         let folder = try TemporaryFolder()
         let head = "# Demo (synthetic weights)\nN = 32\n![a](a.png)\n![b](b.svg)\n![c](c.svg)\n\n"
-        let table = "| FrameInit, T.Cond, S.Cond | ✓ ✓ ✓ | ✗ ✓ ✓ | ✗ ✗ ✓ |"
-        let report = try folder.write(head + table + " ✗ ✗ ✗ | |\n", to: "report.md")
+        let table = "| Metric | full | w/o A | w/o A & B |"
+        let report = try folder.write(head + table + " w/o A, B & C | real clips |\n", to: "report.md")
         try folder.write("![d](d.gif)\n", to: "details.md")
         try folder.write("GIF89a", to: "d.gif")
         try folder.write("{}", to: "report.json")
-        for name in ["summary", "ablation", "categories"] { try folder.write(table, to: "tables/\(name).md") }
+        for name in ["main", "summary", "ablation", "categories"] {
+            try folder.write(table, to: "tables/\(name).md")
+        }
         try folder.write(String(repeating: "1,2\n", count: 40), to: "scores.csv")
         try folder.image("a.png")
         try folder.write("<svg></svg>", to: "b.svg")
@@ -268,7 +270,7 @@ import Testing
         #expect(try check().status == 0)
 
         try folder.write(head + table + String(repeating: "\n", count: 100), to: "report.md")
-        #expect(try check().errors.contains("3 variants, expected 4"))
+        #expect(try check().errors.contains("2 removals, expected 3"))
         #expect(try check().errors.contains("lines, expected at most 100"))
         try folder.write("<svg>", to: "c.svg")
         #expect(try check().errors.contains("c.svg is no complete SVG"))

@@ -167,7 +167,9 @@ struct DatasetCopyTests {
         let testSet = try open("i2v-bench")
         #expect(testSet.samples.map(\.prompt) == ["a cat"])
         #expect(testSet.caution?.contains("layout of I2V-Bench is unverified") == true)
-        try folder.write("[]", to: "second.json")
+        try folder.write("[]", to: "empty.json")
+        #expect(try open("i2v-bench").samples.map(\.prompt) == ["a cat"])
+        try folder.write(#"[{"video": "Pet/cat.mp4", "caption": "a dog"}]"#, to: "second.json")
         #expect(errorText { _ = try open("i2v-bench") }.hasSuffix("name the right one with --annotations"))
     }
 }

@@ -39,9 +39,10 @@ import Testing
                 + common)
         #expect(result.status == 0, "\(result.errors)")
         let report = try String(contentsOfFile: out + "/details.md", encoding: .utf8)
-        for heading in ["## Ablation", "## Differences between variants", "## Runtime"] {
+        for heading in ["## Summary", "## Differences between variants", "## Runtime"] {
             #expect(report.contains(heading), "\(heading)")
         }
+        #expect(FileManager.default.fileExists(atPath: out + "/tables/ablation.md"))
         #expect(!report.contains("(published)"))
         #expect(!report.contains("Compared with the paper"))
         // Two samples can never be told apart at 0.05.
