@@ -31,6 +31,22 @@ struct PageContentTests {
         }
     }
 
+    @Test(arguments: [false, true]) func theDefaultIsTheBaselineUnlessTheUserNamesOne(isNamed: Bool) throws {
+        var variants = ["700", "850", "1000"].map { level in
+            var variant = Variant(id: "Model (tau \(level))")
+            variant.model = "Model"
+            variant.settings = [VariantSetting("tau", level, level: level)]
+            return variant
+        }
+        variants[1].isDefault = true
+        variants[2].isBaseline = isNamed ? true : nil
+        let content = PlantedScores.content(variants, metrics: ["clipsim"]) { variant, _, _ in
+            -3 * Double(variants.firstIndex(of: variant) ?? 0)
+        }
+        let marks = try PlantedScores.page(content).marks()
+        #expect(marks == (isNamed ? [.better, .better, nil] : [.better, nil, .worse]))
+    }
+
     @Test func aCheckpointIsCalledByItsName() throws {
         let variants = checkpoints(["checkpoint-2000", "final_checkpoint"])
         let content = PlantedScores.content(variants, metrics: ["clipsim"], categories: 2) { variant, _, _ in

@@ -136,20 +136,13 @@ struct TrainingTests {
         #expect(try !clips.run("\(sweep) \(advice)").output.contains(advice))
     }
 
-    @Test func theDefaultAmongTheLevelsIsTheBaseline() throws {
-        func baselines(_ options: String) throws -> Set<String> {
-            try clips.run("sweep clips --weights demo \(quick) --out out \(options)")
-            let report =
-                try JSONSerialization.jsonObject(with: Data(project.text("out/report.json").utf8))
-                as? [String: Any]
-            return Set(
-                (report?["comparisons"] as? [[String: Any]] ?? []).compactMap { $0["baseline"] as? String })
+    @Test func theDefaultAmongTheLevelsIsMarked() throws {
+        func page(_ levels: String) throws -> String {
+            try clips.run("sweep clips --weights demo \(quick) --out out --vary tau=\(levels)")
+            return try project.text("out/report.md")
         }
-        let standard = "ConsistI2V (tau 850)"
-        #expect(try baselines("--vary tau=700,800,850").contains(standard))
-        #expect(try project.text("out/report.md").contains("850 (default)"))
-        #expect(try !baselines("--vary tau=700,800,850 --baseline 700").contains(standard))
-        #expect(try baselines("--vary tau=700,800") == ["ConsistI2V (tau 700)"])
-        #expect(try !project.text("out/report.md").contains("(default)"))
+        let marked = try page("700,850")
+        #expect(marked.contains("850 (default)") && !marked.contains("700 (default)"))
+        #expect(try !page("700,800").contains("(default)"))
     }
 }

@@ -28,7 +28,8 @@ import Testing
         try writeModel(floats: value, fields: "value_range=\(range)")
         #expect(try script.sweep().calls == 3)
         #expect(try script.videos() == expected)
-        #expect(try script.notes().isEmpty)
+        // The only remark is true: this noise does not start from the input image.
+        #expect(try script.notes().allSatisfy { $0.contains("input image") })
     }
 
     /// With `--limit 1`, an earlier command has misread the bright video.
@@ -38,8 +39,9 @@ import Testing
         if inEarlierCommand { #expect(try script.sweep("--limit 1").messages.contains("0…1")) }
         #expect(try script.sweep().messages.contains("−1…1"))
         #expect(try script.videos() == expected)
-        #expect(
-            try script.column("SELECT DISTINCT notes FROM video WHERE is_current") == [#"["signed_range"]"#])
+        let ranges: [String] = try script.column(
+            "SELECT value FROM video, json_each(notes) WHERE is_current AND value LIKE '%range'")
+        #expect(ranges == Array(repeating: "signed_range", count: 3))
     }
 
     @Test func valuesOutsideTheDeclaredRangeFail() throws {

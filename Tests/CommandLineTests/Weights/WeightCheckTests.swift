@@ -88,7 +88,7 @@ import Testing
         let good = try score(metric: "fvd")
         #expect(good.errors.contains("checks passed: i3d_k400"), "\(good.errors)")
         let page = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
-        #expect(page.contains("**Weight checks:** passed for 1 network."))
+        #expect(!page.contains("Weight checks"))
         #expect(
             try String(contentsOfFile: workspace.path("out/details.md"), encoding: .utf8).contains(
                 "152.92 ± 1"))
@@ -115,14 +115,12 @@ import Testing
     @Test(
         .enabled(if: PublishedWeights.trainedCopies != nil, PublishedWeights.trainedCopiesReason),
         .withReports)
-    func thePageCountsTheSkippedCheckOfAnotherFileInTheCache() throws {
+    func theSkippedCheckOfAnotherFileInTheCacheIsNamed() throws {
         try FileManager.default.copyItem(
             atPath: try #require(PublishedWeights.trainedCopies) + "/raft-sintel.pth",
             toPath: workspace.path("cache/raft-things.pth"))
         let result = try score(metric: "dynamic_degree")
         #expect(result.errors.contains("could not check raft_things"), "\(result.errors)")
-        let page = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
-        #expect(page.contains("not run for 1 network"))
     }
 
     @Test(.enabled(if: hasInputs, "needs published weights, and the inputs of their checks"))
