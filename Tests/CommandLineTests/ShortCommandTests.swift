@@ -91,9 +91,9 @@ struct ShortCommandTests {
     }
 
     @Test func relatedSamplesCannotStopEarly() throws {
-        let clips = try ClipsProject(samples: 4)
+        let clips = try ClipsProject(samples: 8)
         let rows = try clips.project.text("split.csv").split(separator: "\n")
-        let table = zip(rows, ["group", "a", "a", "b", "b"]).map { "\($0),\($1)\n" }
+        let table = zip(rows, ["group", "a", "a", "b", "b", "c", "c", "d", "d"]).map { "\($0),\($1)\n" }
         try clips.project.write(table.joined(), to: "related.csv")
         let options = "\(ClipsProject.quick) --vary tau=700,800 --until-decided flicker --dry-run"
         try clips.run("sweep split.csv \(options)")

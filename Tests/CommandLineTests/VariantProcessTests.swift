@@ -57,7 +57,7 @@ struct VariantProcessTests {
         #expect(result.status == 0, "\(result.errors)")
         let report = try String(contentsOfFile: out + "/details.md", encoding: .utf8).withoutPadding
         let page = try String(contentsOfFile: out + "/report.md", encoding: .utf8).withoutPadding
-        #expect(page.contains("| tau | 700 | 700 | 1000 | 1000 | – |"))
+        #expect(page.contains("| 700 | 0.25 | ✓ |"))
         #expect(
             try String(contentsOfFile: out + "/tables/ablation.md", encoding: .utf8).withoutPadding.contains(
                 "✓ |"))

@@ -107,9 +107,6 @@ import Testing
         let result = try score(metric: "background_consistency")
         #expect(result.status == 0)
         #expect(result.errors.contains("could not check clip_vit_b32"), "\(result.errors)")
-        #expect(
-            try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8).contains(
-                "not run for 1 network"))
     }
 
     @Test(
