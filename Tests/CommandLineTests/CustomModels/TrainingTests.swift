@@ -103,6 +103,14 @@ struct TrainingTests {
         }
     }
 
+    @Test func aFolderOfTrainingsRunsThemAll() throws {
+        for training in ["outputs/a", "outputs/b"] {
+            for step in [500, 1000] { try save(step: step, of: training) }
+        }
+        let shown = try clips.run("sweep clips --model outputs --weights demo \(quick) --dry-run").output
+        #expect(shown.contains("model (a, b)"), "\(shown)")
+    }
+
     @Test func aLoneUNetWithoutAFittingModelSaysWhatToAdd() throws {
         try save(step: 500, of: "ft")
         try FileManager.default.copyItem(atPath: demo, toPath: project.path("base"))

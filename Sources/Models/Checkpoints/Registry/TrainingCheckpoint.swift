@@ -70,16 +70,21 @@ package struct TrainingCheckpoint: Sendable, Hashable {
         }
     }
 
-    /// The checkpoints among some paths, and those in the trainings among them. Each training is in the order of its steps.
+    /// The checkpoints among some paths, and those in the trainings and folders of trainings among them. Each training is in the
+    /// order of its steps.
     ///
     /// A folder that is named like a checkpoint but has no U-Net yet is included if it lies beside one that has.
     package static func all(at paths: [String]) -> [TrainingCheckpoint] {
-        let places = paths.flatMap { TrainingCheckpoint($0) == nil ? [$0] + contents(ofTraining: $0) : [$0] }
-        let trainings = Set(places.compactMap { TrainingCheckpoint($0)?.training })
+        let places = paths.flatMap { path -> [String] in
+            guard TrainingCheckpoint(path) == nil else { return [path] }
+            let own = contents(ofTraining: path)
+            return [path] + (own.isEmpty ? trainings(in: path).flatMap(contents) : own)
+        }
+        let begunTrainings = Set(places.compactMap { TrainingCheckpoint($0)?.training })
         let found = places.compactMap { place -> TrainingCheckpoint? in
             if let checkpoint = TrainingCheckpoint(place) { return checkpoint }
             let begun = TrainingCheckpoint(path: place, folder: place, isAverage: false)
-            return isNamedByScript(place) && trainings.contains(begun.training) ? begun : nil
+            return isNamedByScript(place) && begunTrainings.contains(begun.training) ? begun : nil
         }
         return found.uniqued().grouped(by: \.series).flatMap { series in
             series.sorted { $0.position ?? 0 < $1.position ?? 0 }
@@ -88,12 +93,22 @@ package struct TrainingCheckpoint: Sendable, Hashable {
 
     /// The folders in a training that may be checkpoints.
     private static func contents(ofTraining path: String) -> [String] {
-        let folders = [path, "\(path)/\(stepsFolder)"].flatMap { folder -> [String] in
-            FileDigests.current.see(folder)
-            let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-            return names.sorted().map { "\(folder)/\($0)" }
+        [path, "\(path)/\(stepsFolder)"].flatMap(entries).filter(isNamedByScript)
+    }
+
+    /// The subfolders that the training script has written, as it does in its `output_dir`.
+    private static func trainings(in folder: String) -> [String] {
+        entries(of: folder).filter { path in
+            [stepsFolder, VariantSetting.finalCheckpoint].contains {
+                PathKind(at: "\(path)/\($0)") == .folder
+            }
         }
-        return folders.filter(isNamedByScript)
+    }
+
+    private static func entries(of folder: String) -> [String] {
+        FileDigests.current.see(folder)
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+        return names.sorted().map { "\(folder)/\($0)" }
     }
 
     private static func isNamedByScript(_ path: String) -> Bool {

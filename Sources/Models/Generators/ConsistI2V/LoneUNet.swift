@@ -36,7 +36,7 @@ extension ConsistI2VModel {
         }
         throw GeneratorError.modelFile(
             path: path, expected: "a VAE and a text encoder that fit its U-Net",
-            found: "none in the weights \(others), and no finished model of its training",
+            found: "none in the weights \(others) or in a final_checkpoint of its training",
             advice:
                 "Name the model that the training started from: --weights MODEL,official, or \(path),MODEL.")
     }
