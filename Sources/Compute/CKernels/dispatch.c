@@ -4,16 +4,37 @@
 #if defined(__x86_64__)
 #include <cpuid.h>
 
-int ck_best_tier(void) {
-    __builtin_cpu_init();
-    if (__builtin_cpu_supports("avx512f") && __builtin_cpu_supports("avx512vl") &&
-        __builtin_cpu_supports("avx512bw") && __builtin_cpu_supports("avx512dq")) {
-        return CK_AVX512;
+/* The processor is asked directly, because `__builtin_cpu_supports` finds no features on those of a vendor that it does not know. */
+typedef struct {
+    int tier;
+    int has_vnni;
+} processor;
+
+static int has_all(unsigned bits, unsigned wanted) { return (bits & wanted) == wanted; }
+
+static processor ask_processor(void) {
+    /* The bits of XCR0 say which registers the operating system saves. */
+    enum { SAVES_YMM = 0x06, SAVES_ZMM = 0xe6 };
+    const processor portable = {CK_PORTABLE, 0};
+    unsigned basic, extended, further, saved, unused;
+    if (!__get_cpuid(1, &unused, &unused, &basic, &unused) || !has_all(basic, bit_OSXSAVE | bit_AVX | bit_FMA)) return portable;
+    if (!__get_cpuid_count(7, 0, &unused, &extended, &further, &unused)) return portable;
+    __asm__("xgetbv" : "=a"(saved), "=d"(unused) : "c"(0));
+    if (!has_all(saved, SAVES_YMM) || !has_all(extended, bit_AVX2)) return portable;
+    if (!has_all(saved, SAVES_ZMM) || !has_all(extended, bit_AVX512F | bit_AVX512VL | bit_AVX512BW | bit_AVX512DQ)) {
+        return (processor){CK_AVX2, 0};
     }
-    return __builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma") ? CK_AVX2 : CK_PORTABLE;
+    return (processor){CK_AVX512, has_all(further, bit_AVX512VNNI)};
 }
 
-int ck_has_vnni(void) { return ck_best_tier() == CK_AVX512 && __builtin_cpu_supports("avx512vnni"); }
+/* Asking is slow in a virtual machine, so it is done once, when the program starts. */
+static processor this_processor;
+
+__attribute__((constructor)) static void find_processor(void) { this_processor = ask_processor(); }
+
+int ck_best_tier(void) { return this_processor.tier; }
+
+int ck_has_vnni(void) { return this_processor.has_vnni; }
 
 int ck_prefers_paired(void) {
     enum { ZEN_5 = 0x1a };
