@@ -13,6 +13,7 @@ struct StepProgressTests {
 
         func receive(_ progress: StepProgress) { reports.withLock { $0.append(progress) } }
         func receive(_ note: Note) {}
+        func receive(_ time: ScoringTime) {}
         func begin(_ stage: RunStage, total: Int, done: Int) {}
         func advance(_ stage: RunStage, done: Int) {}
         func step(_ stage: RunStage, unit: String, step: Int, of steps: Int) {}

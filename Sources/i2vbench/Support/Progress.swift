@@ -18,6 +18,7 @@ final class ProgressReporter: @unchecked Sendable {
     private var lastShown: ContinuousClock.Instant?
     private var lastDone: Int?
     private var barIsOnScreen = false
+    private var scoring = ScoringTime(secondsLeft: 0)
 
     /// - Parameter doneAtStart: units finished by an earlier run; they count as done, not into the speed.
     init(_ title: String, total: Int, doneAtStart: Int, isQuiet: Bool) {
@@ -62,6 +63,11 @@ final class ProgressReporter: @unchecked Sendable {
         }
     }
 
+    /// Includes the scoring of the counted videos in the time left.
+    func include(_ time: ScoringTime) {
+        lock.withLock { scoring = time }
+    }
+
     /// Prints a line of its own, above the bar where there is one.
     func log(_ line: String) {
         lock.withLock {
@@ -98,7 +104,8 @@ final class ProgressReporter: @unchecked Sendable {
     private func remainingSeconds(after work: Double) -> Double? {
         let ownWork = work - Double(doneAtStart)
         guard ownWork > 0 else { return nil }
-        return elapsedSeconds / ownWork * (Double(total) - work)
+        return scoring.totalSecondsLeft(
+            elapsed: elapsedSeconds, generated: ownWork, remaining: Double(total) - work)
     }
 
     /// Seconds between two lines, for programs that show the progress themselves, such as the Python package.
@@ -231,6 +238,8 @@ final class ConsoleObserver: NoteObserver {
     private let secondsOnCPU = Mutex(0.0)
     /// The longest that any test set has estimated for generating one video.
     private let secondsPerVideo = Mutex<Double?>(nil)
+    /// The estimate for scoring the current test set, which serves until its first video is scored.
+    private let estimatedScoring = Mutex(ScoringTime(secondsLeft: 0))
 
     /// Prints what will be done and how long it takes, once for each test set and its models.
     @Sendable func announce(_ plan: RunPlan, _ estimate: PlanEstimate, awaitsDownload: Bool) {
@@ -263,6 +272,7 @@ final class ConsoleObserver: NoteObserver {
     }
 
     func plan(_ plan: RunPlan, _ estimate: PlanEstimate) {
+        estimatedScoring.withLock { $0 = ScoringTime(secondsLeft: estimate.scoringSeconds ?? 0) }
         if let seconds = estimate.generationSeconds, estimate.missingVideos > 0 {
             secondsPerVideo.withLock { $0 = max($0 ?? 0, seconds / Double(estimate.missingVideos)) }
         }
@@ -286,6 +296,7 @@ final class ConsoleObserver: NoteObserver {
             let reporter =
                 state.generation?.reporter ?? messages.progress(title(stage), total: total, doneAtStart: done)
             if stage == .generate {
+                if state.generation == nil { reporter.include(estimatedScoring.withLock(\.self)) }
                 state.generation = Generation(reporter: reporter, total: total, done: done)
             }
             state.reporter = reporter
@@ -310,6 +321,10 @@ final class ConsoleObserver: NoteObserver {
     func receive(_ progress: StepProgress) {
         state.withLock { $0.currentVideos = CurrentVideos(progress: progress) }
         step(.generate, unit: progress.label, step: progress.step, of: progress.steps)
+    }
+
+    func receive(_ time: ScoringTime) {
+        state.withLock { $0.generation?.reporter.include(time) }
     }
 
     func note(_ text: String) { receive(Note(text)) }

@@ -170,6 +170,7 @@ package final class SignalWatch {
 package protocol NoteObserver: RunObserver {
     func receive(_ note: Note)
     func receive(_ progress: StepProgress)
+    func receive(_ time: ScoringTime)
 }
 
 extension RunObserver {

@@ -34,6 +34,7 @@ package final class SharedWork {
     /// The stage whose progress is shown while others go on at the same time.
     private var pinned: (stage: RunStage, done: Int)?
     private var told: Set<String> = []
+    private var scoringClock = ScoringClock()
 
     package init(
         _ store: Store, _ observer: any RunObserver, _ interruption: Interruption,
@@ -100,6 +101,7 @@ package final class SharedWork {
         turn.withLock(show)
         defer { if isShown { tell { $0.end(stage) } } }
         var waiting = Waiting(since: uptime())
+        var lastFinish = uptime()
         while !pending.isEmpty {
             var (held, left): ([Video], ArraySlice<Video>) = ([], pending[...])
             func advance(_ count: Int) {
@@ -139,7 +141,18 @@ package final class SharedWork {
             }
             try inLanes(lanes, next: next) { [self] open in
                 try releasing(open.map(\.video)) { try attempt(open) }
-                turn.withLock { advance(open.count) }
+                turn.withLock {
+                    if stage == .score {
+                        let now = uptime()
+                        let time = scoringClock.add(
+                            videos: open.count, seconds: now - lastFinish,
+                            unscored: total - finished - open.count,
+                            overlapsGeneration: pinned != nil)
+                        lastFinish = now
+                        (observer as? any NoteObserver)?.receive(time)
+                    }
+                    advance(open.count)
+                }
             }
             guard waits else { return held }
             if held.count == pending.count {

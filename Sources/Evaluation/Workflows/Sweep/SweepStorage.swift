@@ -130,6 +130,7 @@ final class SweepStorage: ResultStorage {
         func note(_ text: String) { observer.note(text) }
         func receive(_ note: Note) { observer.report(note) }
         func receive(_ progress: StepProgress) { observer.report(progress) }
+        func receive(_ time: ScoringTime) { (observer as? any NoteObserver)?.receive(time) }
         func detail(_ text: String) { observer.detail(text) }
         func end(_ stage: RunStage) { observer.end(stage) }
         func download(_ file: OfficialFile, _ event: DownloadEvent) { observer.download(file, event) }
