@@ -9,6 +9,8 @@
 #
 # Only the modules with numerical loops are optimised (see Package.swift). I2VBENCH_QUICK=0 optimises all of them, for the
 # packages or to find a loop that is in the wrong module; it compiles several times as long.
+#
+# I2VBENCH_INCREMENTAL=1 compiles the large modules file by file. That shortens the builds after an edit, but not the first one.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -26,7 +28,6 @@ products="$(swift build "${flags[@]}" --show-bin-path)"
 if [[ ${products##*/} == "$configuration" ]]; then
     system=native
     tests=(--product i2vbenchPackageTests)
-    export I2VBENCH_INCREMENTAL=1
 else
     system=swiftbuild
     tests=(--build-tests)

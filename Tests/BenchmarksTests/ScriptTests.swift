@@ -203,8 +203,11 @@ import Testing
     }
 
     /// Swift Build fails with the flags for incremental compilation, and makes no link to its products.
-    @Test(arguments: [("x86_64-unknown-linux-gnu/release", "1"), ("out/Products/Release-linux", "")])
-    func theBuildFollowsTheBuildSystem(products: String, incremental: String) throws {
+    @Test(arguments: [
+        ("x86_64-unknown-linux-gnu/release", "", ""), ("x86_64-unknown-linux-gnu/release", "1", "1"),
+        ("out/Products/Release-linux", "1", ""),
+    ])
+    func theBuildFollowsTheBuildSystem(products: String, asked: String, incremental: String) throws {
         let (folder, _) = try toolbox([
             "swift": """
             [[ $1 == build ]] || exit 0
@@ -215,7 +218,7 @@ import Testing
         ])
         let result = try ChildProcess.run(
             [try copyOfBuildScript(in: folder), "build", "release"],
-            environment: ["PATH": folder.path + ":/usr/bin:/bin"])
+            environment: ["PATH": folder.path + ":/usr/bin:/bin", "I2VBENCH_INCREMENTAL": asked])
         #expect(result.status == 0, "\(result.errors)")
         let program = folder.path + "/checkout/.build/release/i2vbench"
         #expect(try String(contentsOfFile: program, encoding: .utf8) == incremental)
