@@ -55,6 +55,18 @@ class ScoredTests(unittest.TestCase):
         self.assertEqual([row.frame for row in rows], list(range(1, len(rows) + 1)))
         self.assertAlmostEqual(1 - statistics.mean(row.value for row in rows) / 255, score.value)
 
+    def test_a_loaded_result_gets_its_tests_when_they_are_needed(self) -> None:
+        for steps in (1, 2):
+            shutil.copytree("videos", f"grid/steps{steps}")
+        scored = i2vbench.score("grid/steps{steps}/{category}/{sample}.mp4", metrics=[FLICKER], out="swept", per_video=True, progress=False)
+        loaded = i2vbench.load("swept")
+        self.assertEqual(loaded.video_scores(), scored.video_scores())
+        for key in ("comparisons", "planned_comparisons", "claims"):
+            self.assertTrue(loaded.to_dict()[key])
+            self.assertEqual(loaded.to_dict()[key], scored.to_dict()[key])
+        if pandas is not None:
+            self.assertEqual(list(loaded.contrasts()["factor"]), ["steps"])
+
     def test_a_result_without_a_report_has_its_scores_and_folder(self) -> None:
         result = i2vbench.score("videos", metrics=[FLICKER], out="bare", no_report=True, threads=1, progress=False)
         self.assertEqual(result.video_scores(), self.result.video_scores())

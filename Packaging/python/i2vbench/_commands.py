@@ -262,7 +262,7 @@ def _folder(run: Union[PathLike, Result]) -> str:
     if not isinstance(run, Result):
         return os.fspath(run)
     # A loaded run need not be the latest one of its folder.
-    return str(run.to_dict().get("run") or run.folder)
+    return str(run._record.get("run") or run.folder)
 
 
 def _result(words: Sequence[str], progress: bool) -> Result:

@@ -157,8 +157,9 @@ class Result:
     #: Whether all videos, real ones included, and all metrics could be used.
     is_complete: bool
 
-    def __init__(self, record: Mapping[str, Any], is_complete: bool = True) -> None:
+    def __init__(self, record: Mapping[str, Any], is_complete: bool = True, has_tests: bool = True) -> None:
         self.is_complete = is_complete
+        self._has_tests = has_tests
         self._record = dict(record)
         self.systems = _Systems(_systems(record))
         self.videos = record["videos"]
@@ -202,6 +203,11 @@ class Result:
 
     def to_dict(self) -> Dict[str, Any]:
         """What ``i2vbench … --json`` prints."""
+        if not self._has_tests:
+            # Tests take seconds for a large experiment, so `load` leaves them until they are needed.
+            whole = json.loads(execute(["show", "--summary", "--", self.reference], progress=False)[0])
+            self._record = {**whole, **self._record, "comparisons": whole["comparisons"]}
+            self._has_tests = True
         return dict(self._record)
 
     def to_pandas(self) -> Any:
@@ -231,7 +237,7 @@ class Result:
                 *map((contrast.get("interval") or {}).get, ("lower", "upper")),
                 contrast.get("page_verdict"),
             ]
-            for contrast in self._record.get("contrasts") or []
+            for contrast in self.to_dict().get("planned_comparisons") or []
         ]
         return importlib.import_module("pandas").DataFrame(rows, columns=[*keys, "lower", "upper", "page_verdict"])
 
@@ -271,7 +277,8 @@ class Result:
             has_database = ("report" in self._record or "folder" in self._record) and "bundle" not in self._record
             if not content["scores"] and has_database:
                 # Commands omit them by default, because a large run has hundreds of thousands.
-                content = json.loads(execute(["show", "--json", "--", self.reference], progress=False)[0])["content"]
+                scores = json.loads(execute(["show", "--scores", "--", self.reference], progress=False)[0])
+                content = {**content, "scores": scores}
             self._video_scores = _video_scores(content)
         return list(self._video_scores)
 

@@ -23,7 +23,7 @@ class SweepResult(Mapping[str, Result]):
     """The results of a sweep by test set, in the plan's order: ``results["ucf-101"]`` is a :class:`Result`."""
 
     def __init__(self, results: Sequence[Result]) -> None:
-        records = [result.to_dict() for result in results]
+        records = [result._record for result in results]
         self._results = {record.get("suite_name") or result.folder.name: result for record, result in zip(records, results)}
         #: ``"current"``, ``"outdated"``, ``"unfinished"`` or ``"not run"`` for every suite of the plan, selected or not.
         self.statuses: dict[str, str] = {
@@ -46,7 +46,7 @@ class SweepResult(Mapping[str, Result]):
         """The results folder, with the report of the whole sweep."""
         first = next(iter(self.values()))
         # The bundle of a sweep with one test set has no subfolder.
-        is_flat = first.to_dict().get("bundle") and not self.statuses
+        is_flat = first._record.get("bundle") and not self.statuses
         return first.folder if is_flat else first.folder.parent
 
     def __fspath__(self) -> str:
@@ -182,15 +182,15 @@ def _current_runs(folder: PathLike) -> dict[str, dict[str, Any]]:
 def _load(reference: str, listed: Mapping[str, Any] | None = None) -> Result:
     """Loads a run. ``listed`` is its entry in ``i2vbench runs``, which knows the other test sets and unmerged shards."""
     # The program would take a folder that is named like a number for the number of a run.
-    output, _ = execute(["show", "--summary", "--", os.path.abspath(reference)], progress=False)
+    output, _ = execute(["show", "--summary", "--without-tests", "--", os.path.abspath(reference)], progress=False)
     record = json.loads(output)
     if listed is not None:
         record.update({key: listed[key] for key in ("suite_status", "suite_statuses")})
-    return _result(record, stacklevel=4)
+    return _result(record, stacklevel=4, has_tests=False)
 
 
-def _result(record: Mapping[str, Any], stacklevel: int = 3) -> Result:
+def _result(record: Mapping[str, Any], stacklevel: int = 3, has_tests: bool = True) -> Result:
     is_outdated = record.get("suite_status") == "outdated"
     if is_outdated:
         warnings.warn(f"the results of {record['suite_name']} are outdated; run its plan again", stacklevel=stacklevel)
-    return Result(record, is_complete=record["state"] == "finished" and not is_outdated)
+    return Result(record, is_complete=record["state"] == "finished" and not is_outdated, has_tests=has_tests)

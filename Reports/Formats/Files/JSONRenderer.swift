@@ -61,21 +61,16 @@ package struct JSONRenderer: Sendable {
         private enum CodingKeys: String, CodingKey { case method, resamples, level, seed }
     }
 
-    /// Everything but the values of single videos.
-    ///
-    /// - Parameter page: that of the report, if it is built already.
-    package func summary(of report: Report, page: FirstPage? = nil) -> Record {
+    /// The means and descriptions of a report, without its tests and without the values of single videos.
+    package func values(of report: Report) -> Record {
         let ranking = report.ranking?.variants
-        let planned = report.comparisons.contrasts
-        let removals = planned.filter { $0.step.component != nil }
-        let effects = report.comparisons.effects
         let defects = report.aggregates.defects.found
         var short = report.content
-        (short.scores, short.curves) = ([], [])
+        short.scores = []
+        short.curves = []
         short.timelines = []
         return Record(
-            content: short, earlyStopping: EarlyStopping(report), aggregates: report.aggregates.all,
-            comparisons: report.comparisons.all,
+            content: short, aggregates: report.aggregates.all, comparisons: [],
             meanCurves: report.curves, correlations: report.correlations, seedScatter: report.seedScatter,
             events: report.events, worstCases: report.worstVideos.isEmpty ? nil : report.worstVideos,
             drift: report.drifts.isEmpty ? nil : report.drifts,
@@ -86,9 +81,24 @@ package struct JSONRenderer: Sendable {
             vbenchTotals: report.totals.isEmpty ? nil : report.totals,
             vbenchScores: report.vbenchScores.isEmpty ? nil : report.vbenchScores,
             factors: report.design.factors.isEmpty ? nil : report.design.records,
-            plannedComparisons: planned.isEmpty ? nil : planned, contrasts: removals.isEmpty ? nil : removals,
-            effects: effects.isEmpty ? nil : effects,
-            claims: (page ?? FirstPage(report)).claims, defects: defects.isEmpty ? nil : defects)
+            defects: defects.isEmpty ? nil : defects)
+    }
+
+    /// Everything but the values of single videos.
+    ///
+    /// - Parameter page: that of the report, if it is built already.
+    package func summary(of report: Report, page: FirstPage? = nil) -> Record {
+        let planned = report.comparisons.contrasts
+        let removals = planned.filter { $0.step.component != nil }
+        let effects = report.comparisons.effects
+        var record = values(of: report)
+        record.earlyStopping = EarlyStopping(report)
+        record.comparisons = report.comparisons.all
+        record.plannedComparisons = planned.isEmpty ? nil : planned
+        record.contrasts = removals.isEmpty ? nil : removals
+        record.effects = effects.isEmpty ? nil : effects
+        record.claims = (page ?? FirstPage(report)).claims
+        return record
     }
 
     package func render(_ report: Report, page: FirstPage? = nil) throws -> String {

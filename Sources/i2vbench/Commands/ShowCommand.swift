@@ -34,9 +34,19 @@ struct ShowCommand: ExampleCommand {
     @Flag(help: "Print only the per-frame values of all metrics, as CSV.")
     var perFrame = false
 
-    /// For the Python package, whose own SQLite may be too old to open the database.
+    // The Python package reads through these flags, because its own SQLite may be too old to open the database.
+
+    /// Prints the values of frames and clips behind each score.
     @Flag(help: .private)
     var scoreParts = false
+
+    /// Prints the list `content.scores` of `--json` alone.
+    @Flag(help: .private)
+    var scores = false
+
+    /// Leaves the tests out of `--summary`.
+    @Flag(help: .private)
+    var withoutTests = false
 
     func validate() throws {
         if perFrame, json || summary || perVideo {
@@ -45,7 +55,7 @@ struct ShowCommand: ExampleCommand {
     }
 
     func run() throws {
-        let isText = !(scoreParts || perFrame || json || summary)
+        let isText = !(scoreParts || scores || perFrame || json || summary)
         let experiments = isText ? reference.experiments : [reference]
         for (index, experiment) in experiments.enumerated() {
             if experiments.count > 1 { print("\(index == 0 ? "" : "\n")\(experiment.path ?? "")\n") }
@@ -60,6 +70,7 @@ struct ShowCommand: ExampleCommand {
             for record in try run.store.partRecords(run: run.id) { print(record) }
             return
         }
+        if scores { return print(try jsonText(results.leadingRun.report().plainScores)) }
         if perFrame { return try printFrames(of: results) }
         if json || summary { return try printJSON(of: results) }
         var texts = try results.runs.map { found in
@@ -95,7 +106,8 @@ struct ShowCommand: ExampleCommand {
             PathKind(at: results.store.path) == nil
             ? results.folder.relativePath + "/store.sqlite" : results.store.path
         let records = try zip(results.runs, reports).map { found, report in
-            var result = JSONResult(report, folder: found.destination, perVideo: perVideo || !summary)
+            var result = JSONResult(
+                report, folder: found.destination, perVideo: perVideo || !summary, withTests: !withoutTests)
             if !summary { result.summary = [:] }
             result.summary["run"] = "\(file):\(found.id)"
             result.summary["state"] = try found.store.run(found.id).state.rawValue

@@ -10,9 +10,9 @@ struct JSONResult: Encodable {
     private var record: JSONRenderer.Record
 
     /// - Parameter folder: where the report is; nil if none was written.
-    init(_ report: Report, folder: URL?, perVideo: Bool) {
+    init(_ report: Report, folder: URL?, perVideo: Bool, withTests: Bool = true) {
         summary = report.summary(folder: folder)
-        record = JSONRenderer().summary(of: report)
+        record = withTests ? JSONRenderer().summary(of: report) : JSONRenderer().values(of: report)
         if perVideo {
             (record.content.scores, record.content.curves) = (report.content.scores, report.content.curves)
         }

@@ -242,7 +242,8 @@ package struct StoredRun {
         let twins = areFinished && plan.files != nil ? try equalVideos : []
         var content = ReportContent(
             title: testSet.title, testSet: testSet, variants: rows,
-            metrics: plan.metrics.map(info), scores: runVideos.expected.flatMap(scores(of:)),
+            metrics: plan.metrics.map(info),
+            scores: runVideos.expected.flatMap { scores(of: $0, withConditions: true) },
             setValues: setValues, setGaps: setGaps, reference: plan.hashed.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
@@ -280,8 +281,13 @@ package struct StoredRun {
 }
 
 extension StoredRun {
+    /// The scores of all videos, without the conditions that tests need. That is much quicker than a report.
+    package var plainScores: [ReportContent.Score] {
+        runVideos.expected.flatMap { scores(of: $0, withConditions: false) }
+    }
+
     /// The values of a video, or why it has none. A metric of sets has none of single videos.
-    private func scores(of video: RunVideo) -> [ReportContent.Score] {
+    private func scores(of video: RunVideo, withConditions: Bool) -> [ReportContent.Score] {
         let key = key(video)
         return plan.metrics.compactMap { metric in
             let found = scores[video.id]?.first { $0.metric == metric.id }
@@ -293,7 +299,7 @@ extension StoredRun {
             let terms = metric.terms == nil ? metric.isRate == true ? 1 : nil : score.terms
             var result = ReportContent.Score(
                 video: key, metric: metric.id, value: score.value, terms: terms)
-            result.conditions = conditions(of: metric, video)
+            if withConditions { result.conditions = conditions(of: metric, video) }
             // A custom metric may have a part of the same name with another meaning.
             if metric.program == nil, let file = video.file {
                 let reduced = frameSelection(of: video).reduction?.result
