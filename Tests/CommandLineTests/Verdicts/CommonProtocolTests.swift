@@ -137,6 +137,16 @@ struct CommonProtocolTests {
         #expect(try footage.results("\(score) \(common)").outcome() == better)
     }
 
+    /// This flicker costs less than the automatic margin, and more than the given one.
+    @Test func resamplingExplainsADifferenceWithinTheMargin() throws {
+        let footage = try Footage()
+        try footage.write("a", .init(rate: 16, flicker: 1.5))
+        try footage.write("b", .init(rate: 24))
+        let command = "\(score) \(common) --margin 0.01"
+        #expect(try footage.results(command).outcome() == withheld)
+        #expect(try footage.results("\(command) --allow resampling").outcome() == "b")
+    }
+
     @Test(arguments: [(24.0, "equivalent"), (25.0, withheld)])
     func unevenStepsCostTheVerdictOnSmoothness(rate: Double, outcome: String) throws {
         let footage = try Footage()

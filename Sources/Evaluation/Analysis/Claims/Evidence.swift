@@ -146,7 +146,7 @@ package final class Evidence: Sendable {
 
         // Verdicts on motion are “higher” and “lower”.
         let metric = metric.withNeutralMotion
-        let confounds = confounds(of: contrast, in: metric)
+        let confounds = search.confounds(of: contrast, in: metric)
         // Scores against different cuts of the reference videos are different quantities.
         var answer = confounds.contains { $0.kind == .cut } ? nil : measure(contrast, in: metric)
         answer = answer?.screened(by: confounds, in: metric, allowed: allowed) {
@@ -171,8 +171,12 @@ package final class Evidence: Sendable {
         return test.completed(by: columns(of: contrast, in: metric).assessment(method))
     }
 
+    /// Nearly every pair under the common protocol differs in resampling, so that counts only where it has cost the verdict.
     func confounds(of contrast: VariantContrast, in metric: MetricInfo) -> [Confound] {
-        search.confounds(of: contrast, in: metric)
+        search.confounds(of: contrast, in: metric).filter { confound in
+            confound.kind != .resampling
+                || test(contrast, in: metric)?.notTested?.causes?.contains(.resampling) == true
+        }
     }
 
     /// The pairs of selected variants that have confounds in a metric.

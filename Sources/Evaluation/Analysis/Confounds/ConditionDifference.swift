@@ -7,6 +7,9 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
         // The format of the videos.
         case length, size, rate, compression
 
+        /// `--protocol common` has read the videos in different steps, or has scaled them differently.
+        case resampling
+
         /// Its values are the extents of the defect.
         indirect case defect(any Defect)
 
@@ -14,7 +17,7 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
         package static let recorded: [Kind] = [
             .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .length, .size,
             .rate,
-            .compression, .bars,
+            .compression, .resampling, .bars,
         ]
 
         /// The name in `--allow` and in JSON.
@@ -33,6 +36,7 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
             case .size: "size"
             case .rate: "rate"
             case .compression: "compression"
+            case .resampling: "resampling"
             case .defect(let defect): defect.id
             }
         }
@@ -56,6 +60,7 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
             case .length: "video length"
             case .size: "frame size"
             case .rate: "frame rate"
+            case .resampling: "their original rate or size, which can explain a difference within the margin"
             case .crop, .prompts, .labels, .compression: rawValue
             case .defect(let defect): defect.title
             }
@@ -64,8 +69,8 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
         /// Some values in words, such as `8 and 24 fps`; nil if they say nothing to a reader.
         func text(ofValues values: [String], last word: String = "and") -> String? {
             switch self {
-            case .images, .reference, .defect: nil
-            case .weights: Phrase.list(values.map { "\($0.prefix(12))…" }, last: word)
+            case .images, .reference, .resampling, .defect: nil
+            case .weights: Phrase.list(values.map { $0.count > 12 ? "\($0.prefix(12))…" : $0 }, last: word)
             case .length: Phrase.list(values, last: word) + " frames"
             case .prompts, .labels: Phrase.list(values.map { "“\($0.prefix(40))”" }, last: word)
             case .rate: Phrase.list(values, last: word) + " fps"

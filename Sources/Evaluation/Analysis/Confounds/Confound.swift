@@ -23,6 +23,9 @@ package struct Confound: Sendable, Hashable {
     /// Whether it touches at most half of the samples. If it was found in more, it may well have been missed in the others.
     var touchesFewSamples: Bool { !samples.isEmpty && 2 * samples.count <= sharedSamples }
 
+    /// Whether result files list it even if it has cost no verdict.
+    fileprivate var isAlwaysListed: Bool { !touchesFewSamples && kind != .resampling }
+
     func touches(_ sample: String) -> Bool { samples.isEmpty || samples.contains(sample) }
 
     var reversed: Confound {
@@ -101,7 +104,8 @@ extension ConditionDifference {
         case .rate, .defect: return side { $0.numbers.first ?? 0 }
         case .length, .size: return side { -$0.numbers.reduce(1, *) }
         case .compression: return side { PixelEncoding.loss($0.value) }
-        case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut: return nil
+        case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .resampling:
+            return nil
         }
     }
 }
@@ -159,7 +163,7 @@ extension Assessment {
         }
 
         var result = self
-        let listed = confounds.filter { !$0.touchesFewSamples || open.contains($0) }.map(\.difference)
+        let listed = confounds.filter { $0.isAlwaysListed || open.contains($0) }.map(\.difference)
         result.differences = listed.isEmpty ? nil : listed.uniqued(by: \.kind)
         if !open.isEmpty { result.withhold(because: open.map(\.kind).uniqued()) }
         return result
@@ -171,6 +175,7 @@ extension Assessment {
         switch effect {
         case .none: return false
         case .distorts: return true
+        case .withinMargin: return verdict.isDifference && metric.size(of: self) < 1
         case .slight: return metric.size(of: self) <= ConditionDifference.Effect.slightBound
         case .flatters, .handicaps:
             guard let winner = winners[verdict], let suspect = confound.suspect else { return true }

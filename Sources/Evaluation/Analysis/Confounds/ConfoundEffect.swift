@@ -2,6 +2,8 @@ extension ConditionDifference {
     /// What a difference does to the score of the `Confound.suspect`.
     package enum Effect: Sendable {
         case none
+        /// It moves the score by less than the metric's automatic margin, so it explains no equivalence.
+        case withinMargin
         /// It moves the score by at most `slightBound` of the metric's automatic margins.
         case slight
         case flatters
@@ -25,6 +27,7 @@ extension ConditionDifference {
         case .size: return effectOfSize(on: reading)
         case .length: return effectOfLength(on: reading)
         case .compression: return effectOfCompression(on: reading)
+        case .resampling: return .withinMargin
         }
     }
 

@@ -46,6 +46,7 @@ package struct Doubt: Sendable, Hashable {
             case _ where kind.isFormat: "score the models together with --protocol common"
             case .defect: found?.remedy
             case .compression: Self.remedy(forCompression: difference, of: suspect, other: other)
+            case .resampling: "accept the difference with --allow resampling"
             case .cut: "compare videos of one size, length and stride"
             default:
                 "score both with the same inputs and options, or accept the difference with --allow \(kind.rawValue)"
@@ -120,7 +121,9 @@ extension Doubt {
                 let isReversed = confound.suspect == .baseline
                 let difference = isReversed ? confound.difference.reversed : confound.difference
                 let sides = isReversed ? groups.reversed() : groups
-                let affected = metrics.filter { ![.none, .slight].contains(difference.effect(on: $0)) }
+                let affected = metrics.filter {
+                    ![.none, .withinMargin, .slight].contains(difference.effect(on: $0))
+                }
                 for suspect in sides[0] {
                     let other = sides[1].first {
                         suspect.sharesProtocol(with: $0)

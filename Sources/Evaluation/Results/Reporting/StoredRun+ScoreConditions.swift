@@ -33,6 +33,7 @@ extension StoredRun {
         if let reduction = selection.reduction, metric.isBiased(byUnevenness: reduction.unevenness) {
             conditions.unevenStep = reduction.step
         }
+        conditions.values[.resampling] = selection.reduction?.resamplingText
         conditions.cut = cut(of: metric, variantIndex: video.variantIndex)
         // The cut says at which pace the reference was read, whether an option has stated it or not.
         var timing = selection
@@ -249,6 +250,14 @@ extension FrameSelection {
         selection.referenceCrop = referenceCrop
         selection.referenceFit = referenceFit
         return selection.isDefault ? nil : selection.text
+    }
+}
+
+extension FrameReduction {
+    /// Equal for two videos that were read in the same steps and scaled alike.
+    fileprivate var resamplingText: String {
+        let scale = Double(result.width) / Double(window.width)
+        return "steps of \(NumberFormat.short(step)) frames, scaled to \(Int((100 * scale).rounded())) %"
     }
 }
 
