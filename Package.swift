@@ -22,9 +22,9 @@ let optimised =
 let modulesWithLoops: Set = [
     "DemoClips", "Files", "Hashing", "KernelCases", "Media", "Statistics", "Tensor", "Tokenizers",
 ]
-/// The large modules that change most often are compiled file by file, so that an edit compiles only the files that it affects.
-/// From scratch that is slower than a whole module, and more so with many small batches. Swift Build fails with these flags, so
-/// scripts/swift.sh sets `I2VBENCH_INCREMENTAL=1` only for the native build system.
+/// With `I2VBENCH_INCREMENTAL=1`, the large modules that change most often are compiled file by file, so that an edit compiles only
+/// the files that it affects. From scratch that is slower than a whole module, and more so with many small batches. Swift Build
+/// fails with these flags, so scripts/swift.sh removes the variable for it.
 let incrementalFlags = quick(
     "-no-whole-module-optimization", "-enable-batch-mode", "-incremental", "-driver-batch-size-limit", "100")
 let incremental = Context.environment["I2VBENCH_INCREMENTAL"] == "1" ? incrementalFlags : []
@@ -259,7 +259,7 @@ let package = Package(
             ], path: "Benchmarks/Performance",
             exclude: [
                 "broken_models.py", "compare_builds.py", "compare_engines.py", "compare_estimates.py",
-                "compare_loop.py", "compare_score.py",
+                "compare_loop.py", "compare_main_metrics.py", "python_scoring.py",
                 "compare_torch.py", "defect_effects.py", "detect_events.py", "host_work", "requirements.txt",
                 "requirements-engines.txt",
                 "requirements-libraries.txt", "sleeping_model.py", "torch_reference",

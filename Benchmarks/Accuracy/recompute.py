@@ -28,12 +28,12 @@ Samples = tuple[Sample, ...]
 
 
 def videos(samples: Samples) -> list[dimensions.Video]:
-    return [dimensions.Video(sample.video, sample.prompt, object="", scene="") for sample in samples]
+    return [dimensions.Video(sample.video, sample.prompt) for sample in samples]
 
 
 def dimension(name: str, network: object, samples: Samples) -> list[float]:
     """Runs one of VBench's protocols from torch_reference with the given network."""
-    score = dimensions.DIMENSIONS[name](lambda *_: network, as_released=True)
+    score = dimensions.DIMENSIONS[name](lambda *_: network)
     return [score(video) for video in videos(samples)]
 
 

@@ -1,4 +1,4 @@
-"""The two tokenizers, for plain English: what the timed prompts and tags need."""
+"""CLIP's tokenizer, for the plain English of the timed prompts."""
 
 import gzip
 import re
@@ -45,24 +45,4 @@ class BytePairs:
     def __call__(self, text: str, length: int) -> list:
         found = re.findall(r"'s|'t|'re|'ve|'m|'ll|'d|[a-z]+|[0-9]|[^\sa-z0-9]+", " ".join(text.lower().split()))
         ids = [49406, *(self.ids[piece] for word in found for piece in self.pieces(word))][: length - 1] + [49407]
-        return ids + [0] * (length - len(ids))
-
-
-class WordPieces:
-    """BERT's tokenizer."""
-
-    def __init__(self):
-        self.ids = {word: number for number, word in enumerate(lines("bert-base-uncased.txt.gz"))}
-
-    def pieces(self, word: str):
-        start = 0
-        while start < len(word):
-            prefix = "##" if start else ""
-            end = next(end for end in range(len(word), start, -1) if prefix + word[start:end] in self.ids)
-            yield self.ids[prefix + word[start:end]]
-            start = end
-
-    def __call__(self, text: str, length: int) -> list:
-        words = re.findall(r"\w+|[^\w\s]", text.lower())
-        ids = [101, *(piece for word in words for piece in self.pieces(word))][: length - 1] + [102]
         return ids + [0] * (length - len(ids))
