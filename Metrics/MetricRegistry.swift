@@ -61,7 +61,8 @@ package enum MetricRegistry {
     ]
 
     /// All metrics; set metrics come last.
-    package static var all: [any Metric] { perVideo + sets }
+    package static let all: [any Metric] = perVideo + sets
+    private static let allIDs = all.map(\.descriptor.id)
 
     /// What stands in for distribution metrics in runs that stop early. No list or group has them, but their ids are known.
     package static let standIns: [any SetMetric] = sets.compactMap(UnpairedKernelMetric.init)
@@ -88,8 +89,10 @@ package enum MetricRegistry {
     /// Ids of the metrics with this name: an id, a group, `all` (see `special`), or a prefix of ids (`isim` for `isim_…`, `fvd` for
     /// `fvd@…`), or a title that tables print, such as `IS`. Letter case does not matter. Empty if there are none.
     package static func ids(named name: String) -> [String] {
+        // Spellings ignore signs, so `+psnr` would otherwise be read as `psnr`, and replace the metrics that it should add to.
+        guard !hasSign(name) else { return [] }
         let id = name.lowercased()
-        let known = all.map(\.descriptor.id)
+        let known = allIDs
         if byID[id] != nil { return [id] }
         if let group = groups.first(where: { $0.key == id }) { return group.value }
         if id == "all" { return known.filter { !Self.special.contains($0) } }
@@ -106,7 +109,19 @@ package enum MetricRegistry {
     /// Whether a name stands for a group of metrics rather than for particular ones.
     package static func isGroup(_ name: String) -> Bool {
         let id = name.lowercased()
-        return id == "all" || groups.contains { $0.key == id }
+        return id == "all" || id == defaultGroup || groups.contains { $0.key == id }
+    }
+
+    /// The name that stands for the default metrics of the test set in a list of metrics.
+    package static let defaultGroup = "default"
+
+    private static func hasSign(_ name: String) -> Bool { name.hasPrefix("+") || name.hasPrefix("-") }
+
+    /// What to write instead of a name such as `+psnr`; nil for a name without a sign.
+    package static func advice(onSignIn name: String) -> String? {
+        guard hasSign(name) else { return nil }
+        guard name.hasPrefix("+") else { return "To leave a metric out, list the others." }
+        return "To add to the default metrics, write \(defaultGroup),\(name.dropFirst())"
     }
 
     /// What the field calls metrics, beside their titles.
@@ -152,7 +167,7 @@ package enum MetricRegistry {
     /// - Throws: `MetricError.unknownMetric` listing the known ids.
     package static func metric(_ id: String) throws -> any Metric {
         guard let found = byID[id] else {
-            throw MetricError.unknownMetric(id: id, known: all.map(\.descriptor.id))
+            throw MetricError.unknownMetric(id: id, known: allIDs)
         }
         return found
     }

@@ -22,6 +22,7 @@ from program import Program, step
 WORK = Path(__file__).resolve().parents[2] / ".build/accuracy/last"
 TEST_SET = WORK / "clips"
 RESULTS = WORK / "results"
+RESULTS_IN_INT16 = WORK / "results-int16"
 DEFAULT_SAMPLES = 4
 
 
@@ -82,7 +83,8 @@ def compare(metrics: list[Metric], files: weights.Files) -> list[Comparison]:
     with step(f"Recomputing in Python, N = {len(samples)}"), torch.no_grad():
         for metric in metrics:
             values = metric.recompute(samples, *(files[network] for network in metric.networks))
-            comparisons.append(Comparison(metric, sweep.reported(RESULTS, metric), by_subject(values, samples)))
+            in_int16 = sweep.reported(RESULTS_IN_INT16, metric)
+            comparisons.append(Comparison(metric, sweep.reported(RESULTS, metric), in_int16, by_subject(values, samples)))
     return comparisons
 
 
@@ -140,7 +142,10 @@ def check(options: argparse.Namespace) -> bool:
     obstacles = {metric: reason for metric in wanted if (reason := obstacle(metric, files, test_clips))}
     possible = [metric for metric in wanted if metric not in obstacles]
     if not options.recheck:
-        sweep.run(program, TEST_SET, RESULTS, possible, own_files, torch.get_num_threads())
+        sweep.run(program, TEST_SET, RESULTS, possible, own_files, "fp32")
+        # The copy has the videos, and the scores of the metrics that never compute in int16.
+        shutil.copytree(RESULTS, RESULTS_IN_INT16)
+        sweep.run(program, TEST_SET, RESULTS_IN_INT16, possible, own_files, "int16")
     return conclude(compare(possible, files), obstacles, files)
 
 

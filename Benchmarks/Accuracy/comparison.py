@@ -9,6 +9,9 @@ from metrics import PORT, Metric
 from sweep import OVERALL, STORED, Reported
 from weights import Files
 
+# How many times wider the tolerance is for scores in int16.
+INT16_FACTOR = 100
+
 
 def by_subject(values: list[float] | float, samples: tuple[Sample, ...]) -> dict[str, float]:
     """Returns the value of each video, each category and the whole set. A mean alone could hide swapped videos."""
@@ -25,12 +28,19 @@ def by_subject(values: list[float] | float, samples: tuple[Sample, ...]) -> dict
 class Comparison:
     metric: Metric
     reported: Reported
+    in_int16: Reported
     expected: dict[str, float]
 
     def difference(self, subject: str) -> float:
         difference = self.metric.tolerance.difference(self.reported.value(subject), self.expected[subject])
         # NaN is never larger than a tolerance, so a missing value would pass.
         return math.inf if math.isnan(difference) else difference
+
+    @property
+    def difference_in_int16(self) -> float:
+        """The largest of any video, any category and the whole set; infinite if a value is missing."""
+        differences = [self.metric.tolerance.difference(self.in_int16.value(subject), value) for subject, value in self.expected.items()]
+        return math.inf if any(map(math.isnan, differences)) else max(differences)
 
     @property
     def worst_subject(self) -> str:
@@ -43,6 +53,8 @@ class Comparison:
             return f"i2vbench has no value for {subject}"
         if self.difference(subject) > self.metric.tolerance.limit:
             return f"for {subject}, i2vbench has {self.reported.value(subject):.9g} and Python {self.expected[subject]:.9g}"
+        if self.difference_in_int16 > INT16_FACTOR * self.metric.tolerance.limit:
+            return f"in int16, a value differs from Python's by {self.difference_in_int16:.1e}"
         printed = self.reported.printed
         if printed is None:
             return "the table in report.md has no value"
@@ -71,9 +83,11 @@ class Comparison:
             origin = f"{label}: {files[networks[0]].name}"
         return [
             self.metric.title,
-            f"{self.reported.value(OVERALL):#.8g}",
             f"{self.expected[OVERALL]:#.8g}",
+            f"{self.reported.value(OVERALL):#.8g}",
             f"{self.difference(self.worst_subject):.1e}",
+            f"{self.in_int16.value(OVERALL):#.8g}",
+            f"{self.difference_in_int16:.1e}",
             str(self.metric.tolerance),
             "DIFFERS" if self.mismatch else "agrees",
             self.metric.library,
@@ -82,11 +96,12 @@ class Comparison:
 
 
 def print_table(comparisons: list[Comparison], files: Files) -> None:
-    rows = [["metric", "i2vbench", "Python", "difference", "tolerance", "result", "library", "weights"]]
+    rows = [["metric", "Python", "fp32", "difference", "int16", "difference", "tolerance", "result", "library", "weights"]]
     rows += [comparison.cells(files) for comparison in comparisons]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
         print("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip())
     print("\nThe difference is the largest of any video, any category and the whole set.")
+    print(f"The tolerance is that of fp32. That of int16, the default on x86-64, is {INT16_FACTOR} times as wide.")
     if any(comparison.metric.library == PORT for comparison in comparisons):
         print("Our port is the PyTorch code in Benchmarks/Performance/torch_reference, for networks that no usual library has.")

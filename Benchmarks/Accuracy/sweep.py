@@ -8,6 +8,7 @@ from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 
+import torch
 from metrics import Metric
 from program import Program
 from weights import Files
@@ -31,12 +32,13 @@ class Reported:
         return self.values.get(subject, math.nan)
 
 
-def run(program: Program, test_set: Path, results: Path, metrics: list[Metric], own_files: Files, threads: int) -> None:
+def run(program: Program, test_set: Path, results: Path, metrics: list[Metric], own_files: Files, precision: str) -> None:
     arguments = ["sweep", test_set, "--out", results, "--generator-weights", "small", "--fps", FRAME_RATE]
-    arguments += ["--metrics", ",".join(metric.id for metric in metrics), "--threads", threads]
+    arguments += ["--metric-precision", precision]
+    arguments += ["--metrics", ",".join(metric.id for metric in metrics), "--threads", torch.get_num_threads()]
     arguments += ["--weights", ",".join([*map(str, own_files.values()), "official"]), "--offline"]
     # After a partial failure, the comparison names the values that are missing.
-    program.run("Running the sweep", arguments, tolerated=(2,))
+    program.run(f"Running the sweep in {precision}", arguments, tolerated=(2,))
 
 
 def generated_videos(results: Path) -> dict[str, Path]:

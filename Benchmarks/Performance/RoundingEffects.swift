@@ -11,7 +11,7 @@ struct Int16Effects: ParsableCommand {
 
     @OptionGroup var effects: RoundingEffects
 
-    func run() throws { try effects.printTable { $0.precision = .int16 } }
+    func run() throws { try effects.printTable { $0.metricPrecision = .int16 } }
 }
 
 /// How much scores change when their networks compute in less than fp32.
@@ -29,7 +29,7 @@ struct RoundingEffects: ParsableArguments {
     var weights: String?
 
     func printTable(rounding: (inout Compute) -> Void) throws {
-        let exact = try results { _ in }
+        let exact = try results { $0.metricPrecision = .float32 }
         let rounded = try results(rounding)
         for check in rounded.provenance.deviceChecks ?? [] where check.difference != nil {
             print("\(check.network) differs from the CPU by \(check.differenceText)")

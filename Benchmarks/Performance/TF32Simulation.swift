@@ -3,7 +3,7 @@ import ArgumentParser
 import Foundation
 import Tensor
 
-/// Measures what decides the list in `TensorCores`.
+/// Measures what decides the list in `NetworkPrecision`.
 struct TF32Simulation: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "tf32",

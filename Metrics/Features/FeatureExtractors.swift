@@ -256,6 +256,12 @@ package final class FeatureExtractors: Sendable {
     /// Weights that cannot be chosen fail when they are opened; estimates assume the published size for them.
     private func size(of entry: Entry) -> ExtractorSize { (try? weights(of: entry))?.size ?? .published }
 
+    /// Decides the precision of the network with this id.
+    package func precision(of network: String) -> NetworkPrecision {
+        let entry = networks.first { $0.registration.id == network }
+        return NetworkPrecision(of: network, size: entry.map(size(of:)) ?? .published)
+    }
+
     /// Frees the memory of all networks. They are loaded again when they are next needed.
     package func unload() {
         for network in networks { network.loaded.release() }
@@ -343,11 +349,12 @@ package final class FeatureExtractors: Sendable {
                     ? SubsetAccumulator(keys.sorted(), of: video, by: extractor)
                     : extractor.begin(keys.sorted(), of: video)
                 return VideoFeatureAccumulator.Part(
-                    network: network, keys: keys, memory: extractor.memory(for: video),
-                    work: .success(accumulator))
+                    network: network, precision: precision(of: network), keys: keys,
+                    memory: extractor.memory(for: video), work: .success(accumulator))
             } catch let error as MetricError {
                 return VideoFeatureAccumulator.Part(
-                    network: network, keys: keys, memory: 0, work: .failure(error))
+                    network: network, precision: precision(of: network), keys: keys, memory: 0,
+                    work: .failure(error))
             }
         }
         let place = room.place(for: parts.reduce(0) { $0 + $1.memory })
@@ -376,7 +383,7 @@ package final class FeatureExtractors: Sendable {
         guard !key.isText else { throw MetricError.unknownFeature(key: key) }
         let metadata = VideoMetadata(width: image.width, height: image.height, frames: 1, framesPerSecond: 1)
         let accumulator = try extractor(key).begin([key], of: metadata)
-        let features = try TensorCores.run(key.extractor) {
+        let features = try precision(of: key.extractor).run {
             try accumulator.append([image])
             return try accumulator.finish()
         }
@@ -387,7 +394,8 @@ package final class FeatureExtractors: Sendable {
     /// The feature of a prompt, `[1, D]`.
     package func feature(_ key: FeatureKey, ofPrompt prompt: String) throws -> Tensor {
         guard key.isText else { throw MetricError.unknownFeature(key: key) }
-        return try extractor(key).feature(key, ofPrompt: prompt)
+        let extractor = try extractor(key)
+        return try precision(of: key.extractor).runOnText { try extractor.feature(key, ofPrompt: prompt) }
     }
 
     private func network(of key: FeatureKey) throws -> Entry {
@@ -435,6 +443,7 @@ package final class VideoFeatureAccumulator {
 
     struct Part {
         let network: String
+        let precision: NetworkPrecision
         let keys: [FeatureKey]
         /// Bytes.
         let memory: Int
@@ -499,7 +508,7 @@ package final class VideoFeatureAccumulator {
         part.work.flatMap { accumulator in
             let start = ContinuousClock.now
             defer { result.seconds[part.network, default: 0] += (ContinuousClock.now - start) / .seconds(1) }
-            return TensorCores.run(part.network) { Swift.Result { try body(accumulator) } }
+            return part.precision.run { Swift.Result { try body(accumulator) } }
         }
     }
 }

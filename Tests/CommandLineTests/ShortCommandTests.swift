@@ -132,6 +132,42 @@ struct ShortCommandTests {
         #expect(Array(metrics.prefix(main.count)) == main)
         #expect(metrics.count { $0.hasPrefix("fvd") } == 1)
         #expect(metrics.contains("isim_first"))
+        #expect(!metrics.contains("overall_consistency"))
+    }
+
+    @Test(arguments: ["sweep clips --model still", "score clips --reference clips"])
+    func defaultAddsToTheDefaultMetrics(command: String) throws {
+        let clips = try ClipsProject()
+        func metrics(_ options: String) throws -> Set<String> {
+            let words = "\(command) --weights demo \(options)".split(separator: " ").map(String.init)
+            return Set(try clips.project.printed(words).metrics)
+        }
+        #expect(
+            try metrics("--metrics default,overall_consistency") == metrics("").union(["overall_consistency"])
+        )
+        #expect(try metrics("--metrics default,main") == metrics(""))
+    }
+
+    @Test(arguments: ["sweep clips --model still", "score clips"])
+    func aSignBeforeAMetricIsRefused(command: String) throws {
+        let clips = try ClipsProject()
+        let status: Int32 = command.hasPrefix("sweep") ? 65 : 64
+        let refusal = try clips.run("\(command) --weights demo --metrics +flicker", status: status)
+        #expect(refusal.errors.contains("default,flicker"))
+        try clips.run("\(command) --weights demo --metrics default,-fvd", status: status)
+    }
+
+    @Test func aDryRunDoesNotCountNetworksThatItCannotGet() throws {
+        struct DryRun: Decodable {
+            struct Estimate: Decodable { var networks: [[String: Ignored]] }
+            struct Ignored: Decodable { init(from decoder: any Decoder) {} }
+            var estimate: Estimate
+        }
+        let clips = try ClipsProject()
+        let words = ["score", "clips", "--metrics", "flicker,subject_consistency", "--dry-run"]
+        let online: DryRun = try clips.project.json(words)
+        let offline: DryRun = try clips.project.json(words + ["--offline"])
+        #expect(offline.estimate.networks.count == online.estimate.networks.count - 1)
     }
 
     @Test func defaultsThatImagesCannotSupportFailNoCommand() throws {

@@ -133,7 +133,7 @@ final class DownloadTests {
         let scores = try evaluation.run().report.content.scores
         func status(_ id: String) -> ReportContent.Status? { scores.first { $0.metric == id }?.status }
         #expect(status("motion_smoothness") == .unavailable && status("object_consistency") == .skipped)
-        #expect(status("overall_consistency") == .skipped)
+        #expect(status("clipsim") == (names == nil ? .skipped : nil))
     }
 
     @Test(arguments: [("a lake.mkv", false), ("a lake, camera zooms in.mkv", true)])

@@ -16,7 +16,6 @@ metrics:
   - subject_consistency
   - object_consistency
   - scene_consistency@vbench
-  - overall_consistency
   - isim
   - clipsim
 image_metrics: [i2v_subject]

@@ -62,6 +62,11 @@ def device(name: Any) -> Optional[str]:
     return text
 
 
+def precision(device: Optional[str]) -> Dict[str, str]:
+    """The option that keeps the numbers of the replaced tool, which computes in fp32 on a CPU."""
+    return {"metric_precision": "fp32"} if device in (None, "cpu") else {}
+
+
 def first_gpus(wanted: int) -> str:
     """The device name for the first ``wanted`` GPUs. A note says so if this machine has fewer."""
     available = _gpu_count()
@@ -119,7 +124,8 @@ def scored(videos: Any, metrics: Sequence[str], **arguments: Any) -> Tuple[Resul
     """
     with tempfile.TemporaryDirectory(prefix="i2vbench-") as folder:
         out = os.path.join(folder, "run")
-        result = score(videos, metrics=metrics, out=out, no_report=True, per_video=True, **arguments)
+        options = {**precision(arguments.get("device")), **arguments}
+        result = score(videos, metrics=metrics, out=out, no_report=True, per_video=True, **options)
         if not result.is_complete or result.left_out:
             raise I2VBenchError("\n".join(_problems(result)), 1)
         for text in result.notes:

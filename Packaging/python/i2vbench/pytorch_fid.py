@@ -69,9 +69,9 @@ def save_fid_stats(
     with _stand_in.links(files) as videos, tempfile.TemporaryDirectory(prefix="i2vbench-") as folder:
         words = ["stats", "build", str(videos), "--for", f"fid@{protocol}", "--output", target, "--json"]
         store = os.path.join(folder, "store.sqlite")
-        output, is_complete = execute(
-            [*words, *command_options(store=store, weights=weights, device=_stand_in.device(device))]
-        )
+        chosen = _stand_in.device(device)
+        options = command_options(_stand_in.precision(chosen), store=store, weights=weights, device=chosen)
+        output, is_complete = execute([*words, *options])
         if not is_complete:
             os.remove(target)
             raise I2VBenchError("\n".join(json.loads(output)["failures"]), 1)

@@ -18,9 +18,12 @@ package struct Compute: Sendable, Hashable {
     package var device: Device
     /// Whether a GPU may round the factors of Float32 products to TF32. Set only while a network runs that tolerates it.
     package var usesTF32 = false
-    /// Whether full-size generators compute in int16 although `precision` is fp32, as they do on a CPU by default.
-    package var generatesInInt16 = false
-    /// Whether layers keep only their int16 weights once they have run in int16. Set only while a generator's network runs.
+    /// Whether full-size generators and the main networks of metrics compute in int16 although `precision` is fp32.
+    package var defaultsToInt16 = false
+    /// The value of `--metric-precision`, which overrides `precision` and the default for metrics. It is nil if not given.
+    package var metricPrecision: Precision?
+    /// Whether layers keep only their int16 weights once they have run in int16. Set it only while a network runs that always
+    /// computes in int16.
     package var releasesFloatWeights = false
     /// Replaces the fastest instructions of the tier, to test the others.
     package var forcedInt16Instructions: Int16Instructions?
@@ -47,22 +50,50 @@ package struct Compute: Sendable, Hashable {
         return self
     }
 
-    /// Sets the precision that the user has asked for, or for nil the default of the device. That never depends on the kind of CPU.
+    /// Arm processors multiply int16 more slowly than fp32. The default never depends on the model of an x86 processor, so that all
+    /// machines of a cluster give the same results.
+    #if arch(x86_64)
+        private static let gainsFromInt16 = true
+    #else
+        private static let gainsFromInt16 = false
+    #endif
+
+    /// Sets the precision that the user has asked for, or the default of the device if `asked` is nil.
     package mutating func choosePrecision(_ asked: Precision?) {
         precision = asked ?? device.generatorPrecision
-        generatesInInt16 = asked == nil && device == .cpu && allowsWinograd
+        defaultsToInt16 = asked == nil && device == .cpu && allowsWinograd && Self.gainsFromInt16
     }
 
     /// The settings that a generator runs with.
     package func generating(isFullSize: Bool) -> Compute {
         var compute = self
-        if isFullSize, generatesInInt16, device == .cpu { compute.precision = .int16 }
+        if isFullSize, defaultsToInt16, device == .cpu { compute.precision = .int16 }
         return compute
+    }
+
+    /// The settings of the metrics' networks, apart from those that `NetworkPrecision` lets compute with fewer bits.
+    package var scoring: Compute {
+        var compute = self
+        if device != .cpu || metricPrecision != nil { compute.precision = .float32 }
+        return compute
+    }
+
+    /// Whether the networks of metrics that tolerate int16 use it, although the others compute in fp32.
+    package var allowsInt16InMetrics: Bool {
+        guard device == .cpu else { return false }
+        return metricPrecision == .int16 || metricPrecision == nil && defaultsToInt16
     }
 
     /// Whether networks that tolerate TF32 use it: on a GPU, unless the user has asked for fp32 or exact results.
     package var allowsTF32: Bool {
-        device.name.hasPrefix("cuda") && precision == .float16 && allowsWinograd && !Self.isTF32Overridden
+        device.name.hasPrefix("cuda") && precision == .float16 && metricPrecision == nil && allowsWinograd
+            && !Self.isTF32Overridden
+    }
+
+    /// Names the settings that change the last digits of results, such as `fp32` or `fp16-cuda`. Threads and kernel tiers are not
+    /// among them.
+    package var arithmeticLabel: String {
+        precision.rawValue + (allowsWinograd ? "" : "-exact") + (device == .cpu ? "" : "-\(device.kind)")
     }
 
     /// NVIDIA's libraries obey this variable, so labels have to as well.
@@ -75,16 +106,21 @@ package struct Compute: Sendable, Hashable {
     ///
     /// - Throws: `ComputeError` if the device does not support the precision.
     package func checkPrecision() throws {
-        let isKnown =
-            switch precision {
-            case .float32: true
-            case .float16: device != .cpu
-            case .int16: device == .cpu
-            }
-        guard isKnown else {
-            throw ComputeError.precisionUnavailable(precision, device: device.name)
+        for wanted in [precision, metricPrecision ?? .float32] {
+            let isAvailable =
+                switch wanted {
+                case .float32: true
+                case .float16: device != .cpu
+                case .int16: device == .cpu
+                }
+            guard isAvailable else { throw ComputeError.precisionUnavailable(wanted, device: device.name) }
         }
     }
+}
+
+extension Device {
+    /// The name without the number, because all GPUs of a machine compute alike.
+    package var kind: String { String(name.prefix { $0 != ":" }) }
 }
 
 /// The precision of matrix products on the processor, and of whole networks on a device.

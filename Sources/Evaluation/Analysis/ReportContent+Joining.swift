@@ -248,7 +248,8 @@ extension ReportContent {
         var found: [String: ConditionDifference] = [:]
         for alike in columns.grouped(by: \.metric.id) {
             let differences = alike.dropFirst().flatMap {
-                ColumnPair(alike[0], $0).confounds.map(\.difference)
+                ColumnPair(alike[0], $0, margins: contents[0].margins ?? Margins()).confounds.map(
+                    \.difference)
             }
             found[alike[0].metric.id] = differences.first(where: \.changesQuantity)
         }

@@ -70,10 +70,13 @@ public struct PlanResolver: Sendable {
     private func withMetrics(_ metrics: [any Metric], of configuration: RunConfiguration, _ draft: Draft)
         throws -> ResolvedPlan
     {
-        if let names = configuration.metrics { return try withChosenMetrics(metrics, names: names, draft) }
+        let names = configuration.chosenMetrics
+        guard configuration.usesDefaultMetrics else {
+            return try withChosenMetrics(metrics, names: names, draft)
+        }
         if configuration.addsMainMetrics { return try withMainMetrics(beside: metrics, draft) }
         return try configuration.untilDecided.isEmpty
-            ? withMetricsOfTestSet(metrics, draft) : draft.complete(metrics)
+            ? withMetricsOfTestSet(metrics, names: names, draft) : draft.complete(metrics)
     }
 
     private func samples(of sources: RunSources, for variants: [PlannedVariant]) throws -> [SampleRecord] {
@@ -95,7 +98,9 @@ public struct PlanResolver: Sendable {
         _ features: FeatureExtractors, _ configuration: RunConfiguration
     ) throws -> RunPlan {
         let variants = clips.variants.variants
-        var metrics = try sources.selection.metrics.map { try Self.info($0, features) }
+        var metrics = try sources.selection.metrics.map {
+            try Self.info($0, features, in: configuration.compute)
+        }
         clips.pairs?.mark(&metrics)
         var plan = RunPlan(
             configuration, testSet, sources.samples, variants, metrics, weights: sources.weights)
@@ -173,7 +178,9 @@ public struct PlanResolver: Sendable {
     }
 
     /// The metric as a column; without its weights, the reason and the remedy.
-    static func info(_ metric: any Metric, _ features: FeatureExtractors) throws -> MetricInfo {
+    static func info(_ metric: any Metric, _ features: FeatureExtractors, in compute: Compute) throws
+        -> MetricInfo
+    {
         var info = metric.descriptor.info
         guard !(metric is RatedMetric) else { return info }
         info.describesSets = metric is any SetMetric
@@ -181,7 +188,7 @@ public struct PlanResolver: Sendable {
         do {
             info.components =
                 try (metric as? CustomMetric).map { [$0.component] }
-                ?? features.weights(of: metric.descriptor)
+                ?? features.weights(of: metric.descriptor, in: compute)
         } catch let error as CheckpointError {
             guard var absence = error.absence else { throw error }
             absence.remedy = absence.remedy.replacing("\n", with: " ")
@@ -204,8 +211,18 @@ public struct PlanResolver: Sendable {
 }
 
 extension RunConfiguration {
+    /// Whether the user has named no metrics, or has named `default` among them.
+    package var usesDefaultMetrics: Bool { metrics?.count != chosenMetrics.count }
+
+    /// The metrics and groups that the user has named, without `default`.
+    package var chosenMetrics: [String] {
+        (metrics ?? []).filter { $0.lowercased() != MetricRegistry.defaultGroup }
+    }
+
     /// Datasets keep the metrics of their protocols, and a run that stops early has no distribution metrics.
-    package var addsMainMetrics: Bool { metrics == nil && untilDecided.isEmpty && task.testSet == "folder" }
+    package var addsMainMetrics: Bool {
+        usesDefaultMetrics && untilDecided.isEmpty && task.testSet == "folder"
+    }
 }
 
 extension Collection {
@@ -214,24 +231,6 @@ extension Collection {
 }
 
 extension Compute {
-    /// Precision and device, which change the last digits of results, such as `fp32` or `fp16-cuda`; threads and kernel
-    /// tiers do so only within rounding of sums.
-    package var arithmeticLabel: String {
-        precision.rawValue + (allowsWinograd ? "" : "-exact") + (device == .cpu ? "" : "-\(device.kind)")
-    }
-
-    /// The settings of the metrics' networks, which compute in Float32 on a device unless `TensorCores` lists them.
-    package var scoring: Compute {
-        var compute = self
-        if device != .cpu { compute.precision = .float32 }
-        return compute
-    }
-
     /// What the kernels of new results are recorded as.
     package var kernels: String { device == .cpu ? "\(tier)" : device.kind }
-}
-
-extension Device {
-    /// The name without the number: all GPUs of a machine compute alike.
-    package var kind: String { String(name.prefix { $0 != ":" }) }
 }

@@ -20,11 +20,12 @@ extension FeatureExtractors {
     /// The networks and weights that a metric needs; none for metrics of pixels alone.
     ///
     /// - Throws: also the error of a file that does not load, so that nobody learns of it after the first videos.
-    package func weights(of metric: MetricDescriptor) throws -> [NetworkWeights] {
+    package func weights(of metric: MetricDescriptor, in compute: Compute) throws -> [NetworkWeights] {
         try metric.allFeatures.reduce(into: []) { found, key in
             guard let weights = try weightIdentity(for: key) else { return }
             try tryLoading(key)
-            let network = NetworkWeights(extractor: key.extractor, version: Self.version, weights: weights)
+            var network = NetworkWeights(extractor: key.extractor, version: Self.version, weights: weights)
+            network.arithmetic = precision(of: key.extractor).ownArithmetic(in: compute)
             if !found.contains(network) { found.append(network) }
         }
     }

@@ -332,6 +332,9 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     /// Hash of the weights and arithmetic that its values depend on. Values with different hashes are not comparable.
     /// nil if they depend on neither.
     public var identity: String?
+    /// The identity that the metric has in fp32, if it was computed in int16 by networks that tolerate it. Its values may be
+    /// compared with those of that identity.
+    package var identityInFloat32: String?
     /// Why the metric cannot be computed, and what to do.
     package var unavailable: Unavailability?
     /// For metrics of pairs: how real clips were brought to the videos' form.
@@ -354,7 +357,8 @@ public struct MetricInfo: Sendable, Codable, Hashable {
 
     private enum CodingKeys: String, CodingKey {
         case id, version, title, unit, direction, scale, decimals, source, family, range, card, isRate,
-            terms, describesSets, components, weights, identity, unavailable, counterpart, pairing, inputs,
+            terms, describesSets, components, weights, identity, identityInFloat32, unavailable, counterpart,
+            pairing, inputs,
             program, carriedFrom, frameLayout
     }
 

@@ -39,7 +39,7 @@ package struct NetworkWeights: Sendable, Codable, Hashable {
     /// Raised when the extractor's outputs change.
     package var version: Int
     package var weights: WeightIdentity
-    /// `tf32-cuda` if the network uses a GPU's tensor cores; nil for the arithmetic of its run.
+    /// The network's own arithmetic, such as `int16` or `tf32-cuda`. It is nil if the network computes like the rest of its run.
     package var arithmetic: String?
 
     private enum CodingKeys: String, CodingKey { case extractor, version, weights, arithmetic }

@@ -14,7 +14,7 @@ struct ScoreCommand: ShortHelpCommand {
             Fields other than model, sample, seed and category are factors.
 
             Default metrics, as far as the inputs support them: consistency, flicker, smoothness, dynamic_degree, \
-            dynamic_degree@flow, clipsim, fvd@i3d-tats, fid, is, object_consistency, scene_consistency@vbench, overall_consistency and isim. Default weights: official. FVD, FID, PSNR and other metrics that compare with reference \
+            dynamic_degree@flow, clipsim, fvd@i3d-tats, fid, is, object_consistency, scene_consistency@vbench and isim. Default weights: official. `--metrics default,psnr` adds to the defaults. FVD, FID, PSNR and other metrics that compare with reference \
             videos require --reference, or a column “reference” in a manifest.
 
             With “-” instead of videos, every line of standard input is a request such as \

@@ -171,8 +171,8 @@ struct DryRunText {
     /// nil if everything is computed in fp32.
     private func precision(isGenerating: Bool) -> String? {
         let generating = isGenerating ? plan.arithmetic : "fp32"
-        guard generating != "fp32" || plan.scoringArithmetic != "fp32" else { return nil }
-        return (isGenerating ? "videos in \(generating), " : "") + "metrics in \(plan.scoringArithmetic)"
+        guard generating != "fp32" || plan.scoringArithmeticText != "fp32" else { return nil }
+        return (isGenerating ? "videos in \(generating), " : "") + "metrics in \(plan.scoringArithmeticText)"
     }
 
     private var reference: String? {

@@ -18,7 +18,7 @@ public struct Device: Sendable, Hashable {
 
     public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 
-    /// The precision of generators unless another one is chosen; but see `Compute.generatesInInt16`.
+    /// The precision of generators unless another one is chosen; but see `Compute.defaultsToInt16`.
     package var generatorPrecision: Precision { self == .cpu ? .float32 : .float16 }
 }
 

@@ -7,8 +7,14 @@ package struct ColumnPair {
     let model: ScoreColumn
     let baseline: ScoreColumn
     let paired: PairedScores
+    private let margins: Margins
 
-    init(_ model: ScoreColumn, _ baseline: ScoreColumn) {
+    /// Scores in int16 and in fp32 have differed by at most this part of their metric's automatic margin.
+    private static let roundingInMargins = 0.025
+
+    /// - Parameter margins: these matter only if the two columns come from different runs, which may differ in precision.
+    init(_ model: ScoreColumn, _ baseline: ScoreColumn, margins: Margins = Margins()) {
+        self.margins = margins
         self.model = model
         self.baseline = baseline
         let groups =
@@ -19,7 +25,7 @@ package struct ColumnPair {
 
     /// The ways in which the two were not scored alike, whether or not they can change the metric.
     var confounds: [Confound] {
-        var found = Self.differences(between: model.metric, baseline.metric)
+        var found = differencesOfMetrics
         if let set = model.set, let other = baseline.set {
             found += set.conditions.notableDifferences(from: other.conditions)
         }
@@ -46,7 +52,7 @@ package struct ColumnPair {
         guard model.set == nil else { return nil }
         var rest = model
         rest.scores.removeAll { samples.contains($0.video.sample) }
-        return ColumnPair(rest, baseline)
+        return ColumnPair(rest, baseline, margins: margins)
     }
 
     /// The sequence that the test follows; nil for a test with a fixed number of samples.
@@ -93,8 +99,9 @@ package struct ColumnPair {
             set.result.looks ?? [], against: baseline.set?.result.looks ?? [], in: sequence, method)
     }
 
-    private static func differences(between metric: MetricInfo, _ other: MetricInfo) -> [ConditionDifference]
-    {
+    private var differencesOfMetrics: [ConditionDifference] {
+        let metric = model.metric
+        let other = baseline.metric
         guard metric.version == other.version else {
             return [
                 ConditionDifference(
@@ -102,7 +109,21 @@ package struct ColumnPair {
             ]
         }
         guard let own = metric.identity, let theirs = other.identity, own != theirs else { return [] }
-        return [ConditionDifference(kind: .weights, value: own, baselineValue: theirs)]
+        guard metric.identityInFloat32 == theirs || other.identityInFloat32 == own else {
+            return [ConditionDifference(kind: .weights, value: own, baselineValue: theirs)]
+        }
+        guard isMarginWithinRounding else { return [] }
+        let isInt16 = metric.identityInFloat32 != nil
+        let difference = ConditionDifference(kind: .weights, value: "int16", baselineValue: "fp32")
+        return [isInt16 ? difference : difference.reversed]
+    }
+
+    /// Whether the margin is so small that the difference between int16 and fp32 could decide the verdict.
+    private var isMarginWithinRounding: Bool {
+        let metric = baseline.metric
+        let mean = baseline.set?.result.value ?? Summary(baseline.scores.compactMap(\.value))?.mean ?? 1
+        let margin = margins.margin(of: metric).width(baseline: mean)
+        return metric.size(of: margin, from: mean) <= Self.roundingInMargins
     }
 }
 

@@ -266,6 +266,9 @@ extension RunComparison {
         let values = [difference.value, difference.baselineValue]
         return switch difference.kind {
         case .version: "computed as version \(values[0]) here and version \(values[1]) there"
+        case .weights where values.contains("int16"):
+            "computed in \(values[0]) here and \(values[1]) there, which can differ by as much as the margin; "
+                + "score both with --metric-precision fp32"
         case .weights:
             "computed with other weights or arithmetic (\(values[0].prefix(12))… and \(values[1].prefix(12))…)"
         case .cut: "computed against other reference clips (here: \(values[0]); there: \(values[1]))"
@@ -341,7 +344,7 @@ private struct PairedWork {
             }
         }
         guard let model = column(run, variant), let other = column(baselineRun, baseline) else { return nil }
-        return ColumnPair(model, other)
+        return ColumnPair(model, other, margins: margins)
     }
 
     /// Over all videos, then by category; none without a pair. A sequential test has no categories.

@@ -97,7 +97,7 @@ extension EvaluationDriver {
     func asIfDownloaded(_ draft: Draft, _ request: RunConfiguration, _ resolver: PlanResolver) throws
         -> ResolvedPlan
     {
-        guard !draft.downloads.metrics.isEmpty else { return draft.resolved }
+        guard !draft.downloads.metrics.isEmpty, !context.isOffline else { return draft.resolved }
         var resolver = resolver
         resolver.hasStandInGenerators = draft.hasStandInGenerator
         return try self.plan.resolve(withStandIns(request), with: resolver)

@@ -17,7 +17,7 @@ package struct DryRunSummary: Sendable {
     /// Where weights or a dataset are missing, stand-ins take their place.
     package var plan: RunPlan { resolved.plan }
     var resolved: ResolvedPlan
-    /// Includes the work that missing weights will do once they are downloaded.
+    /// Includes the work of the missing weights, unless downloads are off.
     package var estimate: PlanEstimate
     /// Videos of this plan that an earlier plan of the same command generates.
     package var sharedVideos: Int

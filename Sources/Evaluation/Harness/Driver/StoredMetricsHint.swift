@@ -8,7 +8,7 @@ struct StoredMetricsHint {
     /// A stored score is found again only with the same values of these.
     private static let inputOptions = [
         "--prompts", "--images", "--reference", "--weights", "--fps", "--crop", "--conditioning-frames",
-        "--precision", "--device",
+        "--precision", "--metric-precision", "--device",
     ]
 
     private let shown: [MetricInfo]

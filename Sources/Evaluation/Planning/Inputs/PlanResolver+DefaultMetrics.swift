@@ -65,9 +65,14 @@ extension PlanResolver {
 
     /// Plans the metrics of a built-in test set or a dataset. Like those of a folder, its distribution metrics are left out if they
     /// would fail, as with too few samples.
-    func withMetricsOfTestSet(_ metrics: [any Metric], _ draft: Draft) throws -> ResolvedPlan {
+    ///
+    /// - Parameter names: the further metrics and groups that the user has asked for.
+    func withMetricsOfTestSet(_ metrics: [any Metric], names: [String], _ draft: Draft) throws -> ResolvedPlan
+    {
         let resolved = try draft.complete(metrics)
-        let omissions = try metrics.filter { $0 is any SetMetric }.compactMap { metric -> Omission? in
+        let named = names.filter { !MetricRegistry.isGroup($0) }.flatMap(MetricRegistry.ids)
+        let optional = metrics.filter { $0 is any SetMetric && !named.contains($0.descriptor.id) }
+        let omissions = try optional.compactMap { metric -> Omission? in
             // A metric that is skipped for want of references keeps its column, and fails nothing.
             if case .none = resolved.reference, metric.descriptor.inputs.contains(.referenceSet) {
                 return nil
@@ -98,7 +103,7 @@ extension PlanResolver {
         // No plan can be made with a metric whose file of weights is damaged, so these go first.
         let unusable = try optional.compactMap { metric -> Omission? in
             do {
-                _ = try Self.info(metric, draft.features)
+                _ = try Self.info(metric, draft.features, in: Compute.current)
                 return nil
             } catch let error as any UserFacingError {
                 return Omission(metric: metric.descriptor.info, reason: "\(error)".withoutFullStop)

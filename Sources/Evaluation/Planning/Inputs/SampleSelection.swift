@@ -29,9 +29,13 @@ extension PlanResolver {
     typealias NumberedSample = (position: Int, sample: Sample)
 
     func selection(_ configuration: RunConfiguration, in testSet: any TestSet) throws -> SampleSelection {
-        let usual = configuration.metrics ?? testSet.definition.metrics
-        let ofImages = configuration.metrics == nil ? testSet.definition.imageMetrics ?? [] : []
-        let all = try metrics(usual + ofImages, configuration)
+        let defaults = configuration.usesDefaultMetrics ? testSet.definition.metrics : []
+        let ofImages = configuration.usesDefaultMetrics ? testSet.definition.imageMetrics ?? [] : []
+        // The main metrics join the defaults later, as far as the inputs support them.
+        let further = configuration.chosenMetrics.filter {
+            !configuration.addsMainMetrics || $0.lowercased() != "main"
+        }
+        let all = try metrics(defaults + ofImages + further, configuration)
         try all.compactMap { $0 as? RatedMetric }.require(configuration.lowerMetrics)
         var chosen = try select(configuration, from: testSet, for: all)
         let names = (configuration.metrics ?? []).filter { !MetricRegistry.isGroup($0) }
@@ -58,7 +62,7 @@ extension PlanResolver {
                     Note.routine)
         }
         if !isGenerating, !ofImages.isEmpty, chosen.numberedSamples.allSatisfy({ $0.sample.image == nil }) {
-            chosen.metrics = try metrics(usual, configuration)
+            chosen.metrics = try metrics(defaults + further, configuration)
         }
         if isGenerating || readsImages {
             // A model sees the image too, so then it changes every metric.
@@ -91,6 +95,10 @@ extension PlanResolver {
                 found = [customMetric]
             }
             guard !found.isEmpty else {
+                if let advice = MetricRegistry.advice(onSignIn: name) {
+                    throw RunnerError.option(
+                        "--metrics", expected: "names without a sign", found: name, advice: advice)
+                }
                 throw RunnerError.unknownName(kind: "metric", name, MetricRegistry.suggestedNames)
             }
             for metric in found {

@@ -288,9 +288,14 @@ extension PlanOption {
         PlanOption(
             "precision", .choice(Precision.allCases.map(\.rawValue)), .arithmetic,
             help:
-                "Numeric precision. Full-size models generate in int16 on a CPU and in fp16 on a GPU. Metrics use fp32, "
-                + "or on a GPU TF32 where that is harmless. int16 also applies to metrics; fp32 applies to everything."
+                "Numeric precision of models and metrics. By default, full-size models and the main metrics use int16 on "
+                + "an x86 CPU, and fp16 and TF32 on a GPU; the rest uses fp32."
         ) { value, run in run.compute.precision = Precision(rawValue: value.text) ?? run.compute.precision },
+        PlanOption(
+            "metric-precision", .choice([Precision.float32, .int16].map(\.rawValue)), .arithmetic,
+            help:
+                "Precision of the metrics alone. int16 applies to CLIP ViT-B/32, DINO, RAFT, I3D and Inception."
+        ) { value, run in run.compute.metricPrecision = Precision(rawValue: value.text) },
         PlanOption(
             "exact", .flag, .arithmetic,
             help:

@@ -1,6 +1,7 @@
 import Analysis
 import Checkpoints
 import Hashing
+import Metrics
 import Tensor
 
 extension RunPlan.Hashed {
@@ -22,16 +23,34 @@ extension RunPlan.Hashed {
             // Stored plans may name the same weights by another file of theirs.
             metrics[index].weights = .worst(components.map(\.weights.current))
             metrics[index].identity = identity(of: metrics[index])
+            metrics[index].identityInFloat32 = identityInFloat32(of: metrics[index])
         }
     }
 
+    private static let int16 = Precision.int16.rawValue
+
     private func identity(of metric: MetricInfo) -> String? {
-        let parts =
-            (metric.components ?? []).map { "\($0.extractor) \($0.version) \($0.weights.current.sha256)" }
-            .sorted()
-            + [metric.counterpart].compactMap(\.self) + Self.ownArithmetic(of: metric.components ?? [])
-        return parts.isEmpty
-            ? nil : SHA256.hex(of: (parts + [scoringArithmetic]).joined(separator: "\n").utf8)
+        let networks = metric.components ?? []
+        // The default and `--precision int16` give such a metric the same values, so they share its scores.
+        if !networks.isEmpty, networks.allSatisfy({ $0.arithmetic == Self.int16 }) {
+            return Self.identity(of: metric, computedIn: [Self.int16])
+        }
+        return Self.identity(of: metric, computedIn: Self.ownArithmetic(of: networks) + [scoringArithmetic])
+    }
+
+    private func identityInFloat32(of metric: MetricInfo) -> String? {
+        let rounded = (metric.components ?? []).filter { $0.arithmetic ?? scoringArithmetic == Self.int16 }
+        guard !rounded.isEmpty, rounded.allSatisfy(NetworkPrecision.toleratesInt16) else { return nil }
+        return Self.identity(of: metric, computedIn: [Precision.float32.rawValue])
+    }
+
+    /// Returns nil for a metric that depends on no weights and no reference clips.
+    private static func identity(of metric: MetricInfo, computedIn arithmetic: [String]) -> String? {
+        let networks = (metric.components ?? []).map { network in
+            "\(network.extractor) \(network.version) \(network.weights.current.sha256)"
+        }
+        let parts = networks.sorted() + [metric.counterpart].compactMap(\.self)
+        return parts.isEmpty ? nil : SHA256.hex(of: (parts + arithmetic).joined(separator: "\n").utf8)
     }
 
     fileprivate var networks: [NetworkWeights] { metrics.flatMap { $0.components ?? [] } }
@@ -68,10 +87,29 @@ extension RunPlan {
         return generated.allSatisfy { $0.arithmetic != nil } ? generated.first?.arithmetic : nil
     }
 
-    /// `arithmetic`, with the networks that use another one.
+    /// The arithmetic of the metrics, such as `int16`, or `fp32 (dino_vitb16 in int16)` if their networks differ.
+    package var scoringArithmeticText: String {
+        let labels = hashed.networks.map { $0.arithmetic ?? scoringArithmetic }.uniqued()
+        guard labels.count > 1 else { return labels.first ?? scoringArithmetic }
+        let exceptions = hashed.networks.filter { $0.arithmetic != nil }
+        let names = exceptions.map(\.extractor).uniqued().sorted().joined(separator: ", ")
+        return "\(scoringArithmetic) (\(names) in \(exceptions[0].arithmetic ?? ""))"
+    }
+
+    /// The arithmetic of the videos and of the metrics, such as `fp32` or `int16, metrics in fp32`.
     package var arithmeticText: String {
-        let ofMetrics = hashed.chosenMetricArithmetic.map { "metrics in \($0)" }
-        guard let exceptions = hashed.networkArithmetic ?? ofMetrics else { return arithmetic }
-        return "\(arithmetic) (\(exceptions))"
+        let ofMetrics = scoringArithmeticText
+        let makesVideos = variants.contains { $0.kind == .generated }
+        guard makesVideos, ofMetrics != arithmetic else { return ofMetrics }
+        return "\(arithmetic), metrics in \(ofMetrics)"
+    }
+
+    /// The value of `--metric-precision` that gives this plan's scores, if a command with the given settings would not give them.
+    package func metricPrecision(unlike command: Compute) -> Precision? {
+        guard scoringArithmetic == Precision.float32.rawValue else { return nil }
+        let networks = hashed.networks.filter(NetworkPrecision.toleratesInt16)
+        let usesInt16 = networks.contains { $0.arithmetic == Precision.int16.rawValue }
+        guard !networks.isEmpty, usesInt16 != command.allowsInt16InMetrics else { return nil }
+        return usesInt16 ? .int16 : .float32
     }
 }

@@ -166,11 +166,6 @@ public struct RunPlan: Sendable, Hashable, Codable {
         }
         let areMade = variants.contains { $0.kind != .imported }
         let scoring = configuration.compute.scoring.arithmeticLabel
-        let metrics = metrics.map { metric in
-            var metric = metric
-            metric.components = metric.components.map { TensorCores.labelled($0, for: configuration.compute) }
-            return metric
-        }
         self.init(
             testSet: testSet, selection: samples.map(\.id), variants: variants,
             seeds: areMade ? configuration.seeds : [0],

@@ -6,6 +6,7 @@ import Reports
 import Statistics
 import Store
 import StoredWork
+import Tensor
 
 /// Repeats a run: the same command with another output folder.
 package struct Reproduction: Sendable {
@@ -131,6 +132,12 @@ package struct Reproduction: Sendable {
         }
         if isOfOtherVersion, hasBundledModel, plan.arithmetic == "fp32" {
             command.set("--precision", to: "fp32")
+        }
+        // The default precision of metrics depends on the version, and on the kind of processor.
+        var defaults = Compute()
+        defaults.choosePrecision(command.value(of: "--precision").flatMap(Precision.init))
+        if let precision = plan.metricPrecision(unlike: defaults) {
+            command.set("--metric-precision", to: precision.rawValue)
         }
         // A table is imported whole.
         if name == "import-scores" { return command }

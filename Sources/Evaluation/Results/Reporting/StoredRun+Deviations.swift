@@ -87,15 +87,15 @@ extension StoredRun {
                 "Scores are computed from the stored files (\(plan.encoding)), not from the sampler's "
                     + "pixels.")
         }
-        let scoring = plan.scoringArithmetic + (plan.hashed.networkArithmetic.map { " (\($0))" } ?? "")
-        if plan.arithmetic != plan.scoringArithmetic {
+        let scoring = plan.scoringArithmeticText
+        if isGenerating, plan.arithmetic != scoring {
             let others = plan.variants.compactMap { variant in
                 variant.arithmetic.map { "\(variant.title) in \($0)" }
             }
             let exceptions = others.isEmpty ? "" : " (\(others.joined(separator: ", ")))"
             found.append(
                 "Videos were generated in \(plan.arithmetic)\(exceptions), metrics computed in \(scoring).")
-        } else if plan.arithmetic != "fp32" {
+        } else if scoring != "fp32" {
             found.append("Networks ran in \(scoring) instead of fp32.")
         }
         if let asked = plan.prescribed {

@@ -110,7 +110,8 @@ struct ScoringEstimate {
                     return seconds + videos * mean
                 }
                 let operations = resolved.features.operations(of: keys, in: workload.form)
-                var compute = Compute.current.scoring
+                var compute = resolved.features.precision(of: network).compute(in: Compute.current.scoring)
+                compute.releasesFloatWeights = false
                 if !operations.isWide { compute.tier = min(compute.tier, .avx2) }
                 let onCPU = compute.device == .cpu ? 0 : min(operations.onCPU, operations.count)
                 let usual =

@@ -62,7 +62,8 @@ package struct NeededWeights: Sendable {
             guard ofMetrics.includesOfficial else { continue }
             let main = configuration.addsMainMetrics ? MetricInfo.usualIDs : []
             let usual = main + definition.metrics + (definition.imageMetrics ?? [])
-            for id in (configuration.metrics ?? usual).flatMap(MetricRegistry.ids) {
+            let names = (configuration.usesDefaultMetrics ? usual : []) + configuration.chosenMetrics
+            for id in names.flatMap(MetricRegistry.ids) {
                 for file in try OfficialFile.files(forMetrics: id) {
                     add(file, for: id, weights: ofMetrics)
                 }

@@ -68,7 +68,7 @@ package struct StatisticsBuilder {
         let descriptors = metrics.map(\.descriptor)
         let arithmetic = compute.scoring.arithmeticLabel
         func networks(of metric: MetricDescriptor) throws -> [NetworkWeights] {
-            TensorCores.labelled(try features.weights(of: metric), for: compute)
+            try features.weights(of: metric, in: compute)
         }
         let cache = FeatureCache(store, try descriptors.flatMap(networks), arithmetic: arithmetic)
         let reader = try FeatureReader(

@@ -21,6 +21,17 @@ package struct ScoredVideo: Sendable {
 }
 
 extension Store {
+    /// The hashes of the videos that have a score in a metric.
+    ///
+    /// - Parameter weights: the metric's `identity`.
+    package func contents(scoredIn metric: String, weights: String) throws -> [String] {
+        let query = """
+            SELECT DISTINCT video.sha256 FROM score JOIN video ON video.id = score.video
+            WHERE score.metric = ? AND score.weights = ? AND score.status = 'finished' AND video.sha256 IS NOT NULL
+            """
+        return try fetch(query, arguments: [metric, weights]) { $0[0] as String }
+    }
+
     /// Stores the features and scores of one video, and releases the claim on it.
     package func finish(scoring video: Int64, _ result: ScoredVideo, origin: Origin = Origin()) throws {
         try write { database in

@@ -6,7 +6,7 @@ import Tensor
 import Workers
 
 /// Says before the first video why the stored results of custom models and metrics are reused, or are not, and which videos
-/// are stored only in another precision.
+/// and scores are stored only in another precision.
 package struct ReuseDecision {
     package struct Work {
         package var resolved: ResolvedPlan
@@ -35,6 +35,8 @@ package struct ReuseDecision {
     private let keepsVideos: Bool
     /// Videos that the command generates in int16 by default, although they are stored in fp32.
     private var storedInFloat32 = 0
+    /// Videos that the command scores in int16 by default, although they have scores in fp32.
+    private var scoredInFloat32 = 0
 
     /// - Parameter paths: the databases whose videos the command would use. One that cannot be read is named elsewhere.
     /// - Throws: `WorkerError.rejected` if videos disprove `--keep-videos`, and others would be generated in spite of it.
@@ -42,14 +44,16 @@ package struct ReuseDecision {
         self.keepsVideos = keepsVideos
         let hasModels = work.flatMap(\.resolved.sources).contains { $0.custom?.code.hasResults == true }
         let inInt16 = work.filter { $0.resolved.plan.hashed.chosenMetricArithmetic != nil }
+        let scoresInInt16 = work.contains { !Self.metricsInInt16(of: $0.resolved.plan).isEmpty }
         let stores =
-            hasModels || !inInt16.isEmpty
+            hasModels || !inInt16.isEmpty || scoresInInt16
             ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
         defer { for store in stores { try? store.close() } }
         for testSet in work {
             variants += try testSet.resolved.programs.map { try Self.variant($0, of: testSet, stores) }
         }
         storedInFloat32 = try inInt16.reduce(0) { $0 + (try Self.countStoredOnlyInFloat32($1, stores)) }
+        scoredInFloat32 = try work.reduce(0) { $0 + (try Self.countScoredOnlyInFloat32($1.resolved, stores)) }
         if let objection = variants.filter(\.lacksVideos).compactMap(\.code.decision.objection).first {
             throw WorkerError.rejected(
                 path: "--keep-videos", reason: "\(objection). Undo the edit, or run without this flag.")
@@ -80,6 +84,48 @@ package struct ReuseDecision {
             count += zip(wanted, inFloat32).count { $0.isInShard && !$0.isStored && $1.isStored }
         }
         return count
+    }
+
+    /// The metrics whose networks compute in int16 although the command has no `--precision int16`.
+    private static func metricsInInt16(of plan: RunPlan) -> [MetricInfo] {
+        guard plan.scoringArithmetic == Precision.float32.rawValue else { return [] }
+        return plan.metrics.filter { $0.identityInFloat32 != nil }
+    }
+
+    private static func countScoredOnlyInFloat32(_ resolved: ResolvedPlan, _ stores: [Store]) throws -> Int {
+        func scoredVideos(_ metric: MetricInfo, identity: String?) throws -> Set<String> {
+            Set(try stores.flatMap { try $0.contents(scoredIn: metric.id, weights: identity ?? "") })
+        }
+        var onlyInFloat32: Set<String> = []
+        for metric in metricsInInt16(of: resolved.plan) {
+            let inFloat32 = try scoredVideos(metric, identity: metric.identityInFloat32)
+            guard !inFloat32.isEmpty else { continue }
+            onlyInFloat32.formUnion(
+                inFloat32.subtracting(try scoredVideos(metric, identity: metric.identity)))
+        }
+        guard !onlyInFloat32.isEmpty else { return 0 }
+        return onlyInFloat32.intersection(resolved.contents + (try generatedContents(of: resolved, stores)))
+            .count
+    }
+
+    /// The hashes of the plan's generated videos, as far as they are stored.
+    private static func generatedContents(of resolved: ResolvedPlan, _ stores: [Store]) throws -> [String] {
+        let plan = resolved.plan
+        var contents: [String] = []
+        for variant in plan.variants where variant.kind == .generated {
+            let generator = try variant.generatorHash(arithmetic: plan.arithmetic)
+            let keys = resolved.samples.flatMap { sample in
+                variant.seeds.map { seed in
+                    GenerationKey(
+                        generator: generator, sample: sample, seed: seed.stored, encoding: plan.encoding)
+                }
+            }
+            for store in stores {
+                let stored = try store.videos(generatedBy: generator)
+                contents += keys.compactMap { stored[$0]?.first?.file.sha256 }
+            }
+        }
+        return contents
     }
 
     /// One for each sample and seed of the whole plan.
@@ -130,6 +176,12 @@ package struct ReuseDecision {
             warnings.append(
                 "\(CountText.text(storedInFloat32, "stored video")) in fp32 will be generated again in int16, the default for "
                     + "full-size models on a CPU; to keep using what is stored, stop and add --precision fp32"
+            )
+        }
+        if scoredInFloat32 > 0 {
+            warnings.append(
+                "\(CountText.text(scoredInFloat32, "video")) with scores in fp32 will be scored again in int16, the default "
+                    + "on this CPU; to keep using what is stored, stop and add --metric-precision fp32"
             )
         }
         return warnings

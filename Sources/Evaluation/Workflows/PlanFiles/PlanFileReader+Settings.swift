@@ -89,10 +89,13 @@ extension PlanFileReader {
     private func metrics(_ fields: PlanFileFields) -> [String]? {
         var seen: Set<String> = []
         return fields.texts("metrics")?.map { name in
-            let isOurs = !MetricRegistry.ids(named: name.value).isEmpty
+            let isOurs = MetricRegistry.isGroup(name.value) || !MetricRegistry.ids(named: name.value).isEmpty
             let table = RatedMetric.isTable(path(name.value)) ? path(name.value) : nil
             let program = isOurs ? nil : table ?? program(name.value)
-            if !isOurs, program == nil {
+            if program == nil, let advice = MetricRegistry.advice(onSignIn: name.value) {
+                problems.add(
+                    "metrics: expected names without a sign, found “\(name.value)”. \(advice)", at: name.line)
+            } else if !isOurs, program == nil {
                 problems.addUnknown("metric", name.value, MetricRegistry.suggestedNames, at: name.line)
             }
             if !seen.insert(name.value).inserted {

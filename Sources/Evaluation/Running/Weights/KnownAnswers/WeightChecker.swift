@@ -71,15 +71,16 @@ package struct WeightChecker {
         return result
     }
 
-    /// The tolerances are those of Float32 and Float16.
     private func verdictOfDifference(_ answer: KnownAnswer) -> WeightCheck.Verdict {
-        answer.hasPassed && Compute.current.precision != .int16 ? .failed : .warning
+        answer.hasPassed ? .failed : .warning
     }
 
-    /// The networks of metrics are checked without TF32, for which the tolerances are too narrow.
+    /// The tolerances are too narrow for int16 and TF32, so only a generator's networks on a GPU are not checked in fp32.
     private func compute(for answer: KnownAnswer) -> Compute {
-        guard case .metric = answer.subject else { return Compute.current }
-        return Compute.current.scoring
+        var compute = Compute.current
+        compute.metricPrecision = .float32
+        if case .metric = answer.subject { return compute.scoring }
+        return compute.device == .cpu ? compute.scoring : compute
     }
 
     /// The result of a check that has not run.
