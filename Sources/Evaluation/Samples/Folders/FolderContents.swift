@@ -16,6 +16,8 @@ struct FileTree {
     private let entered: Set<String>?
     /// In natural order of their paths, those without files too.
     private(set) var folders: [Folder] = []
+    /// The paths below the root, folder by folder.
+    private(set) var files: [String] = []
     /// What cannot be used whatever it holds, by path below the root.
     private(set) var unusable: [(path: String, reason: FileCounts.Reason)] = []
 
@@ -54,9 +56,12 @@ struct FileTree {
             for link in waiting { add(link.name, in: link.folder, isLink: true) }
         }
         folders.sort { NaturalOrder.precedes($0.path, $1.path) }
+        files = folders.flatMap { folder in folder.files.map { folder.path + $0 } }
     }
 
-    var files: [String] { folders.flatMap { folder in folder.files.map { folder.path + $0 } } }
+    static func listing(_ root: String) throws -> FileTree {
+        try ReadingCache.value(for: root) { try FileTree(root: root) }
+    }
 
     func absolute(_ path: String) -> String { "\(root)/\(path)" }
 
@@ -195,11 +200,9 @@ struct FolderContents {
         listed: Set<String> = [], pattern: FieldPattern? = nil
     ) {
         let listings = folders.map { folder in
-            let animations = Self.animations(folder, in: tree)
-            return Listing(
-                folder: folder.path,
-                videos: folder.files.filter { FileKind(path: $0) == .video || animations.contains($0) },
-                pictures: folder.files.filter { FileKind(path: $0) == .image && !animations.contains($0) })
+            ReadingCache.value(for: [tree.root, folder.path] + folder.files) {
+                Self.listing(folder, in: tree)
+            }
         }
         func isListed(_ path: String) -> Bool { !listed.isEmpty && listed.contains(tree.absolute(path)) }
         let stated = Self.statedFrames(listings, of: tree) { listing in
@@ -238,6 +241,14 @@ struct FolderContents {
         guard !listed.isEmpty else { return }
         videos = withoutNamesakes(videos)
         images = withoutNamesakes(images)
+    }
+
+    private static func listing(_ folder: FileTree.Folder, in tree: FileTree) -> Listing {
+        let animations = animations(folder, in: tree)
+        return Listing(
+            folder: folder.path,
+            videos: folder.files.filter { FileKind(path: $0) == .video || animations.contains($0) },
+            pictures: folder.files.filter { FileKind(path: $0) == .image && !animations.contains($0) })
     }
 
     /// Replaces the videos by those that a pattern names.
@@ -302,21 +313,36 @@ enum FolderKind {
         .real: ["gt", "ground_truth", "groundtruth", "reference", "references"],
     ]
 
+    private static let kindsByName = Dictionary(
+        names.flatMap { kind, names in names.map { ($0, kind) } }, uniquingKeysWith: { first, _ in first })
+
     init?(_ folder: some StringProtocol) {
-        let name = folder.lowercased()
-        guard let kind = Self.names.first(where: { $0.value.contains(name) })?.key else { return nil }
+        guard let kind = Self.kindsByName[folder.lowercased()] else { return nil }
         self = kind
     }
 
-    func holds(_ path: String) -> Bool { path.split(separator: "/").dropLast().contains { Self($0) == self } }
+    /// The kinds of the folders around a file. Splitting bytes is much faster than splitting characters.
+    private static func kinds(around path: String) -> [FolderKind] {
+        var kinds: [FolderKind] = []
+        var rest = path.utf8[...]
+        while let slash = rest.firstIndex(of: UInt8(ascii: "/")) {
+            if let kind = FolderKind(Substring(rest[..<slash])) { kinds.append(kind) }
+            rest = rest[rest.index(after: slash)...]
+        }
+        return kinds
+    }
+
+    func holds(_ path: String) -> Bool { Self.kinds(around: path).contains(self) }
 
     /// Whether a file lies in a folder of pictures about other files.
     static func isAboutVideos(_ path: String) -> Bool {
-        path.split(separator: "/").dropLast().contains { ![nil, .plain].contains(Self($0)) }
+        kinds(around: path).contains { $0 != .plain }
     }
 
     /// Whether a file lies in a folder of what was made from videos.
-    static func isFromVideos(_ path: String) -> Bool { preview.holds(path) || derived.holds(path) }
+    static func isFromVideos(_ path: String) -> Bool {
+        kinds(around: path).contains { $0 == .preview || $0 == .derived }
+    }
 }
 
 /// What a file's ending promises.
@@ -354,7 +380,20 @@ package enum FileKind: Sendable {
 
 extension String {
     /// `mp4` for `a/b.MP4`.
-    package var fileEnding: String { (self as NSString).pathExtension.lowercased() }
+    package var fileEnding: String { (plainEnding ?? (self as NSString).pathExtension).lowercased() }
+
+    /// The letters and digits behind the last dot, if they are certainly an extension. Foundation takes far longer to find them.
+    private var plainEnding: String? {
+        var text = self
+        return text.withUTF8 { bytes in
+            var start = bytes.count
+            while start > 0, isalnum(Int32(bytes[start - 1])) != 0 { start -= 1 }
+            guard start > 1, start < bytes.count, bytes[start - 1] == UInt8(ascii: "."),
+                isalnum(Int32(bytes[start - 2])) != 0
+            else { return nil }
+            return String(decoding: UnsafeBufferPointer(rebasing: bytes[start...]), as: UTF8.self)
+        }
+    }
 
     /// The absolute path without `.` and `..`.
     package var standardizedPath: String { URL(fileURLWithPath: self).standardizedFileURL.path }

@@ -52,7 +52,7 @@ package struct FolderScan {
                 reason:
                     "this is a results folder; give the test set, or one variant's folder in \(root)/videos")
         }
-        tree = try FileTree(root: root)
+        tree = try FileTree.listing(root)
         counts = FileCounts(noun: purpose == .inputs ? "sample" : "video")
         if let written { pattern = try InputPattern(written, in: tree, &counts) }
         listed = listing(tree)

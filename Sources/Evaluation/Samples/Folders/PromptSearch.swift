@@ -29,7 +29,7 @@ struct PromptSearch {
         let unused = found.map { found in
             found.unusedTexts.filter { found.mayLackPrompts || PromptCandidate.isNamedLikePrompts($0) }
         }
-        guard unused != [], let tree = try? FileTree(root: folder), !isSettledByManifest(in: tree) else {
+        guard unused != [], let tree = try? FileTree.listing(folder), !isSettledByManifest(in: tree) else {
             return
         }
         root = tree.root

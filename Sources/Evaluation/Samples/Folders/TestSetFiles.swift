@@ -21,14 +21,16 @@ package struct TestSetFiles: Sendable {
 
     /// - Throws: `TestSetError` with the file and line. The answers to a question have been tried.
     package init(at path: String, options: InputOptions) throws {
-        do {
-            self = try PromptSearch(at: path, options: options).explainedTestSet()
-        } catch TestSetError.question(let question) {
-            let tried = question.tried { changes in
-                let search = PromptSearch(at: changes.testSet ?? path, options: options.applying(changes))
-                return try search.explainedTestSet().samples
+        self = try ReadingCache.keepingResults {
+            do {
+                return try PromptSearch(at: path, options: options).explainedTestSet()
+            } catch TestSetError.question(let question) {
+                let tried = question.tried { changes in
+                    let search = PromptSearch(at: changes.testSet ?? path, options: options.applying(changes))
+                    return try search.explainedTestSet().samples
+                }
+                throw TestSetError.question(tried)
             }
-            throw TestSetError.question(tried)
         }
     }
 
@@ -38,7 +40,13 @@ package struct TestSetFiles: Sendable {
     }
 
     /// Reads the prompts that the options name, and those in the usual places.
-    init(reading path: String, options given: InputOptions) throws {
+    init(reading path: String, options: InputOptions) throws {
+        self = try ReadingCache.value(for: [path: options]) {
+            try TestSetFiles(scanning: path, options: options)
+        }
+    }
+
+    private init(scanning path: String, options given: InputOptions) throws {
         var options = given
         options.hasPattern = FieldPattern(testSet: path) != nil
         var scan = try read(path, &options)
@@ -107,7 +115,7 @@ package struct TestSetFiles: Sendable {
                     file: path, reason: "expected the folder with the files of \(table)")
             }
             if PathKind(at: table) == .file,
-                try select(rowsOf: table, in: FileTree(root: path), options.besidePrompts)
+                try select(rowsOf: table, in: FileTree.listing(path), options.besidePrompts)
             {
                 return nil
             }

@@ -31,7 +31,15 @@ struct PromptCandidate {
         var tables: [Table] = []
         var others: [PromptCandidate] = []
         for alike in files.grouped(by: names.wildcard) {
-            func table(_ file: String) -> Table? { Table(file, naming: index, options) }
+            func table(_ file: String) -> Table? {
+                // The files that the user selects do not change what a table is.
+                var unselected = options
+                unselected.include = []
+                unselected.exclude = []
+                return ReadingCache.value(for: [[tree.root, file]: unselected]) {
+                    Table(file, naming: index, unselected)
+                }
+            }
             let first = alike.prefix(inspectedFiles).compactMap(table)
             if first.isEmpty {
                 let argument = alike.count == 1 ? alike[0] : names.wildcard(for: alike[0])

@@ -18,7 +18,7 @@ struct PromptFiles {
             tables = options.foundTables
             return
         } else if PathKind(at: path) == .folder {
-            let tree = try FileTree(root: path)
+            let tree = try FileTree.listing(path)
             root = tree.root + "/"
             files = tree.files.map(tree.absolute)
         } else if Self.isWildcard(path) {
@@ -89,10 +89,12 @@ enum Caption {
     }
 
     static func record(in file: String) -> ManifestRecord? {
-        // Programs write many other records beside videos, and large ones of what is seen in them.
-        guard let size = FileStamp(path: file)?.size, size < 1 << 20,
-            case .record(let record)? = try? ManifestDocument(file: file).root
-        else { return nil }
-        return record
+        ReadingCache.value(for: file) { () -> ManifestRecord? in
+            // Programs write many other records beside videos, and large ones of what is seen in them.
+            guard let size = FileStamp(path: file)?.size, size < 1 << 20,
+                case .record(let record)? = try? ManifestDocument(file: file).root
+            else { return nil }
+            return record
+        }
     }
 }

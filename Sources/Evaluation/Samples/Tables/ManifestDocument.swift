@@ -13,6 +13,12 @@ package struct ManifestDocument: Sendable {
     /// - Parameter keepsRaggedRows: whether a row with too many or too few cells is an error only where it is used.
     /// - Throws: `TestSetError` naming file and line.
     package init(file: String, keepsRaggedRows: Bool = false) throws {
+        self = try ReadingCache.value(for: [file: keepsRaggedRows]) {
+            try ManifestDocument(parsing: file, keepsRaggedRows: keepsRaggedRows)
+        }
+    }
+
+    private init(parsing file: String, keepsRaggedRows: Bool) throws {
         self.file = file
         guard !ManifestText.foreign.contains(file.fileEnding) else { throw ManifestText.refusal(of: file) }
         let text = try ManifestText.read(file)

@@ -153,6 +153,10 @@ extension ManifestRecord.Field {
 
 extension FileIndex {
     init(_ paths: [String], below root: String) {
+        self = ReadingCache.value(for: [root] + paths) { FileIndex(indexing: paths, below: root) }
+    }
+
+    private init(indexing paths: [String], below root: String) {
         self.init(endings: MediaContents.imageExtensions.union(FileName.videoEndings))
         let top = (root.isEmpty ? "." : root).standardizedPath
         var clips: [String: [String]] = [:]

@@ -1,0 +1,35 @@
+/// Keeps what has been read from disk while one test set is being understood.
+///
+/// Each candidate table and each advice is tried by reading the folder again, so a folder would otherwise be listed, and its
+/// tables parsed, dozens of times. Nothing is kept afterwards, because the files may change while a command runs.
+final class ReadingCache: @unchecked Sendable {
+    private struct Key<Input: Hashable>: Hashable {
+        var input: Input
+        var result: ObjectIdentifier
+    }
+
+    /// A test set is read by one thread, so this needs no lock.
+    private var results: [AnyHashable: Any] = [:]
+
+    @TaskLocal private static var current: ReadingCache?
+
+    static func keepingResults<Value>(during body: () throws -> Value) rethrows -> Value {
+        try $current.withValue(current ?? ReadingCache(), operation: body)
+    }
+
+    /// Returns the earlier value of this type for the same input, or throws the earlier error.
+    ///
+    /// - Parameter input: everything that the value depends on, apart from the contents of files.
+    static func value<Value, Failure>(
+        for input: some Hashable, read: () throws(Failure) -> Value
+    ) throws(Failure) -> Value {
+        guard let cache = current else { return try read() }
+        let key = Key(input: input, result: ObjectIdentifier(Value.self))
+        if let known = cache.results[key] as? Result<Value, Failure> {
+            return try known.get()
+        }
+        let result = Result(catching: read)
+        cache.results[key] = result
+        return try result.get()
+    }
+}
