@@ -88,9 +88,11 @@ public struct InputOptions: Sendable, Hashable {
     /// - Parameter root: the folder that the user named. Its own name and those above it only count in patterns with a slash.
     package func selects(_ path: String, below root: String) -> Bool {
         guard selectsFiles else { return true }
-        let file = SelectedPath(path, below: root)
-        return (include.isEmpty || include.contains(where: file.matches))
-            && !exclude.contains(where: file.matches)
+        return ReadingCache.value(for: [[path, root], include, exclude]) {
+            let file = SelectedPath(path, below: root)
+            return (include.isEmpty || include.contains(where: file.matches))
+                && !exclude.contains(where: file.matches)
+        }
     }
 
     /// Removes the samples whose files are not selected.

@@ -54,16 +54,47 @@ extension Matcher {
     mutating func steps(areWeakAllowed: Bool = true) -> Found {
         var found = nothingFound
         let deepest = items.lazy.map(\.folders.count).max() ?? 0
+        let depthsOfWords = (0...deepest).filter(mayShareWords)
         for rule in SampleMatching.Rule.steps {
             if rule == .content && use != .joined || rule.ignoresSeeds && use.isStrict
                 || rule == .number && found.rule != nil || rule.isWeak && !areWeakAllowed
             {
                 continue
             }
-            let depths = rule == .content || rule == .prompt ? 0...0 : 0...deepest
+            let depths =
+                switch rule {
+                case .content, .prompt: [0]
+                case .name: Array(0...deepest)
+                default: depthsOfWords
+                }
             for depth in depths.reversed() where !isComplete(found.partners) { attempt(rule, depth, &found) }
         }
         return found
+    }
+
+    /// Whether names of different lists may begin with the same word when so many of their folders are put in front of them.
+    /// Most depths of a long path cannot match anything, and this finds them in a fraction of the time that the steps take.
+    private func mayShareWords(atDepth depth: Int) -> Bool {
+        guard depth > 0 else { return true }
+        var earlierBeginnings: Set<Word> = []
+        var listsWithPlainNames = 0
+        for list in lists {
+            var beginnings: Set<Word> = []
+            var hasPlainNames = false
+            for index in list {
+                if let word = items[index].folderWords.suffix(depth).first(where: { !$0.isEmpty })?.first {
+                    beginnings.insert(word)
+                } else {
+                    // A step may drop the first words of a name.
+                    beginnings.formUnion(items[index].words + items[index].bare)
+                    hasPlainNames = true
+                }
+            }
+            if hasPlainNames { listsWithPlainNames += 1 }
+            if listsWithPlainNames > 1 || !beginnings.isDisjoint(with: earlierBeginnings) { return true }
+            earlierBeginnings.formUnion(beginnings)
+        }
+        return false
     }
 
     /// Whether no pair can be added.
@@ -102,7 +133,7 @@ extension Matcher {
             rule == .content || promptsAgree(pairs, mayDiffer: rule == .name || rule == .words),
             !rule.isWeak || 2 * fewest > lists.map(\.count).min() ?? 0,
             rule != .series || !isCrossed(plain),
-            rule != .number || lists.contains(where: areSingleWords) || pairs.allSatisfy(isShortened)
+            rule != .number || lists.contains(where: areSingleWords) || areShortened(pairs)
         else { return }
         (found.rule, found.columns, found.pairs) = (rule, columns, pairs)
         (found.plain, found.partners) = (plain, partners)
@@ -116,11 +147,21 @@ extension Matcher {
         Series.cores(of: items[list].map { $0.read(plain: false).words }).allSatisfy { $0.count == 1 }
     }
 
-    /// Whether one name of a pair is the other without some of its words: `07_left_fox` for `07_test_16fps_left_fox`.
-    private func isShortened(_ pair: Pair) -> Bool {
-        let one = Set(items[pair.one].words)
-        let other = Set(items[pair.other].words)
-        return one.isSubset(of: other) || other.isSubset(of: one)
+    /// Whether one name of each pair is the other without some of its words: `07_left_fox` for `07_test_16fps_left_fox`. Words that
+    /// all names of a list have say nothing about a sample, so `07_still_left_fox` fits too.
+    private func areShortened(_ pairs: [Pair]) -> Bool {
+        let common = lists.map { list -> Set<Word> in
+            let names = Set(items[list].map(\.words))
+            guard names.count > 1, let first = names.first else { return [] }
+            return names.reduce(Set(first)) { $0.intersection($1) }
+        }
+        func isShortened(_ name: Item, from other: Item) -> Bool {
+            Set(name.words).subtracting(common[name.list]).isSubset(of: other.words)
+        }
+        return pairs.allSatisfy { pair in
+            isShortened(items[pair.one], from: items[pair.other])
+                || isShortened(items[pair.other], from: items[pair.one])
+        }
     }
 
     /// Whether the main series of a list is a minor one of another.

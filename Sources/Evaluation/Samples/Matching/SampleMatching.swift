@@ -4,7 +4,7 @@
 /// in proportion to the number of names, but for sorting.
 public struct SampleMatching: Sendable {
     /// What is known of a name's sample.
-    package struct Name: Sendable {
+    package struct Name: Sendable, Hashable {
         /// A path; nil for a line in a file of prompts.
         package var path: String?
         package var prompt: String?
@@ -100,11 +100,20 @@ public struct SampleMatching: Sendable {
 }
 
 extension SampleMatching {
+    private struct Request: Hashable {
+        var lists: [[Name]]
+        var use: Use
+        var choice: Choice?
+    }
+
     /// - Parameter choice: what the user says; nil if nothing.
     /// - Throws: `Failure`.
     package init(_ lists: [[Name]], for use: Use, by choice: Choice? = nil) throws(Failure) {
-        var matcher = Matcher(lists, use)
-        self = try matcher.match(choice)
+        self = try ReadingCache.value(for: Request(lists: lists, use: use, choice: choice)) {
+            () throws(Failure) in
+            var matcher = Matcher(lists, use)
+            return try matcher.match(choice)
+        }
     }
 
     /// The positions of names in the order in which `Choice.order` pairs them.

@@ -57,7 +57,14 @@ struct PromptAssignment {
             ? readings.filter { $0.kind <= .likelyIDs || $0.kind == .none }.prefix(1) : readings[...]
         var found: [PromptAssignment] = []
         var failures: [(reading: PromptReading, failure: SampleMatching.Failure)] = []
-        for reading in tried {
+        /// A column that repeats its values is no key, and only shows what is wrong if the column of names has not decided.
+        func isNeedless(_ reading: PromptReading) -> Bool {
+            guard reading.kind > .likelyIDs, reading.conflict != nil else { return false }
+            let usable = found.filter { $0.isConvincing && $0.conflict == nil }
+            let haveNamesFailed = failures.contains { [.videos, .ids, .likelyIDs].contains($0.reading.kind) }
+            return usable.contains(where: \.isBroad) || usable.isEmpty && haveNamesFailed
+        }
+        for reading in tried where !isNeedless(reading) {
             do throws(SampleMatching.Failure) {
                 found.append(try PromptAssignment(reading, match))
             } catch {
