@@ -78,9 +78,9 @@ struct VideoMatcherTests {
     @Test func videosCountedFromAnotherNumberAreRefused() throws {
         let samples = (0..<3).map { Sample(id: "\($0)", category: "all") }
         let files = ["1.mp4", "2.mp4", "3.mp4"]
-        #expect(
-            errorText { _ = try match(files, samples: samples) }.contains("add --match name or --match order")
-        )
+        let advice = errorText { _ = try match(files, samples: samples) }.matches(
+            of: #/--match (\w+) \(\D+(\d+)/#)
+        #expect(advice.map { "\($0.1) \($0.2)" } == ["name 2", "order 3"])
         #expect(summary(try match(files, .name, samples: samples)) == ["1 0", "2 0"])
         #expect(summary(try match(files, .order, samples: samples)) == ["0 0", "1 0", "2 0"])
     }

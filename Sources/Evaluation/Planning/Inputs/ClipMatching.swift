@@ -104,7 +104,9 @@ struct ClipMatching {
                         matching, source: folder, use: .clips, videos: ids.map { $0.path ?? "" },
                         files: names.map { $0.path ?? "" }))
             } catch {
-                let text = error.text(folder, .clips)
+                let text = error.text(folder, .clips) { choice in
+                    try? SampleMatching(group.videos, with: names, for: .clips, by: choice)
+                }
                 for key in group.keys { matched[key] = .failure(.other(text)) }
                 if !notes.contains(text) { notes.append(text) }
             }

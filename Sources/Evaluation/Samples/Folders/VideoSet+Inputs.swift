@@ -144,7 +144,10 @@ extension VideoSet {
         } catch {
             if areRowsEnough { return takeImagesOfRows() }
             guard source.isOfOneSample else {
-                unmatchedImages = .unmatched(error.text(source.path, .images))
+                let text = error.text(source.path, .images) { choice in
+                    try? SampleMatching(videos, with: names.map { .init($0) }, for: .images, by: choice)
+                }
+                unmatchedImages = .unmatched(text)
                 return
             }
             throw TestSetError.unmatched(

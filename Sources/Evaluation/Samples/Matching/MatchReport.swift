@@ -1,4 +1,5 @@
 import Files
+import Records
 
 /// What became of files that belong to videos, such as prompts or real clips.
 package struct MatchReport: Sendable, Hashable {
@@ -118,8 +119,22 @@ extension SampleMatching.Failure {
     ///
     /// - Parameter source: the file or folder that the second list comes from.
     /// - Parameter owner: what the first list holds, if not videos.
-    package func text(_ source: String, _ use: SampleMatching.Use, owner: String? = nil) -> String {
+    /// - Parameter match: matches the same lists as `--match` would. Only the choices that work are proposed.
+    package func text(
+        _ source: String, _ use: SampleMatching.Use, owner: String? = nil,
+        trying match: (SampleMatching.Choice) -> SampleMatching? = { _ in nil }
+    ) -> String {
         let owner = owner ?? use.owner
+        func advice(on choices: [SampleMatching.Choice]) -> String {
+            let options = choices.compactMap { choice -> String? in
+                guard let matching = match(choice) else { return nil }
+                let total = matching.matches[0].count
+                let matched = total - matching.left[0].count
+                return "--match \(choice.rawValue) (matches \(matched) of \(CountText.text(total, owner)))"
+            }
+            return options.isEmpty
+                ? "rename them" : "rename them, or add \(options.joined(separator: " or "))"
+        }
         func short(_ name: String) -> String { String(name.prefix(80)) }
         switch self {
         case .ambiguous(let name, let others):
@@ -128,7 +143,7 @@ extension SampleMatching.Failure {
                 others.count > 3
                 ? shown.joined(separator: ", ") + ", …"
                 : (shown.dropLast(2) + [shown.suffix(2).joined(separator: " and ")]).joined(separator: ", ")
-            let advice =
+            let remedy =
                 switch use {
                 case .models, .joined: "give the videos of one sample the same name in every folder"
                 case .prompts: "use the names of the \(owner)s in the file"
@@ -139,12 +154,12 @@ extension SampleMatching.Failure {
                         + "manifest"
                 default: "put them into subfolders with the same names, or list them in a manifest"
                 }
-            return "\(source): \(list) \(others.count == 2 ? "both" : "all") match \(short(name)); \(advice)"
-        case .numbering: return "\(problem(source, use, owner: owner)); add --match name or --match order"
+            return "\(source): \(list) \(others.count == 2 ? "both" : "all") match \(short(name)); \(remedy)"
+        case .numbering: return "\(problem(source, use, owner: owner)); \(advice(on: [.name, .order]))"
         case .nothing(let names):
             let problem = problem(source, use, owner: owner)
             guard use != .models, use != .joined, names.count == 2 else { return problem }
-            return "\(problem); rename them, or add --match order if there are equally many"
+            return "\(problem); \(advice(on: [.order]))"
         }
     }
 

@@ -115,12 +115,13 @@ struct SampleAssignment {
         let subject = models.map(\.name).joined(separator: ", ")
         var matching: SampleMatching?
         var text: String?
+        let names = videos.grouped(by: \.model).map { $0.map(\.name) }
         do {
-            matching = try SampleMatching(
-                videos.grouped(by: \.model).map { $0.map(\.name) }, for: .models, by: choice)
+            matching = try SampleMatching(names, for: .models, by: choice)
             text = matching.flatMap(note).map { "\(subject): \($0)" }
         } catch {
-            text = "\(error.text(subject, .models)). The models are listed without paired tests"
+            let problem = error.text(subject, .models) { try? SampleMatching(names, for: .models, by: $0) }
+            text = "\(problem). The models are listed without paired tests"
         }
 
         let named = matching.map { placement($0.matches, by: $0) }

@@ -176,14 +176,14 @@ extension VideoMatch {
                 rows[index].namedSeed = seed
                 rows[index].seed = seed
             }
-        } else if let error = match(&rows, by: rule, source: source) {
+        } else if let problem = match(&rows, by: rule, source: source) {
             let reading = SeedReading(model)
             if reading.guess != nil,
                 match(&rows, spelled: reading.spelledNames, by: rule, source: source) == nil
             {
                 seedNote = seedNote ?? reading.note(on: model, areSeeds: true)
             } else {
-                failure = failure ?? .unmatched(error.text(source, .import))
+                failure = failure ?? .unmatched(problem)
             }
         }
         if !rows.contains(where: \.hasSample) {
@@ -244,7 +244,7 @@ extension VideoMatch {
     /// - Parameter spelled: by row, what is compared in place of its name.
     private mutating func match(
         _ rows: inout [VideoTable.Row], spelled: [String?]? = nil, by rule: Rule, source: String
-    ) -> SampleMatching.Failure? {
+    ) -> String? {
         let names = rows.map { $0.found.matchingNames[0].text }
         // VBench's names end in a number.
         let candidates = names.indices.filter { rule != .prompt || PromptName(names[$0]) != nil }
@@ -252,14 +252,16 @@ extension VideoMatch {
             SampleMatching.Name(rule == .prompt ? nil : sample.id, prompt: rule == .id ? nil : sample.prompt)
         }
         let sources = samples.map { SampleMatching.Name($0.reference ?? $0.file ?? $0.id) }
+        let videos = candidates.map { SampleMatching.Name(spelled?[$0] ?? names[$0]) }
         let matching: SampleMatching
         do {
             matching = try SampleMatching(
-                trying: rule == .prompt ? [ids] : [ids, sources],
-                with: candidates.map { .init(spelled?[$0] ?? names[$0]) },
-                for: .import, by: SampleMatching.Choice(rawValue: rule.rawValue))
+                trying: rule == .prompt ? [ids] : [ids, sources], with: videos, for: .import,
+                by: SampleMatching.Choice(rawValue: rule.rawValue))
         } catch {
-            return error
+            return error.text(source, .import) { choice in
+                try? SampleMatching(trying: [ids, sources], with: videos, for: .import, by: choice)
+            }
         }
         let compared = candidates.map { names[$0] }
         let origins = matching.origins(of: compared, in: 1, by: rule == .name || rule == .id ? .name : nil)
